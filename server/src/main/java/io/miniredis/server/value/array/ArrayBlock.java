@@ -199,6 +199,7 @@ final class ArrayBlock {
     }
   }
 
+  @SuppressWarnings("NullAway") // null for an element that is no long text
   private void insert(int place, char offset) {
     if (size == offsets.length) {
       resize(Math.min(SIZE, size + (size >> 1) + 1));
