@@ -105,8 +105,7 @@ final class Connection extends AbstractConnection {
 
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) {
-    held.flush();
-    account.update();
+    loop.flushSoon(this);
   }
 
   /** Whether its commands can run: no pause, and the peer reads its replies. */
@@ -323,6 +322,7 @@ final class Connection extends AbstractConnection {
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
     if (event instanceof ChannelInputShutdownEvent) {
+      held.flush();
       autoReadControl.end();
       last = hasPendingWork();
       if (!last) {
@@ -472,11 +472,15 @@ final class Connection extends AbstractConnection {
     }
   }
 
-  /** Sends the pushed messages. */
+  /** Sends the replies and pushed messages. */
   void flush() {
     unflushed = false;
-    held.flush();
-    account.update();
+    try {
+      held.flush();
+      account.update();
+    } catch (RuntimeException | Error e) {
+      fail(e);
+    }
   }
 
   @Override

@@ -4,8 +4,10 @@ import io.miniredis.protocol.CommandDecoder;
 import io.miniredis.server.engine.CommandDispatcher;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import java.util.ArrayList;
-import java.util.List;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.RecvByteBufAllocator;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * thread only.
  */
 final class EventLoopContext {
+  private static final int LEAST_READ = 16 * 1024;
   private static final int MOST_READ = 64 * 1024; // the largest read of Netty
   private static final int READ_BUFFER = MOST_READ + 16 * 1024; // and an incomplete command
 
@@ -26,12 +29,14 @@ final class EventLoopContext {
   private final byte[] readBuffer = new byte[READ_BUFFER];
   private @Nullable CommandDecoder spareDecoder;
   private @Nullable QueryBuffer spareBacklog;
-  private List<Connection> unflushed = new ArrayList<>();
+  private final Queue<Connection> unflushed = new ArrayDeque<>();
+  private final Runnable flush = this::flush;
+  private boolean flushScheduled;
   private byte @Nullable [] sharedFrame;
   private @Nullable ByteBuf shared;
 
   /**
-   * @param loop runs tasks after the current one
+   * @param loop runs a task after the current work of the loop
    * @param goOn serves the other clients during a slow command
    */
   EventLoopContext(CommandDispatcher dispatcher, Executor loop, Runnable goOn) {
@@ -39,6 +44,15 @@ final class EventLoopContext {
     this.loop = loop;
     this.goOn = goOn;
     dispatcher.longScriptScheduler().serveOthersWith(this::serveOtherClients);
+  }
+
+  /**
+   * Limits a connection to one read per turn of its loop, so that a long pipeline lets other
+   * clients in.
+   */
+  static RecvByteBufAllocator oneReadPerTurn() {
+    return new AdaptiveRecvByteBufAllocator(LEAST_READ, LEAST_READ, MOST_READ)
+        .maxMessagesPerRead(1);
   }
 
   /** The dispatcher that executes commands now. */
@@ -134,21 +148,25 @@ final class EventLoopContext {
 
   /**
    * Registers a connection for a flush after the current work of the loop: one for all its writes.
+   * Replies to several clients leave back to back, so that a process with many connections is woken
+   * once for all of them.
    */
   void flushSoon(Connection connection) {
     if (!connection.unflushed) {
       connection.unflushed = true;
       unflushed.add(connection);
-      if (unflushed.size() == 1) {
-        loop.execute(this::flush);
-      }
+    }
+    if (!flushScheduled) {
+      flushScheduled = true;
+      loop.execute(flush);
     }
   }
 
   private void flush() {
+    flushScheduled = false;
     dropShared();
-    List<Connection> some = unflushed;
-    unflushed = new ArrayList<>(); // a flush can execute commands
-    some.forEach(Connection::flush);
+    while (!unflushed.isEmpty()) {
+      unflushed.remove().flush();
+    }
   }
 }

@@ -70,12 +70,12 @@ public final class NetworkServer implements AutoCloseable {
     List<CommandDispatcher> dispatchers = engine.dispatchers();
     loops = loops(dispatchers.size(), new EventLoopThreadFactory("mini-redis"));
     int i = 0;
-    for (EventExecutor loop : loops) {
+    for (EventExecutor executor : loops) {
+      ReentrantEventLoop loop = (ReentrantEventLoop) executor;
       engine.pubsub().mailbox(i).bind(task -> executeIfOpen(loop, task));
       states.put(
           loop,
-          new EventLoopContext(
-              dispatchers.get(i++), loop, ((ReentrantEventLoop) loop)::runPendingTasks));
+          new EventLoopContext(dispatchers.get(i++), loop::executeAfterIo, loop::runPendingTasks));
     }
     faults =
         new FaultInjector(
@@ -113,6 +113,7 @@ public final class NetworkServer implements AutoCloseable {
     return new ServerBootstrap()
         .group(acceptors, loops)
         .option(ChannelOption.SO_BACKLOG, engine.config().integer(Settings.TCP_BACKLOG))
+        .childOption(ChannelOption.RECVBUF_ALLOCATOR, EventLoopContext.oneReadPerTurn())
         .childHandler(accepted);
   }
 
@@ -124,6 +125,13 @@ public final class NetworkServer implements AutoCloseable {
     engine.config().follow(batch, acceptor::maxMessagesPerRead);
     return accepting(accepted)
         .option(ChannelOption.RECVBUF_ALLOCATOR, acceptor)
+        .handler(
+            new ChannelInitializer<>() {
+              @Override
+              protected void initChannel(Channel listener) {
+                listener.pipeline().addLast(new AcceptBackpressure(acceptor::maxMessagesPerRead));
+              }
+            })
         .channel(transport.serverChannel())
         .option(ChannelOption.SO_REUSEADDR, true)
         .childOption(ChannelOption.TCP_NODELAY, true);

@@ -3,6 +3,8 @@ package io.miniredis.server.net;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.SingleThreadIoEventLoop;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +17,11 @@ import org.slf4j.LoggerFactory;
  */
 final class ReentrantEventLoop extends SingleThreadIoEventLoop {
   private static final Logger LOG = LoggerFactory.getLogger(ReentrantEventLoop.class);
-  private static final long MAX_NANOS = 10_000_000;
+  private static final long MAX_TASK_NANOS = 1_000_000; // between two reads of the channels
   private static final Runnable NOTHING = () -> {};
 
+  private final Queue<Runnable> afterIo = new ArrayDeque<>();
+  private boolean inIo;
   private volatile @Nullable LongAdder counter;
 
   ReentrantEventLoop(IoEventLoopGroup parent, Executor executor, IoHandlerFactory handlers) {
@@ -38,20 +42,38 @@ final class ReentrantEventLoop extends SingleThreadIoEventLoop {
     super.execute(task);
   }
 
+  /**
+   * Runs a task when all ready channels have been read, before the queued tasks, which may take
+   * long. Called from a task, it queues one. For the loop's own thread.
+   */
+  void executeAfterIo(Runnable task) {
+    if (inIo) {
+      afterIo.add(task);
+    } else {
+      execute(task);
+    }
+  }
+
   @Override
   protected int runIo() {
+    inIo = true;
     try {
       return super.runIo();
     } catch (OutOfMemoryError | StackOverflowError e) {
       logAndContinue(e);
       return 0;
+    } finally {
+      inIo = false;
+      while (!afterIo.isEmpty()) {
+        safeExecute(afterIo.remove());
+      }
     }
   }
 
   @Override
   protected boolean runAllTasks(long nanos) {
     try {
-      return super.runAllTasks(nanos);
+      return super.runAllTasks(Math.min(nanos, MAX_TASK_NANOS));
     } catch (OutOfMemoryError | StackOverflowError e) {
       logAndContinue(e);
       return true;
@@ -71,7 +93,7 @@ final class ReentrantEventLoop extends SingleThreadIoEventLoop {
   void runPendingTasks() {
     execute(NOTHING); // with a pending task the loop does not block on input
     runIo();
-    runAllTasks(MAX_NANOS);
+    runAllTasks(MAX_TASK_NANOS);
   }
 
   /**

@@ -31,7 +31,8 @@ class AllocationTest {
    */
   private static final double STRAY = 0.5;
 
-  @RegisterExtension final TestServer server = new TestServer();
+  // The cron allocates. At its usual rate, a slow machine has no measurement without it.
+  @RegisterExtension final TestServer server = new TestServer("hz 1");
   private AllocationMeter loop;
 
   @BeforeEach

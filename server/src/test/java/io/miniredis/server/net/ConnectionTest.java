@@ -45,6 +45,13 @@ class ConnectionTest {
     }
   }
 
+  @Test
+  void aHalfClosedClientGetsTheRepliesOfAPipelineOfManyReads() {
+    client.writeRaw(PING.repeat(5000));
+    client.endOutput();
+    assertThat(client.readToEnd()).isEqualTo("+PONG\r\n".repeat(5000));
+  }
+
   /** As {@code printf 'EVAL "return 1" 0\r\n' | nc -N} does. */
   @Test
   void aHalfClosedClientGetsTheRepliesOfItsScripts() throws IOException {

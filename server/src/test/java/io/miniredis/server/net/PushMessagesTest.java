@@ -89,6 +89,7 @@ class PushMessagesTest {
   private Peer subscriber() {
     Peer peer = peer();
     peer.send("SUBSCRIBE a\r\n");
+    endTurn();
     assertThat(peer.taken()).startsWith("*3");
     peer.flushes = 0;
     return peer;
@@ -104,6 +105,18 @@ class PushMessagesTest {
     for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
       task.run();
     }
+  }
+
+  @Test
+  void repliesOfAllClientsLeaveAtTheEndOfTheTurn() {
+    Peer first = peer();
+    Peer second = peer();
+    first.send("ECHO a\r\n");
+    second.send("ECHO b\r\n");
+    assertThat(first.taken()).isEmpty();
+    endTurn();
+    assertThat(first.taken()).isEqualTo("$1\r\na\r\n");
+    assertThat(second.taken()).isEqualTo("$1\r\nb\r\n");
   }
 
   @Test
