@@ -89,21 +89,37 @@ final class SortExecution {
         all.add(c.member().toBytes());
       }
     }
-    List<byte[]> sorted = query.sorted() ? sort(all) : all;
-    return sorted.subList(query.first(sorted.size()), query.end(sorted.size()));
+    int end = query.end(all.size());
+    return (query.sorted() ? sort(all, end) : all).subList(query.first(all.size()), end);
   }
 
-  private List<byte[]> sort(List<byte[]> elements) {
-    Weighed[] weighed = new Weighed[elements.size()];
-    for (int i = 0; i < weighed.length; i++) {
-      weighed[i] = weigh(elements.get(i));
+  /**
+   * Returns at least the first {@code wanted} elements of the sorted order. Candidates are cut back
+   * to that number whenever they have doubled, so a small LIMIT costs most elements one comparison.
+   */
+  private List<byte[]> sort(List<byte[]> elements, int wanted) {
+    Comparator<Weighed> ascending = query.alpha() ? Weighed.BY_TEXT : Weighed.BY_NUMBER;
+    Comparator<Weighed> order = query.descending() ? ascending.reversed() : ascending;
+    List<Weighed> candidates = new ArrayList<>();
+    Weighed firstCut = null;
+    boolean valid = true;
+    for (byte[] element : elements) {
+      Weighed weighed = weigh(element);
+      valid &= !Double.isNaN(weighed.number);
+      if (valid && (firstCut == null || order.compare(weighed, firstCut) < 0)) {
+        candidates.add(weighed);
+        if (candidates.size() > 2L * wanted) {
+          candidates.sort(order);
+          firstCut = candidates.get(wanted);
+          candidates.subList(wanted, candidates.size()).clear();
+        }
+      }
     }
-    if (Arrays.stream(weighed).anyMatch(w -> Double.isNaN(w.number))) {
+    if (!valid) {
       throw NO_NUMBER; // when all weights are looked up, as in Redis
     }
-    Comparator<Weighed> order = query.alpha() ? Weighed.BY_TEXT : Weighed.BY_NUMBER;
-    Arrays.sort(weighed, query.descending() ? order.reversed() : order);
-    return Arrays.stream(weighed).map(Weighed::element).toList();
+    candidates.sort(order);
+    return candidates.stream().map(Weighed::element).toList();
   }
 
   private Weighed weigh(byte[] element) {

@@ -47,6 +47,21 @@ class SortTest {
   }
 
   @Test
+  void aLimitReturnsThatPartOfTheWholeOrderAlsoAmongEqualWeights() {
+    for (int i = 0; i < 100; i++) {
+      client.send("RPUSH", "l", "m" + i);
+      client.send("SET", "w_m" + i, "" + i * 37 % 7);
+    }
+    for (String order : List.of("ASC", "DESC", "ALPHA")) {
+      client.send("SORT", "l", "BY", "w_*", order, "STORE", "whole");
+      for (int count : new int[] {0, 1, 10, 46, 47, 200}) {
+        assertThat(client.send("SORT", "l", "BY", "w_*", order, "LIMIT", "3", "" + count))
+            .isEqualTo(client.send("LRANGE", "whole", "3", "" + (2 + count)));
+      }
+    }
+  }
+
+  @Test
   void findsKeysOfOtherShardsAndOfThisDatabaseOnly() {
     check(":2", "RPUSH l 2 1");
     check("+OK", "MSET d_1 one d_2 two");
