@@ -117,7 +117,9 @@ public final class Lzf {
       }
       to = writeMatch(out, to, at - from - 1, n);
       int stop = Math.min(at + n - 1, lastHashable);
-      for (int i = at + 1; i <= stop; i++) {
+      for (int i = at + n - 2;
+          i <= stop;
+          i++) { // the earlier copy stands for the rest of the match
         places[slotOf((int) INT_BE.get(in, i) >>> 8)] = i - offset + first;
       }
       at += n;
