@@ -5,6 +5,7 @@ import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.value.bytes.GlobPattern;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,6 +18,14 @@ import java.util.stream.Stream;
  * repeats it as the client wrote it. Patterns list names alphabetically.
  */
 final class ConfigLookup {
+  /** The names that patterns find, in order. */
+  private static final List<String> LISTED =
+      Settings.all().stream()
+          .filter(setting -> !setting.hidden())
+          .flatMap(setting -> Stream.concat(Stream.of(setting.name()), setting.aliases().stream()))
+          .sorted()
+          .toList();
+
   private ConfigLookup() {}
 
   static List<Pair> match(SettingValues values, List<String> patterns) {
@@ -37,11 +46,9 @@ final class ConfigLookup {
     if (!isPattern(pattern)) {
       return List.of(pattern);
     }
-    return Settings.all().stream()
-        .filter(setting -> !setting.hidden())
-        .flatMap(setting -> Stream.concat(Stream.of(setting.name()), setting.aliases().stream()))
-        .filter(name -> matches(SurrogateEscape.encode(pattern), SurrogateEscape.encode(name)))
-        .sorted()
+    byte[] glob = SurrogateEscape.encode(pattern);
+    return LISTED.stream()
+        .filter(name -> matches(glob, name.getBytes(StandardCharsets.US_ASCII)))
         .toList();
   }
 

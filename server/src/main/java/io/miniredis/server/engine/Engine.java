@@ -41,6 +41,7 @@ import io.miniredis.server.engine.stats.ServerStats;
 import io.miniredis.server.engine.stats.SlowCommandRecorder;
 import io.miniredis.server.engine.tracking.ClientSideCaching;
 import io.miniredis.server.engine.tracking.KeyspaceNotifications;
+import io.miniredis.server.metrics.LatencyHistogram;
 import io.miniredis.server.pubsub.PubSub;
 import io.miniredis.server.value.ValueLimits;
 import java.util.ArrayList;
@@ -338,10 +339,23 @@ public final class Engine {
     return stats;
   }
 
-  /** The command statistics of all event loops, added up. */
+  /** The command counters of all event loops, added up. */
   public CommandStats commandStats() {
     return CommandStats.sum(
         dispatchers.stream().map(CommandDispatcher::stats).toList(), commands.count());
+  }
+
+  /** The latency histogram of a command over all event loops; null if it has none. */
+  public @Nullable LatencyHistogram latencies(int commandId) {
+    LatencyHistogram sum = null;
+    for (CommandDispatcher dispatcher : dispatchers) {
+      LatencyHistogram part = dispatcher.stats().latencies(commandId);
+      if (part != null) {
+        sum = sum == null ? new LatencyHistogram() : sum;
+        sum.add(part);
+      }
+    }
+    return sum;
   }
 
   /** Resets all counters (CONFIG RESETSTAT). */

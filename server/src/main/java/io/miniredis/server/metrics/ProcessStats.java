@@ -1,46 +1,62 @@
 package io.miniredis.server.metrics;
 
+import java.io.FileInputStream;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 
 /**
  * The process's resource usage from Linux's {@code /proc}; elsewhere the JVM's own figures, or 0.
  *
- * @param residentBytes the resident memory
  * @param userSeconds CPU time in user mode
  * @param systemSeconds CPU time in kernel mode
- * @param machineBytes the machine's memory
  */
-public record ProcessStats(
-    long residentBytes, double userSeconds, double systemSeconds, long machineBytes) {
+public record ProcessStats(double userSeconds, double systemSeconds) {
   // USER_HZ, the same on all current Linux systems
   private static final double TICKS_A_SECOND = 100;
   private static final int UTIME = 11; // fields of /proc/self/stat after the program's name
   private static final int STIME = 12;
 
-  /** Reads the current figures. */
+  private static final long MACHINE_BYTES = bytes("/proc/meminfo", "MemTotal:");
+
+  /** Reads the CPU times. */
   public static ProcessStats read() {
-    try {
-      String stat = Files.readString(Path.of("/proc/self/stat"));
-      String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-      return new ProcessStats(
-          kilobytes("/proc/self/status", "VmRSS:"),
-          Long.parseLong(fields[UTIME]) / TICKS_A_SECOND,
-          Long.parseLong(fields[STIME]) / TICKS_A_SECOND,
-          kilobytes("/proc/meminfo", "MemTotal:"));
-    } catch (IOException | RuntimeException e) {
-      return new ProcessStats(Runtime.getRuntime().totalMemory(), 0, 0, 0);
+    String stat = text("/proc/self/stat");
+    if (stat.isEmpty()) {
+      return new ProcessStats(0, 0);
     }
+    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", STIME + 2);
+    return new ProcessStats(
+        Long.parseLong(fields[UTIME]) / TICKS_A_SECOND,
+        Long.parseLong(fields[STIME]) / TICKS_A_SECOND);
   }
 
-  /** Converts a line of a file from kB to bytes. */
-  private static long kilobytes(String file, String name) throws IOException {
-    for (String line : Files.readAllLines(Path.of(file))) {
-      if (line.startsWith(name)) {
-        return Long.parseLong(line.replaceAll("\\D", "")) * 1024;
-      }
+  /** Reads the resident memory. */
+  public static long residentBytes() {
+    long bytes = bytes("/proc/self/status", "VmRSS:");
+    return bytes > 0 ? bytes : Runtime.getRuntime().totalMemory();
+  }
+
+  /** The machine's memory. */
+  public static long machineBytes() {
+    return MACHINE_BYTES;
+  }
+
+  /** Converts a line of a file from kB to bytes; 0 if there is no such line. */
+  private static long bytes(String file, String name) {
+    String text = text(file);
+    int at = text.indexOf(name);
+    return at < 0
+        ? 0
+        : Long.parseLong(text.substring(at + name.length(), text.indexOf("kB", at)).strip()) * 1024;
+  }
+
+  /** The text of a file; empty if it cannot be read. */
+  private static String text(String file) {
+    try (InputStream in = new FileInputStream(file)) {
+      return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
+    } catch (IOException e) {
+      return "";
     }
-    return 0;
   }
 }

@@ -8,9 +8,9 @@ class ProcessStatsTest {
   @Test
   void readsMemoryAndCpuTimeOfThisProcess() {
     ProcessStats figures = ProcessStats.read();
-    assertThat(figures.residentBytes()).isGreaterThan(10_000_000);
+    assertThat(ProcessStats.residentBytes()).isGreaterThan(10_000_000);
     assertThat(figures.userSeconds()).isGreaterThanOrEqualTo(0);
     assertThat(figures.systemSeconds()).isGreaterThanOrEqualTo(0);
-    assertThat(figures.machineBytes()).isGreaterThanOrEqualTo(0);
+    assertThat(ProcessStats.machineBytes()).isGreaterThanOrEqualTo(0);
   }
 }

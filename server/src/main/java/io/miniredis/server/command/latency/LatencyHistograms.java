@@ -5,7 +5,6 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.spec.CommandSpec;
-import io.miniredis.server.engine.stats.CommandStats;
 import io.miniredis.server.metrics.LatencyHistogram;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,20 +33,20 @@ final class LatencyHistograms implements Command {
 
   @Override
   public void execute(Call call) {
-    CommandStats stats = call.engine().commandStats();
+
     CommandTable table = call.engine().commands();
     List<CommandTable.Row> rows = call.argc() == 2 ? table.allRows() : named(call, table);
     List<CommandTable.Row> ran =
-        rows.stream().filter(row -> latencies(stats, row).total() > 0).toList();
+        rows.stream().filter(row -> latencies(call, row).total() > 0).toList();
     call.reply().map(ran.size());
     for (CommandTable.Row row : ran) {
       call.reply().bulk(row.spec().fullName());
-      write(call.reply(), latencies(stats, row));
+      write(call.reply(), latencies(call, row));
     }
   }
 
-  private static LatencyHistogram latencies(CommandStats stats, CommandTable.Row row) {
-    return Objects.requireNonNullElse(stats.latencies(row.id()), NONE);
+  private static LatencyHistogram latencies(Call call, CommandTable.Row row) {
+    return Objects.requireNonNullElse(call.engine().latencies(row.id()), NONE);
   }
 
   private static List<CommandTable.Row> named(Call call, CommandTable table) {

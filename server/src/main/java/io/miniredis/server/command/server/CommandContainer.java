@@ -16,6 +16,6 @@ final class CommandContainer implements Command {
 
   @Override
   public void execute(Call call) {
-    CommandInfoReply.writeAll(call.reply(), call.engine().commands());
+    CommandInfoReply.writeAll(call);
   }
 }

@@ -30,7 +30,7 @@ final class CommandDocs implements Command {
   public void execute(Call call) {
     CommandTable table = call.engine().commands();
     if (call.argc() == 2) {
-      write(call.reply(), table.rows());
+      CommandReplyCache.reply(call, "docs", reply -> write(reply, table.rows()));
       return;
     }
     List<CommandTable.Row> rows = new ArrayList<>();

@@ -1,6 +1,7 @@
 package io.miniredis.server.command.server;
 
 import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.spec.AclCategory;
 import io.miniredis.server.engine.spec.CommandFlag;
@@ -17,7 +18,11 @@ final class CommandInfoReply {
 
   private CommandInfoReply() {}
 
-  static void writeAll(ReplyWriter reply, CommandTable table) {
+  static void writeAll(Call call) {
+    CommandReplyCache.reply(call, "info", reply -> writeAll(reply, call.engine().commands()));
+  }
+
+  private static void writeAll(ReplyWriter reply, CommandTable table) {
     reply.array(table.size());
     table.rows().forEach(row -> write(reply, row));
   }

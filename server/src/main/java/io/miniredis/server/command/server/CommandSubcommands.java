@@ -48,7 +48,7 @@ final class CommandSubcommands {
   static void info(Call call) {
     CommandTable table = call.engine().commands();
     if (call.argc() == 2) {
-      CommandInfoReply.writeAll(call.reply(), table);
+      CommandInfoReply.writeAll(call);
       return;
     }
     call.reply().array(call.argc() - 2);

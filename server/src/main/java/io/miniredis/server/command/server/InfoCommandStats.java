@@ -52,11 +52,10 @@ final class InfoCommandStats {
   }
 
   static void writeLatencies(InfoText text, Engine engine) {
-    CommandStats stats = engine.commandStats();
     List<String> percentiles = engine.config().get(Settings.LATENCY_TRACKING_INFO_PERCENTILES);
     text.section("Latencystats");
     for (CommandTable.Row row : engine.commands().allRows()) {
-      LatencyHistogram latencies = stats.latencies(row.id());
+      LatencyHistogram latencies = engine.latencies(row.id());
       if (latencies != null) {
         text.put("latency_percentiles_usec_" + row.spec().fullName(), text(latencies, percentiles));
       }

@@ -14,6 +14,9 @@ import java.util.List;
 final class InfoServer {
   private static final int DAY_SECONDS = 24 * 60 * 60;
   private static final int LRU_CLOCK_MASK = (1 << 24) - 1;
+  private static final String EXECUTABLE = ProcessHandle.current().info().command().orElse("");
+  private static final String JAVA_VERSION =
+      System.getProperty("java.vm.name") + " " + Runtime.version();
 
   private InfoServer() {}
 
@@ -36,7 +39,7 @@ final class InfoServer {
         .put("arch_bits", 64)
         .put("monotonic_clock", "JVM System.nanoTime")
         .put("multiplexing_api", engine.serverControl().transport())
-        .put("java_version", System.getProperty("java.vm.name") + " " + Runtime.version())
+        .put("java_version", JAVA_VERSION)
         .put("process_id", ProcessHandle.current().pid())
         .put("process_supervised", "no")
         .put("run_id", identity.runId())
@@ -47,7 +50,7 @@ final class InfoServer {
         .put("hz", config.integer(Settings.HZ))
         .put("configured_hz", config.integer(Settings.HZ))
         .put("lru_clock", now / 1000 & LRU_CLOCK_MASK)
-        .put("executable", ProcessHandle.current().info().command().orElse(""))
+        .put("executable", EXECUTABLE)
         .put("config_file", file == null ? "" : file.toAbsolutePath().toString())
         .put("io_threads_active", engine.dispatchers().size() > 1 ? 1 : 0)
         .put("event_loops", engine.dispatchers().size());

@@ -1,13 +1,13 @@
 package io.miniredis.server.command.server;
 
-import java.util.Locale;
+import java.math.BigDecimal;
 
 /** The text of INFO: sections of lines, each with a name and a value. */
 final class InfoText {
   private static final String[] UNITS = {"B", "K", "M", "G", "T", "P"};
   private static final int KILO = 1024;
 
-  private final StringBuilder text = new StringBuilder();
+  private final StringBuilder text = new StringBuilder(8 * KILO);
 
   /** Begins a section, after a blank line. */
   InfoText section(String title) {
@@ -46,8 +46,10 @@ final class InfoText {
     return this;
   }
 
+  /** Formats as {@code %.Nf} does, in a fraction of its time. */
   static String fixed(double value, int digits) {
-    return String.format(Locale.ROOT, "%." + digits + "f", value);
+    long scaled = Math.round(value * Math.pow(10, digits));
+    return BigDecimal.valueOf(scaled, digits).toPlainString();
   }
 
   static String human(long bytes) {

@@ -38,7 +38,7 @@ public record MemoryBreakdown(
     long used = memory.used();
     engine.stats().notePeak(used);
     Runtime jvm = Runtime.getRuntime();
-    ProcessStats process = ProcessStats.read();
+    long resident = ProcessStats.residentBytes();
     long heap = jvm.totalMemory() - jvm.freeMemory();
     return new MemoryBreakdown(
         used,
@@ -47,9 +47,9 @@ public record MemoryBreakdown(
         memory.clients(),
         call.databases().entryBytes(),
         heap,
-        Math.max(heap, Math.min(jvm.totalMemory(), process.residentBytes())),
-        process.residentBytes(),
-        process.machineBytes());
+        Math.max(heap, Math.min(jvm.totalMemory(), resident)),
+        resident,
+        ProcessStats.machineBytes());
   }
 
   /** Everything but keys and values. */

@@ -29,7 +29,7 @@ public final class CommandStats {
     latencies = new LatencyHistogram[commands];
   }
 
-  /** The sum of the statistics of several event loops. */
+  /** The sum of the counters of several event loops, without histograms. */
   public static CommandStats sum(Collection<CommandStats> parts, int commands) {
     CommandStats sum = new CommandStats(commands);
     parts.forEach(sum::add);
@@ -42,10 +42,6 @@ public final class CommandStats {
       nanos[id] += other.nanos[id];
       rejected[id] += other.rejected[id];
       failed[id] += other.failed[id];
-      LatencyHistogram more = other.latencies[id];
-      if (more != null) {
-        histogram(id).add(more);
-      }
     }
     keyspaceHits += other.keyspaceHits;
     keyspaceMisses += other.keyspaceMisses;
