@@ -124,7 +124,8 @@ final class PipelineBatch {
     int n = 0;
     for (int i = 0; i < count; i++) {
       CommandTable.Row row = rows[i];
-      if (row != null && row.spec.singleKey > 0) {
+      boolean repeated = n > 0 && hashes[i] == wantedKeys[n - 1] && elements[i] == Prefetcher.NONE;
+      if (row != null && row.spec.singleKey > 0 && !repeated) {
         wantedKeys[n] = hashes[i];
         wantedElements[n++] = elements[i];
       }

@@ -8,18 +8,16 @@ import org.jspecify.annotations.Nullable;
  * Prefetches the memory that the lookups of a batch of commands will read.
  *
  * <p>The lookup of a random key costs two or three cache misses, one after the other: the tags of
- * its group, the slot, the record. The prefetcher goes through each stage for all keys before the
- * next, so that the misses of different keys overlap; then it does the same for the elements (hash
- * fields, members) that the commands look for in large values. It is only a hint: it takes no lock,
- * and its result is not used, as it may be out of date.
+ * its group, the slot, the record. The prefetcher reads the groups of all keys, and then their
+ * records, so that the misses of different keys overlap; then it does the same for the elements
+ * (hash fields, members) that the commands look for in large values. It is only a hint: it takes no
+ * lock, and its result is not used, as it may be out of date.
  */
 public final class Prefetcher {
   public static final int MAX = 32;
 
   /** An element's hash where there is no element. */
   public static final long NONE = 0;
-
-  private static final int STAGES = 3;
 
   private final Shards shards;
   private final @Nullable RecordTable[] tables = new RecordTable[MAX];
@@ -61,11 +59,13 @@ public final class Prefetcher {
 
   private void touchAll(long[] hashes, int count) {
     int sum = 0;
-    for (int stage = 0; stage < STAGES; stage++) {
-      for (int i = 0; i < count; i++) {
-        RecordTable table = tables[i];
-        sum += table == null ? 0 : table.touch(hashes[i], stage);
-      }
+    for (int i = 0; i < count; i++) {
+      RecordTable table = tables[i];
+      sum += table == null ? 0 : table.touchGroup(hashes[i]);
+    }
+    for (int i = 0; i < count; i++) {
+      RecordTable table = tables[i];
+      sum += table == null ? 0 : table.touchRecord(hashes[i]);
     }
     touched = sum;
   }

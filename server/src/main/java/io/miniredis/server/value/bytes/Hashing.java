@@ -57,6 +57,8 @@ public final class Hashing {
       if (rest != 0) {
         last |= (long) LONG_LE.get(a, offset + length - 8) >>> (64 - 8 * rest);
       }
+    } else if (offset <= a.length - 8) {
+      last |= (long) LONG_LE.get(a, offset) & (1L << 8 * length) - 1;
     } else {
       for (int i = 0; i < length; i++) {
         last |= (a[at + i] & 0xffL) << (8 * i);

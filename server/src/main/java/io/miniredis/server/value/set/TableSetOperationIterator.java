@@ -81,9 +81,12 @@ final class TableSetOperationIterator extends SetOperationIterator {
     }
     for (SetEncoding other : others) {
       RecordTable table = other.table();
-      for (int stage = 0; table != null && stage < 3; stage++) {
+      if (table != null) {
         for (int i = 0; i < n; i++) {
-          sum += table.touch(hashes[i], stage);
+          sum += table.touchGroup(hashes[i]);
+        }
+        for (int i = 0; i < n; i++) {
+          sum += table.touchRecord(hashes[i]);
         }
       }
     }

@@ -3,6 +3,7 @@ package io.miniredis.server.value.table;
 import static io.miniredis.server.value.bytes.ByteArrayViews.INT_LE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
 
+import io.miniredis.server.value.bytes.ByteArrayViews;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Arrays;
 
@@ -159,7 +160,7 @@ public final class PackedRecord {
     int at = headLength(r[0]);
     int b = r[at];
     if (b >= 0) {
-      return b == length && Arrays.equals(r, at + 1, at + 1 + b, key, offset, offset + length);
+      return b == length && ByteArrayViews.rangesEqual(r, at + 1, key, offset, length);
     }
     return (int) INT_LE.get(r, at + 1) == length
         && Arrays.equals(r, at + 5, at + 5 + length, key, offset, offset + length);

@@ -83,12 +83,13 @@ final class RecordSlots {
     return -1;
   }
 
-  int touch(long hash, int stage) {
-    if (stage == 0) {
-      return tags[((int) hash & groupMask) * GROUP];
-    }
-    Object o = likely(hash);
-    return stage == 2 && o instanceof byte[] r ? r[0] + r[r.length - 1] : o == null ? 0 : 1;
+  int touchGroup(long hash) {
+    int base = ((int) hash & groupMask) * GROUP;
+    return tags[base] + (slots[base] == null ? 0 : 1) + (slots[base + GROUP - 1] == null ? 0 : 1);
+  }
+
+  int touchRecord(long hash) {
+    return likely(hash) instanceof byte[] r ? r[r.length - 1] : 0;
   }
 
   /** The first slot in the hash's home group with a matching tag, if there is one. */

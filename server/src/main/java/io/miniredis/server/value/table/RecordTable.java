@@ -87,14 +87,20 @@ public sealed class RecordTable permits ExpiringRecordTable {
   }
 
   /**
-   * Prefetches one stage of a lookup: 0 the tags, 1 the slot, 2 the record. May be called while
-   * another thread changes the table.
+   * Prefetches the tags and slots that a lookup reads. May be called while another thread changes
+   * the table.
    *
    * @return a meaningless number that the caller must use, to keep the reads
    */
-  public int touch(long hash, int stage) {
+  public int touchGroup(long hash) {
     RecordSlots o = old;
-    return main.touch(hash, stage) + (o == null ? 0 : o.touch(hash, stage));
+    return main.touchGroup(hash) + (o == null ? 0 : o.touchGroup(hash));
+  }
+
+  /** Prefetches the record that a lookup reads, after {@link #touchGroup} and on its terms. */
+  public int touchRecord(long hash) {
+    RecordSlots o = old;
+    return main.touchRecord(hash) + (o == null ? 0 : o.touchRecord(hash));
   }
 
   /**
