@@ -7,6 +7,7 @@ import io.miniredis.server.engine.keyspace.KeyEntry;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shard;
 import io.miniredis.server.engine.keyspace.StoredObjects;
+import io.miniredis.server.engine.keyspace.Subkeys;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
@@ -467,9 +468,26 @@ public abstract class CallValues extends CallKeys {
    */
   public void changed(int arg, KeyspaceEvent event) {
     announce(arg, event);
-    if (arg == packed) {
-      return; // a string, accounted for when it was set
+    if (arg != packed) { // a string is accounted for when it is set
+      accountOrDrop(arg);
     }
+  }
+
+  /** Announces a change as {@link #changed(int, KeyspaceEvent)} does, and the changed fields. */
+  public void changed(int arg, KeyspaceEvent event, Subkeys subkeys) {
+    announce(arg, event);
+    if (subkeys != Subkeys.IGNORED) {
+      engine.notifications().notifySubkeyEvent(arg(arg), database, event, subkeys);
+    }
+    accountOrDrop(arg);
+  }
+
+  /** Returns a collector for the fields that this command changes. */
+  public Subkeys subkeys() {
+    return engine.notifications().subkeys();
+  }
+
+  private void accountOrDrop(int arg) {
     KeyEntry entry = account(arg);
     if (entry != null && entry.value.isEmpty() && dropIfEmpty(arg)) {
       announce(arg, KeyspaceEvent.DEL);

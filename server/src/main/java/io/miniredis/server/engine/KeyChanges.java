@@ -5,6 +5,7 @@ import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.keyspace.KeyspaceListener;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shard;
+import io.miniredis.server.engine.keyspace.Subkeys;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.bytes.Hashing;
@@ -101,6 +102,11 @@ final class KeyChanges implements KeyspaceListener {
   }
 
   @Override
+  public Subkeys subkeys() {
+    return engine.notifications().subkeys();
+  }
+
+  @Override
   public void elementExpires(int database, byte[] key, ValueType<?> type, Slice element) {
     engine.stats().expiredElements.increment();
     if (engine.changeLog().isOn()) {
@@ -110,9 +116,12 @@ final class KeyChanges implements KeyspaceListener {
   }
 
   @Override
-  public void elementsExpired(int database, byte[] key, ValueType<?> type, boolean emptied) {
+  public void elementsExpired(
+      int database, byte[] key, ValueType<?> type, boolean emptied, Subkeys subkeys) {
     boolean members = type == SetValue.TYPE;
-    removed(database, key, members ? KeyspaceEvent.MEMBERS_EXPIRED : KeyspaceEvent.FIELDS_EXPIRED);
+    KeyspaceEvent event = members ? KeyspaceEvent.MEMBERS_EXPIRED : KeyspaceEvent.FIELDS_EXPIRED;
+    removed(database, key, event);
+    engine.notifications().notifySubkeyEvent(Slice.of(key), database, event, subkeys);
     if (emptied) {
       removed(database, key, KeyspaceEvent.DEL);
     }

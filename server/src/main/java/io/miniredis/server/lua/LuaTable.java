@@ -59,6 +59,11 @@ public final class LuaTable {
     }
   }
 
+  /** The metatable; null if there is none. */
+  public @Nullable LuaTable metatable() {
+    return meta;
+  }
+
   /** Sets the metatable, even if the table is read-only. */
   public void metatable(@Nullable LuaTable meta) {
     this.meta = meta;

@@ -20,6 +20,10 @@ final class CjsonLibrary {
         }
       };
 
+  /** A table whose metatable has this field is encoded as an array, even if it is empty. */
+  static final LuaString ARRAY_MARK = LuaString.of("__is_cjson_array");
+
+  boolean marksArrays;
   boolean sparseConvert;
   int sparseRatio = 2;
   int sparseSafe = 10;
@@ -72,6 +76,12 @@ final class CjsonLibrary {
             t -> {
               json.decodeInvalid = bool(one(t), 1, json.decodeInvalid);
               return t.ret((Object) json.decodeInvalid);
+            })
+        .function(
+            "decode_array_with_array_mt",
+            t -> {
+              json.marksArrays = bool(one(t), 1, json.marksArrays);
+              return t.ret((Object) json.marksArrays);
             })
         .function("new", t -> t.ret(fill(LuaLibrary.unnamed(rt), rt)))
         .value("null", NULL)

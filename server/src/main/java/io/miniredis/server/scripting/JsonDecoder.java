@@ -103,6 +103,12 @@ final class JsonDecoder {
   private Object array() {
     descend();
     LuaTable t = new LuaTable(rt);
+    if (cjsonLibrary.marksArrays) {
+      LuaTable meta = new LuaTable(rt);
+      meta.set(CjsonLibrary.ARRAY_MARK, true);
+      meta.freeze();
+      t.metatable(meta);
+    }
     next();
     boolean more = token != Token.T_ARR_END;
     for (int i = 1; more; i++) {

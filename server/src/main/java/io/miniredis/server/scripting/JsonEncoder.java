@@ -99,13 +99,20 @@ final class JsonEncoder {
     if (depth > cjsonLibrary.encodeDepth || depth > 1000) {
       throw LuaError.of("Cannot serialise, excessive nesting (" + depth + ")");
     }
-    int length = arrayLength(t);
+    boolean marked = isMarkedAsArray(t);
+    int length = marked ? t.length() : arrayLength(t);
     rt.charge(8);
-    if (length > 0) {
+    if (marked || length > 0) {
       array(t, length, depth);
     } else {
       object(t, depth);
     }
+  }
+
+  private static boolean isMarkedAsArray(LuaTable t) {
+    LuaTable meta = t.metatable();
+    Object mark = meta == null ? NIL : meta.get(CjsonLibrary.ARRAY_MARK);
+    return mark != NIL && !mark.equals(false);
   }
 
   private int arrayLength(LuaTable t) {

@@ -208,7 +208,7 @@ class ConfigUpdateTest {
             + "|Error in hard, soft or soft_seconds setting in buffer limit configuration.",
         "client-output-buffer-limit|normal 1 2 -1"
             + "|Error in hard, soft or soft_seconds setting in buffer limit configuration.",
-        "notify-keyspace-events|Q|Invalid event class character. Use 'Ag$lshzxeKEtmdnoca'.",
+        "notify-keyspace-events|Q|Invalid event class character. Use 'Ag$lshzxeKEtmdnocaSTIV'.",
         "bind|1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17|Too many bind addresses specified.",
         "oom-score-adj-values|1 2|wrong number of arguments",
         "oom-score-adj-values|1 2 x"

@@ -5,6 +5,7 @@ import io.miniredis.server.command.shared.ExpiringElement;
 import io.miniredis.server.command.shared.StatePropagation;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.keyspace.Subkeys;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.hash.HashValue;
@@ -30,18 +31,20 @@ final class HGetDel implements Command {
     HashValue hash = call.find(1, HashValue.TYPE);
     int first = ElementsArgument.parseRest(call, ExpiringElement.FIELD);
     Slice value = call.scratch();
+    Subkeys subkeys = call.subkeys();
     boolean removed = false;
     call.reply().array(call.argc() - first);
     for (int i = first; i < call.argc(); i++) {
       if (hash != null && hash.get(call.arg(i), call.now(), value)) {
         call.reply(value);
         removed |= hash.remove(call.arg(i));
+        subkeys.add(call.arg(i));
       } else {
         call.reply().nil();
       }
     }
     if (removed) {
-      call.changed(1, ExpiringElement.FIELD.removed);
+      call.changed(1, ExpiringElement.FIELD.removed, subkeys);
       StatePropagation.ofFields(call, 1, first, call.argc(), 1);
     }
   }

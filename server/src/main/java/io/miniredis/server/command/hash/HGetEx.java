@@ -6,6 +6,7 @@ import io.miniredis.server.command.shared.ExpiringElement;
 import io.miniredis.server.command.shared.StatePropagation;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.keyspace.Subkeys;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.hash.HashValue;
@@ -38,19 +39,23 @@ final class HGetEx implements Command {
     if (hash != null && options.expiry() != ElementOptions.KEEP) {
       hash.announceExpiries();
     }
+    Subkeys subkeys = call.subkeys();
     boolean changed = false;
     Slice value = call.scratch();
     call.reply().array(fields.end() - fields.first());
     for (int i = fields.first(); i < fields.end(); i++) {
       if (hash != null && hash.get(call.arg(i), call.now(), value)) {
         call.reply(value);
-        changed |= expire(hash, call.arg(i), options.expiry(), call.now());
+        if (expire(hash, call.arg(i), options.expiry(), call.now())) {
+          changed = true;
+          subkeys.add(call.arg(i));
+        }
       } else {
         call.reply().nil();
       }
     }
     if (hash != null && changed) {
-      announce(call, options.expiry());
+      announce(call, options.expiry(), subkeys);
       StatePropagation.ofFields(call, 1, fields.first(), fields.end(), 1);
     } else if (hash != null && options.expiry() != ElementOptions.KEEP) {
       call.resized(1);
@@ -73,13 +78,13 @@ final class HGetEx implements Command {
     return true;
   }
 
-  private static void announce(Call call, long at) {
+  private static void announce(Call call, long at, Subkeys subkeys) {
     if (at == HashValue.NO_EXPIRY) {
-      call.changed(1, ExpiringElement.FIELD.persists);
+      call.changed(1, ExpiringElement.FIELD.persists, subkeys);
     } else if (at <= call.now()) {
-      call.changed(1, ExpiringElement.FIELD.removed);
+      call.changed(1, ExpiringElement.FIELD.removed, subkeys);
     } else {
-      call.changed(1, ExpiringElement.FIELD.expires);
+      call.changed(1, ExpiringElement.FIELD.expires, subkeys);
     }
   }
 }

@@ -6,6 +6,7 @@ import io.miniredis.server.command.shared.ExpiringElement;
 import io.miniredis.server.command.shared.StatePropagation;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.keyspace.Subkeys;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.hash.HashValue;
@@ -43,8 +44,10 @@ final class HSetEx implements Command {
     ElementsArgument fields = options.names();
     long expiry = options.expiry();
     long now = call.now();
+    Subkeys subkeys = call.subkeys();
     hash.announce((fields.end() - fields.first()) / 2);
     for (int i = fields.first(); i < fields.end(); i += 2) {
+      subkeys.add(call.arg(i));
       if (expiry == ElementOptions.KEEP) {
         hash.update(call.arg(i), call.arg(i + 1), now);
       } else {
@@ -57,14 +60,14 @@ final class HSetEx implements Command {
     if (options.expires()) {
       hash.announceExpiries();
     }
-    call.changed(1, HashFieldWriter.EVENT);
+    call.changed(1, HashFieldWriter.EVENT, subkeys);
     if (expiry > now) {
-      call.changed(1, ExpiringElement.FIELD.expires);
+      call.changed(1, ExpiringElement.FIELD.expires, subkeys);
     } else if (options.expires()) {
       for (int i = fields.first(); i < fields.end(); i += 2) {
         hash.remove(call.arg(i));
       }
-      call.changed(1, ExpiringElement.FIELD.removed);
+      call.changed(1, ExpiringElement.FIELD.removed, subkeys);
     }
     StatePropagation.ofFields(call, 1, fields.first(), fields.end(), 2);
     call.reply().integer(1);

@@ -3,6 +3,7 @@ package io.miniredis.server.command.hash;
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.keyspace.Subkeys;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -42,13 +43,15 @@ record HashFieldWriter(boolean counts) implements Command {
     }
     HashValue hash = call.findOrCreate(1, HashValue.TYPE);
     hash.announce(argc / 2 - 1);
+    Subkeys subkeys = call.subkeys();
     int created = 0;
     for (int i = 2; i < argc; i += 2) {
+      subkeys.add(call.arg(i));
       if (hash.set(call.arg(i), call.arg(i + 1), call.now())) {
         created++;
       }
     }
-    call.changed(1, EVENT);
+    call.changed(1, EVENT, subkeys);
     if (counts) {
       call.reply().integer(created);
     } else {

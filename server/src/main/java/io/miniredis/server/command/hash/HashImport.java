@@ -6,6 +6,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.client.HashFieldsets;
 import io.miniredis.server.engine.client.HashFieldsets.Fieldset;
+import io.miniredis.server.engine.keyspace.Subkeys;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -76,6 +77,7 @@ final class HashImport {
     }
     HashValue hash = new HashValue(call.engine().limits());
     hash.announce(count);
+    Subkeys subkeys = call.subkeys();
     Effects effect = null;
     if (call.isFollowed()) {
       call.effect("DEL").add(call.arg(2)).end();
@@ -85,6 +87,7 @@ final class HashImport {
       Slice field = Slice.of(fieldset.fields()[i]);
       Slice value = call.arg(4 + fieldset.positions()[i]);
       hash.add(field, value);
+      subkeys.add(field);
       if (effect != null) {
         effect.add(field).add(value);
       }
@@ -94,7 +97,7 @@ final class HashImport {
     }
     call.put(2, hash);
     StatePropagation.ofProtection(call, 2);
-    call.changed(2, HashFieldWriter.EVENT);
+    call.changed(2, HashFieldWriter.EVENT, subkeys);
     call.reply().simple(SharedReplies.OK);
   }
 

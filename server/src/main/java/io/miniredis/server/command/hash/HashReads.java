@@ -53,7 +53,7 @@ final class HashReads {
         call.effect("HDEL").add(call.arg(1)).add(field).end();
       }
       call.engine().stats().expiredElements.increment();
-      call.changed(1, KeyspaceEvent.FIELDS_EXPIRED);
+      call.changed(1, KeyspaceEvent.FIELDS_EXPIRED, call.subkeys().add(field));
     }
     return false;
   }

@@ -51,7 +51,7 @@ final class HashWrites {
       return;
     }
     hash.set(call.arg(2), call.arg(3), call.now());
-    call.changed(1, HashFieldWriter.EVENT);
+    call.changed(1, HashFieldWriter.EVENT, call.subkeys().add(call.arg(2)));
     call.reply().integer(1);
   }
 
@@ -78,7 +78,7 @@ final class HashWrites {
       throw CommandError.OVERFLOW;
     }
     hash.update(call.arg(2), text.number(sum), call.now());
-    call.changed(1, EVENT);
+    call.changed(1, EVENT, call.subkeys().add(call.arg(2)));
     call.reply().integer(sum);
   }
 
@@ -112,7 +112,7 @@ final class HashWrites {
     }
     byte[] result = sum.toString().getBytes(StandardCharsets.US_ASCII);
     hash.update(call.arg(2), text.wrap(result, 0, result.length), call.now());
-    call.changed(1, HINCRBYFLOAT_EVENT);
+    call.changed(1, HINCRBYFLOAT_EVENT, call.subkeys().add(call.arg(2)));
     StatePropagation.ofField(call, 1, 2);
     call.reply().bulk(result);
   }

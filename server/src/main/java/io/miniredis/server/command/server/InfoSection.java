@@ -23,6 +23,7 @@ enum InfoSection {
   LATENCYSTATS((text, call) -> InfoCommandStats.writeLatencies(text, call.engine())),
   CLUSTER((text, call) -> text.section("Cluster").put("cluster_enabled", 0)),
   KEYSPACE(InfoKeyspace::write),
+  KEYSIZES(InfoKeySizes::write),
   QUEUES((text, call) -> InfoQueues.write(text, call.engine()));
 
   /** Writes a section. */
@@ -30,7 +31,8 @@ enum InfoSection {
     void write(InfoText text, Call call);
   }
 
-  private static final Set<InfoSection> ON_REQUEST = EnumSet.of(COMMANDSTATS, LATENCYSTATS, QUEUES);
+  private static final Set<InfoSection> ON_REQUEST =
+      EnumSet.of(COMMANDSTATS, LATENCYSTATS, KEYSIZES, QUEUES);
 
   private final Writer writer;
 
@@ -48,7 +50,7 @@ enum InfoSection {
       return usual();
     }
     if (word.is("ALL") || word.is("EVERYTHING")) {
-      return EnumSet.allOf(InfoSection.class);
+      return EnumSet.complementOf(EnumSet.of(KEYSIZES)); // too slow for periodic monitoring
     }
     InfoSection one = find(word.toString().toUpperCase(Locale.ROOT));
     return one == null ? Set.of() : Set.of(one);

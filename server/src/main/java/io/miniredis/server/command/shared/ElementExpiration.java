@@ -2,6 +2,7 @@ package io.miniredis.server.command.shared;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.keyspace.Subkeys;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -99,15 +100,19 @@ public record ElementExpiration(ExpiringElement element, boolean fromNow, long u
     }
     elements.announceExpiries();
     boolean passed = at <= call.now();
+    Subkeys subkeys = call.subkeys();
     boolean changed = false;
     call.reply().array(names.end() - names.first());
     for (int i = names.first(); i < names.end(); i++) {
       long result = expire(elements, call.arg(i), at, condition, call.now());
-      changed |= result > 0;
+      if (result > 0) {
+        changed = true;
+        subkeys.add(call.arg(i));
+      }
       call.reply().integer(result);
     }
     if (changed) {
-      call.changed(1, passed ? element.removed : element.expires);
+      call.changed(1, passed ? element.removed : element.expires, subkeys);
       if (element == ExpiringElement.FIELD) {
         StatePropagation.ofFields(call, 1, names.first(), names.end(), 1);
       } else {

@@ -2,6 +2,7 @@ package io.miniredis.server.command.shared;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.keyspace.Subkeys;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.ExpiringCollection;
 
@@ -31,6 +32,7 @@ public record ElementPersist(ExpiringElement element) implements Command {
       ElementsArgument.replyMissing(call, first, call.argc());
       return;
     }
+    Subkeys subkeys = call.subkeys();
     boolean changed = false;
     call.reply().array(call.argc() - first);
     for (int i = first; i < call.argc(); i++) {
@@ -38,11 +40,12 @@ public record ElementPersist(ExpiringElement element) implements Command {
       if (expiry >= 0) {
         elements.expire(call.arg(i), ExpiringCollection.NO_EXPIRY);
         changed = true;
+        subkeys.add(call.arg(i));
       }
       call.reply().integer(expiry < 0 ? expiry : 1);
     }
     if (changed) {
-      call.changed(1, element.persists);
+      call.changed(1, element.persists, subkeys);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.miniredis.server.command.shared;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.keyspace.Subkeys;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.value.Value;
@@ -43,14 +44,16 @@ public record ElementRemoval<V extends Value>(
   @Override
   public void execute(Call call) {
     V value = call.find(1, type);
+    Subkeys subkeys = call.subkeys();
     int removed = 0;
     for (int i = 2; value != null && i < call.argc(); i++) {
       if (removal.remove(value, call.arg(i), call.now())) {
         removed++;
+        subkeys.add(call.arg(i));
       }
     }
     if (removed > 0) {
-      call.changed(1, event);
+      call.changed(1, event, subkeys);
     }
     call.reply().integer(removed);
   }

@@ -57,12 +57,31 @@ public record KeyspaceEventMask(int bits) {
   /** {@code a}: events of arrays. */
   public static final int ARRAY = 1 << 16;
 
+  /** {@code S}: publish event and fields to the key's channel. */
+  public static final int SUBKEYSPACE = 1 << 17;
+
+  /** {@code T}: publish key and fields to the event's channel. */
+  public static final int SUBKEYEVENT = 1 << 18;
+
+  /** {@code I}: publish the event to the channel of each field. */
+  public static final int SUBKEYSPACE_ITEM = 1 << 19;
+
+  /** {@code V}: publish the fields to the channel of event and key. */
+  public static final int SUBKEYSPACE_EVENT = 1 << 20;
+
+  /** All kinds of channels that name fields. */
+  public static final int SUBKEY_CHANNELS =
+      SUBKEYSPACE | SUBKEYEVENT | SUBKEYSPACE_ITEM | SUBKEYSPACE_EVENT;
+
+  /** All kinds of channels. */
+  public static final int CHANNELS = KEYSPACE | KEYEVENT | SUBKEY_CHANNELS;
+
   /** {@code A}: all classes but those of misses, new keys and replaced values. */
   public static final int ALL =
       GENERIC | STRING | LIST | SET | HASH | ZSET | EXPIRED | EVICTED | STREAM | MODULE | ARRAY;
 
   /** The letters, in the order of {@link #MEANINGS}. */
-  private static final String LETTERS = "g$lshzxetdnocaKEm";
+  private static final String LETTERS = "g$lshzxetdanocKEmSTIV";
 
   private static final int[] MEANINGS = {
     GENERIC,
@@ -75,20 +94,24 @@ public record KeyspaceEventMask(int bits) {
     EVICTED,
     STREAM,
     MODULE,
+    ARRAY,
     NEW,
     OVERWRITTEN,
     TYPE_CHANGED,
-    ARRAY,
     KEYSPACE,
     KEYEVENT,
-    KEY_MISS
+    KEY_MISS,
+    SUBKEYSPACE,
+    SUBKEYEVENT,
+    SUBKEYSPACE_ITEM,
+    SUBKEYSPACE_EVENT
   };
 
   public static final KeyspaceEventMask NONE = new KeyspaceEventMask(0);
 
   /** Whether events of this class are published to at least one channel. */
   public boolean has(int eventClass) {
-    return (bits & eventClass) != 0 && (bits & (KEYSPACE | KEYEVENT)) != 0;
+    return (bits & eventClass) != 0 && (bits & CHANNELS) != 0;
   }
 
   static KeyspaceEventMask parse(String letters) {
@@ -97,7 +120,7 @@ public record KeyspaceEventMask(int bits) {
       char letter = letters.charAt(i);
       int place = LETTERS.indexOf(letter);
       if (place < 0 && letter != 'A') {
-        throw new ConfigException("Invalid event class character. Use 'Ag$lshzxeKEtmdnoca'.");
+        throw new ConfigException("Invalid event class character. Use 'Ag$lshzxeKEtmdnocaSTIV'.");
       }
       bits |= letter == 'A' ? ALL : MEANINGS[place];
     }

@@ -25,7 +25,10 @@ public final class SettingTypes {
 
   /** The letters of {@link KeyspaceEventMask}, in any order. */
   public static final SettingType<KeyspaceEventMask> KEYSPACE_EVENTS =
-      type("letters of KEg$lshzxetdmnocaA", KeyspaceEventMask::parse, KeyspaceEventMask::toString);
+      type(
+          "letters of KESTIVg$lshzxetdmnocaA",
+          KeyspaceEventMask::parse,
+          KeyspaceEventMask::toString);
 
   private SettingTypes() {}
 

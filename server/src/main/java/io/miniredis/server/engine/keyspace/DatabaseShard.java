@@ -457,16 +457,21 @@ public final class DatabaseShard {
     KeyEntry entry = (KeyEntry) table.at(token);
     byte[] key = PackedRecord.key(entry.record);
     ValueType<?> type = entry.value.type();
+    Subkeys subkeys = listener.subkeys();
     int n =
         removal.applyAsInt(
-            entry.value, element -> listener.elementExpires(database, key, type, element));
+            entry.value,
+            element -> {
+              subkeys.add(element);
+              listener.elementExpires(database, key, type, element);
+            });
     account(entry, hash); // schedules it again, even if no element was due
     if (n > 0) {
       boolean emptied = entry.value.isEmpty();
       if (emptied) {
         remove(token);
       }
-      listener.elementsExpired(database, key, type, emptied);
+      listener.elementsExpired(database, key, type, emptied, subkeys);
     }
     return n;
   }

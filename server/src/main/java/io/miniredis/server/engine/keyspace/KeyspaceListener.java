@@ -11,7 +11,8 @@ public interface KeyspaceListener {
   void elementExpires(int database, byte[] key, ValueType<?> type, Slice element);
 
   /** Elements of a key have expired; {@code emptied}: the key was deleted with the last one. */
-  void elementsExpired(int database, byte[] key, ValueType<?> type, boolean emptied);
+  void elementsExpired(
+      int database, byte[] key, ValueType<?> type, boolean emptied, Subkeys subkeys);
 
   /**
    * A key was evicted.
@@ -32,4 +33,7 @@ public interface KeyspaceListener {
 
   /** Two databases are about to be swapped. */
   void swapping(int a, int b, long now);
+
+  /** Returns a collector for the elements of a key that expire together. */
+  Subkeys subkeys();
 }

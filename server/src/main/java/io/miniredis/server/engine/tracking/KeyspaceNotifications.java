@@ -1,14 +1,18 @@
 package io.miniredis.server.engine.tracking;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.KeyspaceEventMask;
 import io.miniredis.server.engine.keyspace.ServerConditions;
+import io.miniredis.server.engine.keyspace.Subkeys;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.pubsub.PubSub;
 import io.miniredis.server.value.bytes.Slice;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Publishes keyspace notifications ({@code notify-keyspace-events}): the event's name to the
@@ -30,8 +34,7 @@ public final class KeyspaceNotifications {
   }
 
   private static int bits(KeyspaceEventMask events) {
-    boolean anywhere =
-        (events.bits() & (KeyspaceEventMask.KEYSPACE | KeyspaceEventMask.KEYEVENT)) != 0;
+    boolean anywhere = (events.bits() & KeyspaceEventMask.CHANNELS) != 0;
     return anywhere ? events.bits() : 0;
   }
 
@@ -56,6 +59,43 @@ public final class KeyspaceNotifications {
     if ((wanted & KeyspaceEventMask.KEYEVENT) != 0) {
       pubsub.publish(channel("__keyevent@", database, name), key);
     }
+  }
+
+  /** Returns a collector for the fields of an event. Allocates only if they would be published. */
+  public Subkeys subkeys() {
+    return (wanted & KeyspaceEventMask.SUBKEY_CHANNELS) != 0 && pubsub.isListenedTo()
+        ? new Subkeys()
+        : Subkeys.IGNORED;
+  }
+
+  /** Publishes the subkey notifications of an event. Only hashes have them, as in Redis 8.8. */
+  public void notifySubkeyEvent(Slice key, int database, KeyspaceEvent event, Subkeys subkeys) {
+    if (event.type() != KeyspaceEvent.Type.HASH
+        || !isEnabled(event.type())
+        || subkeys.names().isEmpty()) {
+      return;
+    }
+    // Latin-1 keeps every byte, and lengths in bytes.
+    String name = new String(key.toBytes(), ISO_8859_1);
+    List<String> fields = subkeys.names().stream().map(f -> new String(f, ISO_8859_1)).toList();
+    String list = fields.stream().map(f -> f.length() + ":" + f).collect(Collectors.joining(","));
+    String place = "@" + database + "__:";
+    if ((wanted & KeyspaceEventMask.SUBKEYSPACE) != 0) {
+      publishText("__subkeyspace" + place + name, event.name() + "|" + list);
+    }
+    if ((wanted & KeyspaceEventMask.SUBKEYEVENT) != 0) {
+      publishText("__subkeyevent" + place + event.name(), name.length() + ":" + name + "|" + list);
+    }
+    if ((wanted & KeyspaceEventMask.SUBKEYSPACE_ITEM) != 0 && !name.contains("\n")) {
+      fields.forEach(f -> publishText("__subkeyspaceitem" + place + name + "\n" + f, event.name()));
+    }
+    if ((wanted & KeyspaceEventMask.SUBKEYSPACE_EVENT) != 0) {
+      publishText("__subkeyspaceevent" + place + event.name() + "|" + name, list);
+    }
+  }
+
+  private void publishText(String channel, String message) {
+    pubsub.publish(Slice.of(channel.getBytes(ISO_8859_1)), Slice.of(message.getBytes(ISO_8859_1)));
   }
 
   private static Slice channel(String kind, int database, Slice name) {

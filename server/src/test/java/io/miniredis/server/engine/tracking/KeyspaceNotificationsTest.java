@@ -201,4 +201,15 @@ class KeyspaceNotificationsTest {
         .containsExactly(
             "[:1 +OK]", ">[message '__keyspace@0__:k' del]", ">[message '__keyspace@0__:k' set]");
   }
+
+  @Test
+  void fieldsThatExpireTogetherAreOneSubkeyEvent() {
+    run("HSETEX h PX 10 FIELDS 1 a 1", "HSETEX h PX 20 FIELDS 1 bb 2");
+    want("Sh");
+    listener.send("SUBSCRIBE", "__subkeyspace@0__:h");
+
+    server.advance(Duration.ofSeconds(1));
+
+    assertThat(read(listener)).isEqualTo("[message __subkeyspace@0__:h hexpired|1:a,2:bb]");
+  }
 }
