@@ -474,12 +474,21 @@ public final class Engine {
     return shards.changes();
   }
 
-  /** Propagates every change to this follower from now on; null stops that. */
-  public void follow(ChangeLog.@Nullable Follower follower) {
+  /** Propagates every change to this follower from now on. */
+  public void follow(ChangeLog.Follower follower) {
+    changeFollowers(() -> changeLog.follow(follower));
+  }
+
+  /** Stops propagating changes to this follower. */
+  public void unfollow(ChangeLog.Follower follower) {
+    changeFollowers(() -> changeLog.unfollow(follower));
+  }
+
+  private void changeFollowers(Runnable change) {
     shards.lock(shards.all());
     try {
-      changeLog.follow(follower);
-      conditions.update(ServerConditions.LOGGED, () -> follower != null);
+      change.run();
+      conditions.update(ServerConditions.LOGGED, changeLog::isOn);
     } finally {
       shards.unlock(shards.all());
     }

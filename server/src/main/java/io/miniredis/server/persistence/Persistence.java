@@ -161,9 +161,10 @@ public final class Persistence {
     try {
       if (engine.config().get(Settings.APPENDONLY)) {
         startAppending(aof);
-      } else {
+      } else if (!Backups.of(engine).preload(bases())) {
         loadIfAny(false);
       }
+      Backups.of(engine).enable(disk, jobs, bases());
       engine.config().onChange(Settings.APPENDONLY, this::append);
       misconfGuard.followSettings();
       savesAtEnd = true;
@@ -187,10 +188,11 @@ public final class Persistence {
   }
 
   private void startAppending(AppendOnlyFile aof) throws IOException {
-    boolean exists = aof.exists();
+    boolean preloaded = Backups.of(engine).preload(bases());
+    boolean exists = !preloaded && aof.exists();
     if (exists) {
       aof.load();
-    } else {
+    } else if (!preloaded) {
       loadIfAny(false);
     }
     if (stage.get() == Stage.ENDED) {
@@ -534,6 +536,7 @@ public final class Persistence {
       whole &= aof.failure() == null;
       aof.end();
     }
+    Backups.of(engine).end();
     locks.release();
     return whole;
   }

@@ -17,6 +17,8 @@ final class PersistenceJobs {
     NONE,
     SAVE,
     REWRITE,
+    /** Writes the base of a backup. */
+    BACKUP,
     /** Reloads the dataset. */
     LOAD,
     /** Ends the append-only file. */
@@ -142,6 +144,28 @@ final class PersistenceJobs {
       current.get().done.join();
     }
     return !hasEnded();
+  }
+
+  /**
+   * Waits and reserves as {@link #await(Kind)} does. {@code abort} ends the wait, or cancels the
+   * job.
+   */
+  boolean await(Kind kind, CompletableFuture<?> abort) {
+    while (!hasEnded() && !abort.isDone()) {
+      if (reserve(kind)) {
+        Work work = current.get();
+        var unused =
+            abort.thenRun(
+                () -> {
+                  if (!work.done.isDone()) {
+                    work.cancel();
+                  }
+                });
+        return true;
+      }
+      CompletableFuture.anyOf(current.get().done, abort).join();
+    }
+    return false;
   }
 
   /** Cancels the running job, and then reserves as {@link #await} does. */

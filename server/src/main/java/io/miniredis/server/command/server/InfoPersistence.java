@@ -2,6 +2,7 @@ package io.miniredis.server.command.server;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.keyspace.LoadingState;
+import io.miniredis.server.persistence.Backups;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.persistence.PersistenceInfo;
 import io.miniredis.server.persistence.SnapshotProgress;
@@ -45,6 +46,7 @@ final class InfoPersistence {
         .put("aof_rewrites_consecutive_failures", info.failedRewrites())
         .put("aof_last_write_status", status(info.appendingFailed()))
         .put("aof_last_cow_size", snapshot.lastBasePeak())
+        .put("backup_in_progress", Backups.of(call.engine()).status().isRunning() ? 1 : 0)
         .zeros("module_fork_in_progress", "module_fork_last_cow_size");
     if (info.isAppending()) {
       text.put("aof_current_size", info.appendedBytes())

@@ -45,6 +45,7 @@ public final class ServerCommands {
         command(Debug.SPEC, new Debug()),
         command(FlushDb.FLUSHALL, new FlushDb(true)),
         command(FlushDb.FLUSHDB, new FlushDb(false)),
+        BackupCommands.all(),
         HotKeysCommands.all(),
         command(Info.SPEC, new Info()),
         command(SaveCommands.BGREWRITEAOF, SaveCommands::rewriteInBackground),

@@ -147,4 +147,23 @@ public interface PersistenceSettings {
   /** Keep append-only files that are no longer needed. */
   Setting<Boolean> AOF_DISABLE_AUTO_GC =
       PERSISTENCE.bool("aof-disable-auto-gc", false).with(HIDDEN, EFFECTIVE);
+
+  /** Directory of the files of BACKUP, inside dir. */
+  Setting<String> BACKUPDIRNAME =
+      PERSISTENCE
+          .text(
+              "backupdirname",
+              "backupdir",
+              "a file name",
+              SettingValidators.fileNameThere("backupdirname"))
+          .with(IMMUTABLE, HIDDEN, EFFECTIVE);
+
+  /** Seconds after which a sealed backup is deleted; 0 is never. */
+  Setting<Integer> BACKUP_SEALED_TTL = PERSISTENCE.count("backup-sealed-ttl", 0).with(EFFECTIVE);
+
+  /** Backup or snapshot to load at the start instead of the data files. */
+  Setting<String> PRELOAD_FILE =
+      PERSISTENCE
+          .text("preload-file", "", "aof:PATH or rdb:PATH", SettingValidators::preloadFile)
+          .with(IMMUTABLE, HIDDEN, EFFECTIVE);
 }

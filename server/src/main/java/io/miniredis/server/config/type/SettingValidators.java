@@ -54,6 +54,13 @@ public final class SettingValidators {
     };
   }
 
+  public static String preloadFile(String source) {
+    if (!source.matches("((aof|rdb):.+)?")) {
+      throw new ConfigException("preload-file must be aof:<path> or rdb:<path>");
+    }
+    return source;
+  }
+
   public static String hostname(String name) {
     if (name.length() >= 256) {
       throw new ConfigException("Hostnames must be less than 256 characters");

@@ -1,8 +1,9 @@
 package io.miniredis.server.engine.changelog;
 
 import io.miniredis.server.value.bytes.Slice;
+import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,29 +42,45 @@ public final class ChangeLog {
 
   private final ReentrantLock lock = new ReentrantLock();
   private final ThreadLocal<Effects> units = ThreadLocal.withInitial(Effects::new);
-  private volatile @Nullable Follower follower; // changes while all shards are locked
+  private volatile List<Follower> followers = List.of(); // replaced while all shards are locked
+  private volatile boolean on;
   private int selected = NONE;
 
   /** Whether there is a follower; asked with a shard locked. */
   public boolean isOn() {
-    return follower != null;
+    return on;
   }
 
-  /** Sets the follower, or removes it if null. The caller has all shards locked. */
-  public void follow(@Nullable Follower next) {
+  /** Adds a follower. The caller has all shards locked. */
+  public void follow(Follower follower) {
+    replace(Stream.concat(followers.stream(), Stream.of(follower)).toList());
+  }
+
+  /** Removes a follower. The caller has all shards locked. */
+  public void unfollow(Follower follower) {
+    replace(followers.stream().filter(other -> !other.equals(follower)).toList());
+  }
+
+  private void replace(List<Follower> next) {
     lock.lock();
     try {
-      follower = next;
+      followers = next;
+      on = !next.isEmpty();
       selected = NONE;
     } finally {
       lock.unlock();
     }
   }
 
-  /** Whether commands that write are to wait until the follower has caught up. */
+  /** Whether commands that write are to wait until a follower has caught up. */
   public boolean isOverloaded() {
-    Follower f = follower;
-    return f != null && f.isOverloaded();
+    List<Follower> all = followers;
+    for (int i = 0; i < all.size(); i++) {
+      if (all.get(i).isOverloaded()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Makes the next unit begin with SELECT: a new file starts with it. */
@@ -94,10 +111,7 @@ public final class ChangeLog {
     }
     lock.lock();
     try {
-      Follower f = follower;
-      if (f != null) {
-        propagate(unit, f);
-      }
+      propagate(unit, followers);
     } finally {
       lock.unlock();
       unit.clear();
@@ -114,20 +128,22 @@ public final class ChangeLog {
     }
   }
 
-  private void propagate(Effects unit, Follower f) {
-    boolean whole = unit.isWhole();
+  private void propagate(Effects unit, List<Follower> all) {
+    int served = 0;
     try {
-      if (whole) {
+      if (unit.isWhole()) {
         int from = unit.complete(selected != unit.firstDatabase());
-        f.append(unit.bytes(), from, unit.length() - from);
         selected = unit.lastDatabase();
+        for (; served < all.size(); served++) {
+          all.get(served).append(unit.bytes(), from, unit.length() - from);
+        }
       }
     } catch (RuntimeException | OutOfMemoryError e) {
       LOG.error("A change cannot be logged", e);
-      whole = false;
+      selected = NONE;
     }
-    if (!whole) {
-      f.missed();
+    for (int i = served; i < all.size(); i++) {
+      all.get(i).missed();
     }
   }
 }

@@ -103,7 +103,7 @@ final class AofFiles {
     return directory.resolve("temp-" + name + "-" + purpose);
   }
 
-  private Path manifestFile() {
+  Path manifestFile() {
     return directory.resolve(name + ".manifest");
   }
 

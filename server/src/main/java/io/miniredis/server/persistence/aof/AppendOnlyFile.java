@@ -322,7 +322,7 @@ public final class AppendOnlyFile {
   private void stop() {
     AofWriter current = writer;
     if (current != null) {
-      engine.follow(null);
+      engine.unfollow(current);
       current.close();
       lastPosition = current.position();
       timesLateBefore += current.timesLate();
