@@ -7,6 +7,7 @@ import io.miniredis.server.persistence.rdb.RdbOutput;
 import io.miniredis.server.persistence.rdb.RdbVisitor;
 import io.miniredis.server.persistence.rdb.RdbWriter;
 import io.miniredis.server.value.Value;
+import io.miniredis.server.value.array.ArrayValue;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.string.StringValue;
 import io.miniredis.server.value.table.CopyOnWriteMark;
@@ -19,13 +20,18 @@ final class SnapshotBuffer implements Snapshot.Images {
   private static final long LARGE_BYTES = 256 * 1024;
 
   private final Engine engine;
+  private final Runnable onArray;
   private final RdbOutput out;
   private final RdbWriter writer;
   private final boolean includesIdleTime;
   private final boolean includesFrequency;
   private long keys;
 
-  SnapshotBuffer(Engine engine) {
+  /**
+   * @param onArray runs for each array, which older versions of Redis cannot read
+   */
+  SnapshotBuffer(Engine engine, Runnable onArray) {
+    this.onArray = onArray;
     this.engine = engine;
     out = new RdbOutput(engine.config().get(Settings.RDBCOMPRESSION));
     writer = new RdbWriter(out);
@@ -44,6 +50,12 @@ final class SnapshotBuffer implements Snapshot.Images {
     return n;
   }
 
+  private void noteType(@Nullable Value value) {
+    if (value instanceof ArrayValue) {
+      onArray.run();
+    }
+  }
+
   private long ifIncluded(long idleSeconds) {
     return includesIdleTime ? idleSeconds : RdbVisitor.UNKNOWN;
   }
@@ -55,6 +67,7 @@ final class SnapshotBuffer implements Snapshot.Images {
   @Override
   public void add(
       Slice key, @Nullable Value value, Slice text, long expiry, long idleSeconds, int frequency) {
+    noteType(value);
     writer.writeKey(key, value, text, expiry, ifIncluded(idleSeconds), ifIncluded(frequency));
     keys++;
   }
@@ -65,6 +78,7 @@ final class SnapshotBuffer implements Snapshot.Images {
     if ((value == null ? text.length() : value.bytes()) < LARGE_BYTES) {
       return null;
     }
+    noteType(value);
     long idle = ifIncluded(idleSeconds);
     int uses = ifIncluded(frequency);
     if (value == null || value instanceof StringValue) {
@@ -76,10 +90,12 @@ final class SnapshotBuffer implements Snapshot.Images {
     if (shared != null) {
       return new SharedValueImage(key, shared, new byte[0], expiry, idle, uses, copyOnWriteMark);
     }
-    SnapshotBuffer some = new SnapshotBuffer(engine);
+    SnapshotBuffer some = new SnapshotBuffer(engine, onArray);
     SnapshotIterator walk = some.writer.beginKey(key, value, expiry, idle, uses);
     some.keys = 1;
-    return walk == null ? null : new IncrementalValueImage(some, new SnapshotBuffer(engine), walk);
+    return walk == null
+        ? null
+        : new IncrementalValueImage(some, new SnapshotBuffer(engine, onArray), walk);
   }
 
   @Override

@@ -16,9 +16,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Writes a point-in-time snapshot while the server runs. */
 final class SnapshotFile implements AppendOnlyFile.Base {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotFile.class);
   private static final long FORCED_BYTES = 32L << 20;
   private static final int MILLIS = 1000;
   private static final int NONE = -1;
@@ -38,6 +42,7 @@ final class SnapshotFile implements AppendOnlyFile.Base {
   private List<List<byte[]>> protectedKeys = List.of(); // of each database
   private long changes;
 
+  private volatile boolean hasArrays;
   private long checksum;
   private long unforced;
   private int database = NONE;
@@ -55,7 +60,7 @@ final class SnapshotFile implements AppendOnlyFile.Base {
     long begin = engine.clock().nanos();
     snapshot =
         engine.snapshot(
-            () -> new SnapshotBuffer(engine),
+            () -> new SnapshotBuffer(engine, () -> hasArrays = true),
             () -> {
               version = version(engine.dataset());
               this.functions = functionStore.sources();
@@ -119,6 +124,23 @@ final class SnapshotFile implements AppendOnlyFile.Base {
     out.writeLongLe(hasChecksum ? checksum : 0);
     out.drain(target::add);
     file.force();
+    String reader = oldestReader();
+    if (reader != null) {
+      LOG.info("To load this snapshot elsewhere, {}", reader);
+    }
+  }
+
+  /** The Redis that the written file needs, and why; null if 7.0 knows all its Redis types. */
+  @Nullable String oldestReader() {
+    if (version == RdbOpcodes.VERSION_OF_MEMBER_EXPIRY) {
+      return "use Redis 8.12 or newer: it has sets with expiring members";
+    }
+    if (hasArrays) {
+      return "use Redis 8.8 or newer: it has arrays";
+    }
+    return version == RdbOpcodes.VERSION_OF_FIELD_EXPIRY
+        ? "use Redis 7.4 or newer: it has hashes with expiring fields"
+        : null;
   }
 
   /** Writes the serialized keys to the file, in the order in which they arrive. */

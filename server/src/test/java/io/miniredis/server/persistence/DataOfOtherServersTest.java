@@ -123,4 +123,14 @@ class DataOfOtherServersTest {
     TestClient client = start("rdb-skip-unsupported-keys", "yes");
     assertThat(client.send("MGET", "before", "vectors", "key")).isEqualTo("[1 nil v]");
   }
+
+  @Test
+  void changesOfCompressedBitmapsAreReplayedOnStrings() throws IOException {
+    Files.writeString(
+        directory.resolve("appendonly.aof"),
+        TestClient.encode("BITCONVERT", "a")
+            + TestClient.encode("SETBIT", "a", "1", "1")
+            + TestClient.encode("BITROAROP", "NOT", "b", "a"));
+    assertThat(start("appendonly", "yes").send("BITCOUNT", "b")).isEqualTo(":7");
+  }
 }

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * the DELs. Gates do not apply, and no blocked client is served.
  */
 public final class CommandReplay {
+  private static final byte[] BITOP = "BITOP".getBytes(StandardCharsets.US_ASCII);
+
   private final Engine engine;
   private final CommandDispatcher dispatcher;
   private final Session session;
@@ -57,6 +59,13 @@ public final class CommandReplay {
     CommandTable subcommands = row == null ? null : row.subcommands();
     if (subcommands != null && argc > 1) {
       row = subcommands.find(buffer, offsets[1], lengths[1]);
+    }
+    // Redis 8.12 logs these two for its compressed bitmaps, which are strings here.
+    if (row == null && call.argIs(0, "BITCONVERT")) {
+      return null;
+    }
+    if (row == null && call.argIs(0, "BITROAROP")) {
+      row = engine.commands().findOriginal(BITOP, 0, BITOP.length);
     }
     if (row == null) {
       return "Unknown command '" + call.arg(0) + "' reading the append only file";

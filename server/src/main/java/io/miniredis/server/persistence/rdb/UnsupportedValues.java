@@ -11,11 +11,6 @@ final class UnsupportedValues {
   static RdbException skip(int type, RdbInput in) throws IOException {
     long offset = in.offset();
     return switch (type) {
-      case RdbType.BITMAP -> {
-        in.readLength();
-        in.readString(new Slice());
-        yield new UnsupportedValueException(offset, "a compressed bitmap (Redis 8.12)");
-      }
       case RdbType.RATE_LIMIT -> {
         in.readLength();
         yield new UnsupportedValueException(offset, "a rate limiter (Redis 8.12)");
