@@ -86,4 +86,25 @@ public interface EncodingSettings {
   /** Elements below which a part of an array is stored with their indexes again. */
   Setting<Integer> ARRAY_SPARSE_KMIN =
       ENCODING.integer("array-sparse-kmin", 5, 0, Integer.MAX_VALUE);
+
+  /** Minimum fields of a hash that shares its field names (Redis 8.10). */
+  Setting<Integer> HASH_MIN_TEMPLATE_ENTRIES = ENCODING.count("hash-min-template-entries", 0);
+
+  /** Maximum fields of a hash that shares its field names (Redis 8.10). */
+  Setting<Integer> HASH_MAX_TEMPLATE_ENTRIES = ENCODING.count("hash-max-template-entries", 0);
+
+  /** Minimum fields of a loaded hash that shares its field names (Redis 8.10). */
+  Setting<Integer> HASH_RDB_LOAD_MIN_TEMPLATE_ENTRIES =
+      ENCODING.count("hash-rdb-load-min-template-entries", 0);
+
+  /** Maximum fields of a loaded hash that shares its field names (Redis 8.10). */
+  Setting<Integer> HASH_RDB_LOAD_MAX_TEMPLATE_ENTRIES =
+      ENCODING.count("hash-rdb-load-max-template-entries", 0);
+
+  /** Minimum loaded hashes that share the same field names (Redis 8.10). */
+  Setting<Integer> HASH_RDB_LOAD_TEMPLATE_DISASSEMBLY_THRESHOLD =
+      ENCODING.count("hash-rdb-load-template-disassembly-threshold", 0);
+
+  /** Compress new bitmaps (Redis 8.12); here they are strings. */
+  Setting<Boolean> BITMAP_DEFAULT_ROARING = ENCODING.bool("bitmap-default-roaring", false);
 }

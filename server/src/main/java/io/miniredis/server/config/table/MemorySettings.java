@@ -82,4 +82,7 @@ public interface MemorySettings {
 
   /** Background thread of jemalloc, which this server does not use. */
   Setting<Boolean> JEMALLOC_BG_THREAD = MEMORY.bool("jemalloc-bg-thread", true);
+
+  /** Microseconds of one step of defragmentation (Valkey). */
+  Setting<Integer> ACTIVE_DEFRAG_CYCLE_US = MEMORY.count("active-defrag-cycle-us", 500);
 }

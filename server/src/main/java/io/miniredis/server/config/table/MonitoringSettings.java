@@ -126,4 +126,7 @@ public interface MonitoringSettings {
       OBSERVING
           .row("notify-keyspace-events", SettingTypes.KEYSPACE_EVENTS, KeyspaceEventMask.NONE)
           .with(EFFECTIVE);
+
+  /** Format of times in the log (Valkey). */
+  Setting<String> LOG_TIMESTAMP_FORMAT = OBSERVING.text("log-timestamp-format", "legacy");
 }

@@ -102,4 +102,10 @@ public interface NetworkSettings {
   /** Whether I/O threads also read; the event loops of this server always do. */
   Setting<Boolean> IO_THREADS_DO_READS =
       NETWORK.bool("io-threads-do-reads", false).with(IMMUTABLE, HIDDEN);
+
+  /** Commands whose keys are prefetched together (Valkey). */
+  Setting<Integer> PREFETCH_BATCH_MAX_SIZE = NETWORK.count("prefetch-batch-max-size", 16);
+
+  /** Group of the Unix socket (Valkey). */
+  Setting<String> UNIXSOCKETGROUP = NETWORK.text("unixsocketgroup", "");
 }

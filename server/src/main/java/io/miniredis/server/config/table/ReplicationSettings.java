@@ -24,10 +24,10 @@ public interface ReplicationSettings {
           .with(IMMUTABLE);
 
   /** Password for the master. */
-  Setting<String> MASTERAUTH = REPLICATION.text("masterauth", "").with(SECRET);
+  Setting<String> MASTERAUTH = REPLICATION.text("masterauth", "").alias("primaryauth").with(SECRET);
 
   /** User name for the master. */
-  Setting<String> MASTERUSER = REPLICATION.text("masteruser", "").with(SECRET);
+  Setting<String> MASTERUSER = REPLICATION.text("masteruser", "").alias("primaryuser").with(SECRET);
 
   /** Serve clients while the link to the master is down. */
   Setting<Boolean> REPLICA_SERVE_STALE_DATA =
@@ -117,4 +117,8 @@ public interface ReplicationSettings {
   Setting<String> PROPAGATION_ERROR_BEHAVIOR =
       REPLICATION.choice(
           "propagation-error-behavior", "ignore", "ignore", "panic", "panic-on-replicas");
+
+  /** Send the snapshot to replicas on a second connection (Valkey). */
+  Setting<Boolean> DUAL_CHANNEL_REPLICATION_ENABLED =
+      REPLICATION.bool("dual-channel-replication-enabled", false);
 }

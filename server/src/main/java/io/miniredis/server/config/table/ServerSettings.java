@@ -123,4 +123,14 @@ public interface ServerSettings {
         new StringListType(description, SettingValidators::shutdownOptions),
         List.of("default"));
   }
+
+  /** Zone that the server reports to clients (Valkey). */
+  Setting<String> AVAILABILITY_ZONE = SERVER.text("availability-zone", "");
+
+  /** Report the name Redis, as this server always does (Valkey). */
+  Setting<Boolean> EXTENDED_REDIS_COMPATIBILITY =
+      SERVER.bool("extended-redis-compatibility", false);
+
+  /** Whether to try snapshots of unknown versions (Valkey). */
+  Setting<String> RDB_VERSION_CHECK = SERVER.text("rdb-version-check", "strict");
 }

@@ -80,4 +80,10 @@ public interface TlsSettings {
   /** Seconds until a cached TLS session expires. */
   Setting<Integer> TLS_SESSION_CACHE_TIMEOUT =
       TLS.count("tls-session-cache-timeout", 300).with(EFFECTIVE);
+
+  /** Groups of the key exchange (Redis 8.12); the JVM takes them from jdk.tls.namedGroups. */
+  Setting<String> TLS_GROUPS = TLS.text("tls-groups", "");
+
+  /** Seconds between reloads of the certificates (Valkey). */
+  Setting<Integer> TLS_AUTO_RELOAD_INTERVAL = TLS.count("tls-auto-reload-interval", 0);
 }

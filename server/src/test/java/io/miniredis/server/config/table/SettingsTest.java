@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The table is complete, and every type can parse its own output. */
 class SettingsTest {
-  /** Missing in CONFIG GET * of Redis 7.0: new in 7.2 to 8.8, or our own. */
+  /** Missing in CONFIG GET * of Redis 7.0: new in 7.2 to 8.12, Valkey's, or our own. */
   private static final Set<String> LATER =
       Set.of(
           "aof-load-corrupt-tail-max-size",
@@ -43,6 +43,24 @@ class SettingsTest {
           "cluster-slot-migration-handoff-max-lag-bytes",
           "cluster-slot-migration-write-pause-timeout",
           "cluster-slot-stats-enabled",
+          "active-defrag-cycle-us",
+          "availability-zone",
+          "bitmap-default-roaring",
+          "dual-channel-replication-enabled",
+          "extended-redis-compatibility",
+          "hash-max-template-entries",
+          "hash-min-template-entries",
+          "hash-rdb-load-max-template-entries",
+          "hash-rdb-load-min-template-entries",
+          "hash-rdb-load-template-disassembly-threshold",
+          "log-timestamp-format",
+          "prefetch-batch-max-size",
+          "primaryauth",
+          "primaryuser",
+          "rdb-version-check",
+          "tls-auto-reload-interval",
+          "tls-groups",
+          "unixsocketgroup",
           "key-memory-histograms",
           "lookahead",
           "off-cpu-tracking",
