@@ -18,8 +18,8 @@ RUN "$JAVA_HOME/bin/jlink" --output /runtime --compress zip-6 --strip-java-debug
     --no-header-files --no-man-pages \
     --add-modules java.base,java.logging,java.management,java.naming,jdk.httpserver,jdk.management,jdk.net,jdk.unsupported
 
-FROM debian:bookworm-slim AS root
-RUN apt-get update -qq && apt-get install -y -qq --no-install-recommends busybox-static redis-tools >/dev/null
+FROM debian:trixie-slim AS root
+RUN apt-get update -qq && apt-get install -y -qq --no-install-recommends busybox-static valkey-tools >/dev/null
 COPY --from=runtime /runtime /opt/java
 COPY --from=build /src/server/target/mini-redis.jar /opt/mini-redis/
 COPY bin/mini-redis bin/java-home docker/docker-entrypoint.sh docker/healthcheck /opt/mini-redis/bin/
@@ -27,7 +27,7 @@ COPY docker/rootfs /
 # The start-up cache belongs to this runtime and to this jar at this path, so it is made here.
 RUN JAVA_HOME=/opt/java /opt/mini-redis/bin/mini-redis --prepare \
     && chmod -R a+rX /opt \
-    && /rootfs /root-of-image /opt/java /bin/bash /bin/busybox /usr/bin/setpriv /usr/bin/redis-cli /usr/bin/redis-benchmark
+    && /rootfs /root-of-image /opt/java /bin/bash /bin/busybox /usr/bin/setpriv /usr/bin/valkey-cli /usr/bin/valkey-benchmark
 
 FROM scratch
 COPY --from=root /root-of-image /

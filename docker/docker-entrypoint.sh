@@ -14,6 +14,8 @@ esac
 
 case $1 in
   redis-server | valkey-server | mini-redis | redis-stack-server)
+    # shellcheck disable=SC2086  # the flags are separate words, as in Valkey's image
+    set -- "$@" ${VALKEY_EXTRA_FLAGS-}
     # Without the capability to change the user (cap_drop: ALL), the server stays root.
     if [ "$UID" = 0 ] && $as_redis true 2>/dev/null; then
       find . \! -user 999 -exec chown 999:999 '{}' +

@@ -1,6 +1,7 @@
 package io.miniredis.it.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.model.Bind;
@@ -12,17 +13,24 @@ import io.miniredis.it.TestRequirements;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.images.builder.ImageFromDockerfile;
+import org.yaml.snakeyaml.Yaml;
 import redis.clients.jedis.Jedis;
 
 /**
@@ -31,6 +39,7 @@ import redis.clients.jedis.Jedis;
  */
 class RedisImageReplacementTest {
   private static final Path ROOT = Path.of(System.getProperty("mini-redis.root", "."));
+  private static final Path COMPOSE = ROOT.resolve("integration-tests/src/test/resources/compose");
 
   private static Future<String> image;
 
@@ -49,6 +58,7 @@ class RedisImageReplacementTest {
     return new GenericContainer<>(image)
         .withExposedPorts(6379)
         .withCommand(command)
+        .withCreateContainerCmdModifier(create -> create.withHealthcheck(frequent()))
         .waitingFor(Wait.forHealthcheck().withStartupTimeout(Duration.ofSeconds(60)));
   }
 
@@ -56,28 +66,88 @@ class RedisImageReplacementTest {
     return new Jedis(container.getHost(), container.getMappedPort(6379));
   }
 
+  /** A server is healthy while it still loads. */
+  private static void awaitData(Jedis jedis) {
+    assertTimeoutPreemptively(
+        Duration.ofSeconds(60),
+        () -> {
+          while (jedis.info("persistence").contains("\nloading:1")) {
+            Thread.onSpinWait();
+          }
+        });
+  }
+
   private static HostConfig host(CreateContainerCmd create) {
     return Objects.requireNonNull(create.getHostConfig());
   }
 
-  @Test
-  void aShellStartsTheServerWithAPasswordFromTheEnvironmentAndPipesItsHealthCheck() {
-    try (GenericContainer<?> service =
-        service("sh", "-c", "exec redis-server --requirepass \"$CACHE_PASSWORD\"")) {
-      HealthCheck check =
-          new HealthCheck()
-              .withInterval(1_000_000_000L)
-              .withTest(List.of("CMD-SHELL", "redis-cli -a $CACHE_PASSWORD ping | grep PONG"));
-      service
-          .withEnv("CACHE_PASSWORD", "example")
-          .withCreateContainerCmdModifier(create -> create.withHealthcheck(check))
-          .start();
+  static Stream<Named<Map<String, ?>>> services() throws IOException {
+    Map<String, Map<String, Map<String, ?>>> file =
+        new Yaml().load(Files.readString(COMPOSE.resolve("services.yml")));
+    return Objects.requireNonNull(file.get("services")).entrySet().stream()
+        .map(service -> Named.of(service.getKey(), service.getValue()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("services")
+  void aServiceBecomesHealthyServesOtherMachinesAndSaves(Map<String, ?> definition)
+      throws IOException {
+    for (String name : List.of("cache.conf", "ping.sh", "start.sh")) {
+      Path copy = Files.copy(COMPOSE.resolve(name), directory.resolve(name));
+      Files.setPosixFilePermissions(copy, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+    Map<?, ?> settings = definition.get("x-settings") instanceof Map<?, ?> map ? map : Map.of();
+    try (GenericContainer<?> service = service()) {
+      service.withCreateContainerCmdModifier(create -> apply(definition, create)).start();
 
       try (Jedis jedis = connect(service)) {
-        jedis.auth("example");
-        assertThat(jedis.ping()).isEqualTo("PONG");
+        if (settings.get("requirepass") instanceof String password) {
+          jedis.auth(password);
+        }
+        awaitData(jedis);
+        assertThat(jedis.save()).isEqualTo("OK");
+        Map<Object, Object> actual = Map.copyOf(jedis.configGet("*"));
+        assertThat(actual).containsAllEntriesOf(settings);
       }
     }
+  }
+
+  private void apply(Map<String, ?> definition, CreateContainerCmd create) {
+    create
+        .withCmd(words(definition, "command"))
+        .withEnv(words(definition, "environment"))
+        .withHealthcheck(frequent().withTest(words(definition, "healthcheck")));
+    if (definition.containsKey("entrypoint")) {
+      create.withEntrypoint(words(definition, "entrypoint"));
+    }
+    if (definition.get("user") instanceof String user) {
+      create.withUser(user);
+    }
+    host(create)
+        .withCapDrop(capabilities(words(definition, "cap_drop")))
+        .withCapAdd(capabilities(words(definition, "cap_add")))
+        .withBinds(
+            words(definition, "volumes").stream()
+                .map(v -> Bind.parse(directory + "/" + v))
+                .toList());
+  }
+
+  private static List<String> words(Map<String, ?> definition, String key) {
+    return definition.get(key) instanceof List<?> list
+        ? list.stream().map(String::valueOf).toList()
+        : List.of();
+  }
+
+  private static Capability[] capabilities(List<String> names) {
+    return names.stream().map(Capability::valueOf).toArray(Capability[]::new);
+  }
+
+  /** The image's health check, without its pauses. */
+  private static HealthCheck frequent() {
+    return new HealthCheck()
+        .withInterval(Duration.ofMillis(200).toNanos())
+        .withStartPeriod(Duration.ofMillis(1).toNanos())
+        .withRetries(1000);
   }
 
   @Test
@@ -85,6 +155,9 @@ class RedisImageReplacementTest {
     try (GenericContainer<?> service = service("valkey-server", "--save", "60", "1")) {
       service.start();
 
+      try (Jedis jedis = connect(service)) {
+        awaitData(jedis);
+      }
       for (String program :
           List.of(
               "redis-server --version",
@@ -93,48 +166,13 @@ class RedisImageReplacementTest {
               "valkey-cli ping",
               "redis-cli -n 1 --raw ping",
               "echo ping | redis-cli",
+              "echo v | redis-cli -e -u redis://localhost/2 -x set k",
+              "redis-cli -n 2 --scan --pattern 'k*' | grep k",
+              "redis-cli -t 5 -r 2 -i 0.01 ping",
               "redis-benchmark -n 1 -t ping -q",
               "cd /data && redis-cli save && redis-check-rdb dump.rdb")) {
         var result = service.execInContainer("sh", "-c", program);
         assertThat(result.getExitCode()).as("%s: %s", program, result).isZero();
-      }
-    }
-  }
-
-  @Test
-  void theServerMayBeTheEntryPoint() {
-    try (GenericContainer<?> service = service("--appendonly", "yes")) {
-      service
-          .withCreateContainerCmdModifier(create -> create.withEntrypoint("redis-server"))
-          .start();
-
-      try (Jedis jedis = connect(service)) {
-        assertThat(jedis.configGet("appendonly")).containsEntry("appendonly", "yes");
-      }
-    }
-  }
-
-  @Test
-  void aConfigurationFileWithoutAnAddressLeavesTheServerReachable() throws IOException {
-    Path file = Files.writeString(directory.resolve("redis.conf"), "maxmemory 200mb\n");
-    try (GenericContainer<?> service = service("redis-server", "/etc/redis.conf")) {
-      mount(service, file, "/etc/redis.conf");
-      service.start();
-
-      try (Jedis jedis = connect(service)) {
-        assertThat(jedis.configGet("maxmemory")).containsEntry("maxmemory", "209715200");
-      }
-    }
-  }
-
-  @Test
-  void aMountedDirectoryOfRootBecomesTheServersOwn() {
-    try (GenericContainer<?> service = service()) {
-      mount(service, directory, "/data");
-      service.start();
-
-      try (Jedis jedis = connect(service)) {
-        assertThat(jedis.save()).isEqualTo("OK");
       }
     }
   }
@@ -148,6 +186,7 @@ class RedisImageReplacementTest {
           .start();
 
       try (Jedis jedis = connect(service)) {
+        awaitData(jedis);
         assertThat(jedis.save()).isEqualTo("OK");
       }
     }
