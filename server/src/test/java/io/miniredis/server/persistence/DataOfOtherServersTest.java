@@ -133,4 +133,17 @@ class DataOfOtherServersTest {
             + TestClient.encode("BITROAROP", "NOT", "b", "a"));
     assertThat(start("appendonly", "yes").send("BITCOUNT", "b")).isEqualTo(":7");
   }
+
+  @Test
+  void formsOfXaddThatOnlyRedissLogHasAreReplayed() throws IOException {
+    String id = TestServer.START + "-";
+    Files.writeString(
+        directory.resolve("appendonly.aof"),
+        TestClient.encode("XADD", "s", "IDMP", "p", "m", id + 1, "f", "v")
+            + TestClient.encode("XADD", "s", "IDMP", "p", "m", id + 2, "f", "v")
+            + TestClient.encode("XADD", "s", "MAXLEN", "=", "2", "LIMIT", "9", id + 3, "f", "v"));
+    TestClient client = start("appendonly", "yes");
+    assertThat(client.send("XADD", "s", "IDMP", "p", "m", "*", "f", "v")).isEqualTo(id + 2);
+    assertThat(client.send("XLEN", "s")).isEqualTo(":2");
+  }
 }

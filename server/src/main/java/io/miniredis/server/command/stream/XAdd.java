@@ -69,7 +69,8 @@ final class XAdd implements Command {
       at = behind;
     }
     NewEntryId id = at < argc ? NewEntryId.parse(call.arg(at)) : NewEntryId.AUTOMATIC;
-    if (message != null && id != NewEntryId.AUTOMATIC) {
+    // Redis logs a new message with the id that it got.
+    if (message != null && id != NewEntryId.AUTOMATIC && !call.isReplayed()) {
       throw IdempotentMessage.GIVEN_ID;
     }
     trim.check(call, false);
@@ -86,7 +87,7 @@ final class XAdd implements Command {
     Fields fields = new Fields(call, first);
     if (message != null) {
       message.fill(fields);
-      if (stream != null && isKnown(call, stream, message)) {
+      if (stream != null && id == NewEntryId.AUTOMATIC && isKnown(call, stream, message)) {
         return;
       }
     }
@@ -120,7 +121,11 @@ final class XAdd implements Command {
     StreamValue stream = found == null ? call.findOrCreate(1, StreamValue.TYPE) : found;
     stream.add(id, fields);
     if (message != null) {
-      stream.getOrCreateProducers().add(message.producer(), message.id(), id, call.time());
+      StreamProducers producers = stream.getOrCreateProducers();
+      if (call.isReplayed()) {
+        producers.forget(message.producer(), message.id()); // it had expired when it came again
+      }
+      producers.add(message.producer(), message.id(), id, call.time());
     }
     call.changed(1, EVENT);
     new StreamEntryReply(call).id(id);

@@ -105,7 +105,10 @@ final class XTrimOptions {
       throw NO_STRATEGY;
     }
     if (limit != NONE && !approximate) {
-      throw LIMIT_OF_EXACT;
+      if (!call.isReplayed()) {
+        throw LIMIT_OF_EXACT;
+      }
+      limit = 0; // Redis logs an approximate trim as an exact one, and leaves its LIMIT in
     }
     if (limit == NONE) {
       limit = approximate ? defaultLimit(call.engine().limits().streamNodeMaxEntries) : 0;
