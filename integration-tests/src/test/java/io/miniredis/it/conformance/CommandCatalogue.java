@@ -41,6 +41,11 @@ final class CommandCatalogue {
     return Stream.of(redis74(), newer(), own()).flatMap(List::stream).toList();
   }
 
+  /** Name, group and version of the commands of Redis 8.12 that our server does not know. */
+  static List<String> missing() {
+    return rows("/commands-missing.tsv");
+  }
+
   /** Commands that exist in no Redis. */
   static List<String> own() {
     return rows("/commands-own.tsv");

@@ -34,7 +34,13 @@ final class CompatibilityDoc {
           new Section("connection", "Connections"),
           new Section("server", "Server"),
           new Section("scripting", "Scripts and functions"),
-          new Section("cluster", "Cluster"));
+          new Section("cluster", "Cluster"),
+          new Section("vectorset", "Vector sets"),
+          new Section("json", "JSON"),
+          new Section("search", "Search"),
+          new Section("timeseries", "Time series"),
+          new Section("probabilistic", "Probabilistic types"),
+          new Section("internal", "Internal commands"));
 
   private static final String WORKS = "works";
   private static final String NOT_YET = "not yet";
@@ -78,16 +84,17 @@ final class CompatibilityDoc {
   }
 
   private String head() {
-    List<Row> redis74 = CommandCatalogue.redis74().stream().map(Row::of).toList();
+    List<Row> own = CommandCatalogue.own().stream().map(Row::of).toList();
+    List<Row> redis = rows().filter(row -> !own.contains(row)).toList();
     return """
     # Compatibility
 
-    This page lists which commands work, and how they differ from Redis. The server reports itself as Redis 7.4.
-    Of the %d commands and subcommands of Redis 7.4, %d work. The tables also contain commands of newer versions, and those of
+    This page lists which commands work, and how they differ from Redis. The server reports itself as Redis 8.8.
+    Of the %d commands and subcommands of Redis 8.12 and its built-in modules, %d work. The tables also contain commands of Valkey, and those of
     [queues](queue.md), which Redis does not have.
 
     - **works**: with all options, errors and edge cases. [Test cases](../integration-tests/src/test/resources/conformance/README.md)
-      and random command sequences compare the replies byte for byte with a real redis-server. Commands newer than Redis 8.0 follow its documentation.
+      and random command sequences compare the replies byte for byte with a real Redis 8.8. Newer commands follow its documentation.
     - **not yet**: an unknown command, or one that only replies with an error.
     - **will not**: an intended omission, with the reason.
 
@@ -102,8 +109,8 @@ final class CompatibilityDoc {
     | --- | --- | --- | --- |
     """
         .formatted(
-            redis74.size(),
-            redis74.stream().filter(in(WORKS)).count(),
+            redis.size(),
+            redis.stream().filter(in(WORKS)).count(),
             CompatibilityDocTest.COMMAND,
             notes("*").map(note -> "- " + note.text() + "\n").collect(Collectors.joining()));
   }
@@ -177,6 +184,8 @@ final class CompatibilityDoc {
 
   /** All commands, by name. */
   private static Stream<Row> rows() {
-    return CommandCatalogue.rows().stream().map(Row::of).sorted(Comparator.comparing(Row::name));
+    return Stream.concat(CommandCatalogue.rows().stream(), CommandCatalogue.missing().stream())
+        .map(Row::of)
+        .sorted(Comparator.comparing(Row::name));
   }
 }

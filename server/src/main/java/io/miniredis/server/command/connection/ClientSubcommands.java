@@ -37,6 +37,11 @@ final class ClientSubcommands {
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.STALE)
           .tips("nondeterministic_output")
           .docs("6.2.0", "O(1)", "Describes the connection.");
+  static final CommandSpec CAPA =
+      CommandSpec.connection("CLIENT CAPA", -3, "capability [capability ...]")
+          .flags(
+              CommandFlag.ALLOW_BUSY, CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.STALE)
+          .docs("8.0.0", "O(1)", "Declares capabilities of this client.");
   static final CommandSpec GETREDIR =
       CommandSpec.connection("CLIENT GETREDIR", 2, "")
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.STALE)
@@ -254,5 +259,10 @@ final class ClientSubcommands {
       }
     }
     return text.toString();
+  }
+
+  /** Accepts any capability, as Valkey does. Its only one, {@code redirect}, concerns replicas. */
+  static void declareCapabilities(Call call) {
+    call.reply().simple(SharedReplies.OK);
   }
 }

@@ -60,6 +60,7 @@ public final class ConnectionCommands {
             "Commands about connections.",
             command(ClientTrackingSubcommands.CACHING, ClientTrackingSubcommands::caching),
             command(ClientSubcommands.GETNAME, ClientSubcommands::getName),
+            command(ClientSubcommands.CAPA, ClientSubcommands::declareCapabilities),
             command(ClientSubcommands.GETREDIR, ClientSubcommands::getRedirection),
             help(CommandSpec.connection("CLIENT HELP", 2, ""), "5.0.0"),
             command(ClientSubcommands.ID, ClientSubcommands::id),
