@@ -33,7 +33,7 @@ FROM scratch
 COPY --from=root /root-of-image /
 COPY --from=root /opt /opt
 COPY --from=build /native /usr/lib
-ENV JAVA_HOME=/opt/java PATH=/usr/local/bin:/opt/mini-redis/bin:/opt/java/bin:/bin LANG=C.UTF-8 MALLOC_ARENA_MAX=2
+ENV JAVA_HOME=/opt/java PATH=/usr/local/bin:/opt/mini-redis/bin:/opt/java/bin:/bin LC_ALL=C.UTF-8 MALLOC_ARENA_MAX=2
 # Publishing the port controls the access, so the server accepts all addresses unless a setting says otherwise.
 ENV MINI_REDIS_DEFAULT_BIND="* -::*" MINI_REDIS_DEFAULT_PROTECTED_MODE=no
 WORKDIR /data
