@@ -7,6 +7,7 @@ import io.miniredis.server.value.hash.HashValue;
 import io.miniredis.server.value.set.SetValue;
 import io.miniredis.server.value.sortedset.SortedSetCursor;
 import io.miniredis.server.value.sortedset.SortedSetValue;
+import io.miniredis.server.value.string.StringValue;
 import io.miniredis.server.value.table.PackedRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,10 @@ public final class StatePropagation {
     if (!call.isFollowed()) {
       return;
     }
-    Slice value = call.has(key) ? call.findString(key) : null;
+    Slice value =
+        call.peek(key) instanceof StringValue string
+            ? string.view(new Slice())
+            : call.peekString(key);
     if (value == null) {
       call.effect("DEL").add(call.arg(key)).end();
       return;
@@ -68,7 +72,7 @@ public final class StatePropagation {
       return;
     }
     call.effect("DEL").add(call.arg(key)).end();
-    SortedSetValue set = call.has(key) ? call.find(key, SortedSetValue.TYPE) : null;
+    SortedSetValue set = call.peek(key) instanceof SortedSetValue found ? found : null;
     SortedSetCursor elements = set == null ? null : set.ranks(0, set.size(), false);
     while (elements != null && elements.remaining() > 0) {
       Effects effect = call.effect("ZADD").add(call.arg(key));
@@ -101,7 +105,7 @@ public final class StatePropagation {
     if (!call.isFollowed()) {
       return;
     }
-    HashValue hash = call.has(key) ? call.find(key, HashValue.TYPE) : null;
+    HashValue hash = call.peek(key) instanceof HashValue found ? found : null;
     Slice value = call.scratch();
     Slice name = call.arg(key);
     if (hash == null || !hash.get(call.arg(field), call.now(), value)) {
@@ -132,7 +136,7 @@ public final class StatePropagation {
     if (!call.isFollowed()) {
       return;
     }
-    SetValue set = call.has(key) ? call.find(key, SetValue.TYPE) : null;
+    SetValue set = call.peek(key) instanceof SetValue found ? found : null;
     boolean removed = at <= call.now();
     long wanted = removed ? SetValue.NO_ELEMENT : at;
     Effects effect = call.effect(removed ? "SREM" : "SADDEX").add(call.arg(key));
