@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Locks the files that this server writes: the snapshot, whose path can change, and the directory
- * of the append-only file, which stays the same. Servers may share a directory, but no such file.
+ * Locks the files that this server writes: the snapshot, whose path can change, and the append-only
+ * file, which stays the same. Servers may share a directory, but no such file.
  */
 final class DataFileLocks {
   private static final Logger LOG = LoggerFactory.getLogger(DataFileLocks.class);
@@ -48,12 +48,19 @@ final class DataFileLocks {
    * @throws IOException if another server uses a file; the one-line message contains it
    */
   void begin() throws IOException {
-    appendOnly = directory().resolve(config.get(Settings.APPENDDIRNAME));
+    appendOnly = directory().resolve(appendOnlyName());
     lockConfiguredFiles();
     config.onChange(Settings.DIR, directory -> follow());
     config.onChange(Settings.DBFILENAME, name -> follow());
     config.onChange(Settings.SAVE, points -> follow());
     config.onChange(Settings.APPENDONLY, on -> follow());
+  }
+
+  /** The name of the lock. Append-only files of different names may share their directory. */
+  private String appendOnlyName() {
+    String file = config.get(Settings.APPENDFILENAME);
+    return config.get(Settings.APPENDDIRNAME)
+        + (file.equals(Settings.APPENDFILENAME.defaultValue()) ? "" : "-" + file);
   }
 
   private void lockConfiguredFiles() throws IOException {

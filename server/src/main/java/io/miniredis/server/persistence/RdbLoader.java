@@ -14,10 +14,8 @@ import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +27,6 @@ final class RdbLoader implements RdbVisitor {
   private static final Logger LOG = LoggerFactory.getLogger(RdbLoader.class);
   private static final int SHORTEST_KEY = 4; // bytes
   private static final int KEYS_A_LOOK = 1 << 10;
-  private static final long NANOS_A_MICRO = 1000;
   private static final long EMPTY_KEYS_LOGGED = 10;
 
   private final Engine engine;
@@ -39,6 +36,7 @@ final class RdbLoader implements RdbVisitor {
   private final Dataset.KeyLoader keys;
   private final int databases;
   private final long now;
+  private final KeyDelay delay;
   private final Set<String> skipped = new HashSet<>();
   private int database;
   private long loaded;
@@ -52,6 +50,7 @@ final class RdbLoader implements RdbVisitor {
     this.in = in;
     keys = engine.dataset().loader();
     databases = engine.dataset().databases();
+    delay = new KeyDelay(engine.config(), Settings.KEY_LOAD_DELAY, () -> false);
     now = engine.clock().millis();
   }
 
@@ -187,7 +186,7 @@ final class RdbLoader implements RdbVisitor {
       throw in.corrupt("the key " + KeyFormatter.of(key) + " is in the file twice");
     }
     loaded++;
-    delay();
+    delay.sleep(loaded);
     if (loaded % KEYS_A_LOOK == 0) {
       engine.loading().progress(in.offset());
     }
@@ -197,22 +196,6 @@ final class RdbLoader implements RdbVisitor {
   public void protectedKey(int number, Slice key) {
     if (number < databases) {
       keys.protect(number, key);
-    }
-  }
-
-  /**
-   * Sleeps as {@code key-load-delay} demands: microseconds per key, or if negative, one microsecond
-   * per that many keys.
-   */
-  private void delay() throws InterruptedIOException {
-    int delay = engine.config().integer(Settings.KEY_LOAD_DELAY);
-    if (delay > 0 || (delay < 0 && loaded % -(long) delay == 0)) {
-      try {
-        Thread.sleep(Duration.ofNanos(Math.max(1, delay) * NANOS_A_MICRO));
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new InterruptedIOException("interrupted while loading");
-      }
     }
   }
 

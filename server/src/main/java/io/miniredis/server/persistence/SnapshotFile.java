@@ -124,6 +124,8 @@ final class SnapshotFile implements AppendOnlyFile.Base {
   /** Writes the serialized keys to the file, in the order in which they arrive. */
   private final class ToFile implements Snapshot.Sink<SnapshotBuffer> {
     private final Disk.Appender file;
+    private final KeyDelay delay =
+        new KeyDelay(engine.config(), Settings.RDB_KEY_SAVE_DELAY, snapshot::isCancelled);
 
     ToFile(Disk.Appender file) {
       this.file = file;
@@ -160,7 +162,9 @@ final class SnapshotFile implements AppendOnlyFile.Base {
         writer.writeDatabase(number, snapshot.keys(number), snapshot.expiring(number));
         out.drain(this::add);
       }
-      keys += more;
+      for (long i = 0; i < more; i++) {
+        delay.sleep(++keys);
+      }
       progress.at(keys, snapshot.heldBytes(), snapshot.peakBytes());
     }
 

@@ -331,8 +331,11 @@ class AppendOnlyFileTest {
     server = start();
     assertThat(client(server).send("GET", "a")).isEqualTo("1");
     server.close();
-    whole += "#E\r\n".length(); // the end mark, since another file follows
     assertThat(Files.size(changes)).isEqualTo(whole);
+    server = start("rdb-key-save-delay", "100000000");
+    client(server).pipeline("BGREWRITEAOF"); // begins another file, and is cancelled
+    server.close();
+    whole += "#E\r\n".length();
     server = start();
     client(server).pipeline("SET b 1");
     server.close();
@@ -452,5 +455,32 @@ class AppendOnlyFileTest {
     TestClient client = client(start());
     assertThat(client.send("INFO", "persistence"))
         .contains("aof_enabled:1", "aof_last_write_status:ok", "aof_base_size:");
+  }
+
+  @Test
+  void aRestartContinuesTheLastFileAlsoBehindCommandsWithoutAChecksum() throws Exception {
+    Path changes = file("appendonly.aof.1.incr.aof");
+    for (int i = 0; i < 3; i++) {
+      try (MiniRedis server = start()) {
+        assertThat(client(server).send("INCR", "n")).isEqualTo(":" + (i + 1));
+      }
+      Files.writeString(
+          changes,
+          TestClient.encode("SELECT", "1") + TestClient.encode("SET", "k", "foreign"),
+          StandardOpenOption.APPEND);
+    }
+    assertThat(files()).hasSize(3);
+    Files.writeString(changes, Files.readString(changes).replaceFirst("foreign", "damaged"));
+    assertThatThrownBy(() -> start()).hasMessageContaining("checksum");
+  }
+
+  @Test
+  void filesOfDifferentNamesShareTheirDirectory() throws Exception {
+    client(start("appendfilename", "appendonly.aof2")).send("SET", "k", "v");
+    Path unfinished = Files.createFile(file("temp-appendonly.aof2-base"));
+    assertThat(client(start()).send("DBSIZE")).isEqualTo(":0");
+    assertThat(unfinished).exists();
+    assertThatThrownBy(() -> start("appendfilename", "appendonly.aof2"))
+        .hasMessageContaining("is used by another server");
   }
 }

@@ -102,6 +102,8 @@ class DamagedStartTest {
       TestServer.await(
           "it is rewritten", () -> Persistence.of(EngineAccess.of(server)).info().rewrites() == 1);
       change(client, CHANGES[0], false);
+      // a rewrite that the end cancels leaves a further incremental file
+      client.pipeline("CONFIG SET rdb-key-save-delay 100000000", "BGREWRITEAOF");
     }
     try (MiniRedis server = start();
         TestClient client = new TestClient("127.0.0.1", server.port())) {

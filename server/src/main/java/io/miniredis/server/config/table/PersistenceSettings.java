@@ -57,7 +57,7 @@ public interface PersistenceSettings {
   Setting<Integer> RDB_KEY_SAVE_DELAY =
       PERSISTENCE
           .integer("rdb-key-save-delay", 0, Integer.MIN_VALUE, Integer.MAX_VALUE)
-          .with(HIDDEN);
+          .with(HIDDEN, EFFECTIVE);
 
   /** Microseconds to wait at each loaded key, for tests. */
   Setting<Integer> KEY_LOAD_DELAY =

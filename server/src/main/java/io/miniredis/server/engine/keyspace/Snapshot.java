@@ -149,6 +149,11 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
     cancelled = true;
   }
 
+  /** Whether {@link #cancel} was called. */
+  public boolean isCancelled() {
+    return cancelled;
+  }
+
   /**
    * Writes all keys, database by database, and in between those that were saved early.
    *
@@ -176,6 +181,7 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
         relieve(sink);
       }
     }
+    checkNotCancelled();
   }
 
   private void checkNotCancelled() throws IOException {

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -142,8 +143,13 @@ final class AofFiles {
 
   /** Appends the end mark to an incremental file, because another follows it. */
   void markEnd(AofManifest.Entry entry) throws IOException {
+    appendLine(entry, AofReader.END_MARK);
+  }
+
+  /** Appends a comment line to an incremental file, and fsyncs all of it. */
+  void appendLine(AofManifest.Entry entry, String line) throws IOException {
     try (Disk.Appender out = disk.append(path(entry))) {
-      out.write(ByteBuffer.wrap(AofReader.END_MARK.getBytes(StandardCharsets.US_ASCII)));
+      out.write(ByteBuffer.wrap(line.getBytes(StandardCharsets.US_ASCII)));
       out.force();
     }
   }
@@ -163,8 +169,11 @@ final class AofFiles {
 
   /** Deletes unfinished files of a crash. */
   void deleteTemporary() throws IOException {
+    // another server's name may begin with ours
+    Pattern own =
+        Pattern.compile(Pattern.quote("temp-" + name) + "(-base|-changes|\\.incr|\\.manifest)");
     for (String file : disk.list(directory)) {
-      if (file.startsWith("temp-" + name)) {
+      if (own.matcher(file).matches()) {
         disk.delete(directory.resolve(file));
       }
     }
@@ -184,7 +193,7 @@ final class AofFiles {
     try (SeekableByteChannel in = disk.read(path(entry))) {
       return in.size();
     } catch (NoSuchFileException e) {
-      throw new DataException(path(entry), "No such file or directory, but the manifest lists it");
+      throw DataException.missing(path(entry));
     }
   }
 }

@@ -40,21 +40,30 @@ final class AofFilesLoader {
   }
 
   /**
+   * The state in which loaded files are continued.
+   *
+   * @param unmarked the files that need an end mark before another follows them
+   * @param checksum of the last file's bytes that no checksum line covers
+   */
+  record Tail(List<AofManifest.Entry> unmarked, long checksum) {}
+
+  /**
    * Loads all files. The dataset must be empty.
    *
-   * @return the files that need an end mark before another follows them
    * @throws IOException if a file is invalid; the one-line message contains the file, and the
    *     offset if known
    */
-  List<AofManifest.Entry> load(AofFiles files, AofManifest manifest) throws IOException {
+  Tail load(AofFiles files, AofManifest manifest) throws IOException {
     List<AofManifest.Entry> all = new ArrayList<>(manifest.changes());
     if (manifest.base() != null) {
       all.addFirst(manifest.base());
     }
+    long checksum = 0;
     for (int i = 0; i < all.size(); i++) {
       AofManifest.Entry entry = all.get(i);
       boolean isLast = isNothingIn(files, all.subList(i + 1, all.size()));
       AofLoader.Outcome outcome = load(files.path(entry), isLast);
+      checksum = outcome.tailChecksum();
       if (entry.isMarked() && !outcome.isMarked()) {
         if (!isLast) {
           throw new DataException(
@@ -63,7 +72,7 @@ final class AofFilesLoader {
         unmarked.add(entry);
       }
     }
-    return unmarked;
+    return new Tail(unmarked, checksum);
   }
 
   /**
@@ -100,7 +109,7 @@ final class AofFilesLoader {
               + e.getMessage()
               + ". check-aof --fix writes a file with the intact part");
     } catch (NoSuchFileException e) {
-      throw new DataException(file, "No such file or directory, but the manifest lists it");
+      throw DataException.missing(file);
     }
     if (outcome.cutOff()) {
       cut(file, outcome.end(), isLast);

@@ -28,8 +28,9 @@ final class AofLoader {
    * @param end the offset behind the last complete command or transaction
    * @param cutOff whether an incomplete one follows
    * @param isMarked whether the file has an end mark
+   * @param tailChecksum the checksum of the bytes that no checksum line covers
    */
-  record Outcome(long commands, long end, boolean cutOff, boolean isMarked) {}
+  record Outcome(long commands, long end, boolean cutOff, boolean isMarked, long tailChecksum) {}
 
   /**
    * Replays a file to its end.
@@ -46,7 +47,8 @@ final class AofLoader {
       if (step.end != null) {
         before += reader.offset();
         boolean cutOff = step.end == AofReader.Next.CUT_OFF;
-        return new Outcome(commands, reader.offset(), cutOff, reader.isAtMarkedEnd());
+        return new Outcome(
+            commands, reader.offset(), cutOff, reader.isAtMarkedEnd(), reader.tailChecksum());
       }
     }
   }

@@ -16,16 +16,18 @@ import org.jspecify.annotations.Nullable;
  * line: {@code file appendonly.aof.1.base.rdb seq 1 type b}; {@code type i} are incremental files,
  * {@code type h} are history, to be deleted.
  *
- * <p>Our manifests begin with a checksum in a comment, which Redis ignores: a single wrong letter
- * could decide whether a file is loaded or deleted.
+ * <p>Our first line ends with a checksum of the rest, under a key that Redis ignores: a single
+ * wrong letter could decide whether a file is loaded or deleted.
  *
  * @param base null if there is none: then the incremental files contain everything
  * @param changes the incremental files; empty only for a new server
  * @param old the files to delete
  */
 record AofManifest(@Nullable Entry base, List<Entry> changes, List<Entry> old) {
-  private static final String CHECKSUM = "#C";
-  private static final Pattern CHECKSUM_FORM = Pattern.compile("#C[0-9a-f]{16}");
+  private static final String CHECKSUM_COMMENT = "#C"; // the first line in earlier versions
+  private static final String CHECKSUM = " checksum crc64:";
+  // either word suffices, since the other one may be damaged
+  private static final Pattern HAS_CHECKSUM = Pattern.compile(".* type . .*(checksum|crc64:)");
   private static final int LEAST_WORDS = 6;
   private static final int LONGEST_LINE = 1023;
   private static final String END = "end";
@@ -82,6 +84,13 @@ record AofManifest(@Nullable Entry base, List<Entry> changes, List<Entry> old) {
     return new AofManifest(next, List.copyOf(left), List.copyOf(gone));
   }
 
+  /** Returns a manifest whose last incremental file will get an end mark. */
+  AofManifest withLastMarked() {
+    Entry last = changes.getLast();
+    return new AofManifest(base, changes.subList(0, changes.size() - 1), old)
+        .withChanges(new Entry(last.name, last.number, true));
+  }
+
   /** Returns a manifest without the history files. */
   AofManifest withoutOld() {
     return new AofManifest(base, changes, List.of());
@@ -95,12 +104,16 @@ record AofManifest(@Nullable Entry base, List<Entry> changes, List<Entry> old) {
     }
     old.forEach(entry -> line(text, entry, 'h'));
     changes.forEach(entry -> line(text, entry, 'i'));
-    return checksumLine(text.toString()) + '\n' + text;
+    return withChecksum(text.toString());
   }
 
-  private static String checksumLine(String rest) {
+  private static String withChecksum(String text) {
+    return text.replaceFirst("\n", CHECKSUM + checksum(text) + "\n");
+  }
+
+  private static String checksum(String rest) {
     byte[] bytes = rest.getBytes(StandardCharsets.UTF_8);
-    return CHECKSUM + String.format("%016x", Crc64.of(bytes, 0, bytes.length));
+    return String.format("%016x", Crc64.of(bytes, 0, bytes.length));
   }
 
   private static void line(StringBuilder text, Entry entry, char type) {
@@ -118,8 +131,11 @@ record AofManifest(@Nullable Entry base, List<Entry> changes, List<Entry> old) {
    * search for.
    */
   static AofManifest parse(String text) throws ManifestException {
-    if (text.startsWith(CHECKSUM)) {
-      check(text);
+    if (!matchesChecksum(text)) {
+      throw new ManifestException(
+          1,
+          "the checksum of the manifest does not match. If the manifest is correct, remove the"
+              + " checksum from this line");
     }
     Entry base = null;
     List<Entry> changes = new ArrayList<>();
@@ -156,19 +172,20 @@ record AofManifest(@Nullable Entry base, List<Entry> changes, List<Entry> old) {
     if (base == null && changes.isEmpty()) {
       throw new ManifestException(Math.max(1, number), "Found an empty AOF manifest");
     }
+    if (!text.endsWith("\n")) {
+      throw new ManifestException(number, "Invalid AOF manifest file format: the line has no end");
+    }
     return new AofManifest(base, List.copyOf(changes), List.copyOf(old));
   }
 
-  private static void check(String text) throws ManifestException {
-    int end = text.indexOf('\n');
-    String line = end < 0 ? text : text.substring(0, end);
-    if (!CHECKSUM_FORM.matcher(line).matches()
-        || !line.equals(checksumLine(text.substring(end + 1)))) {
-      throw new ManifestException(
-          1,
-          "the checksum of the manifest does not match. If the manifest is correct, remove this"
-              + " line away");
+  /** Whether the checksum is right, or absent as in Redis's manifests. */
+  private static boolean matchesChecksum(String text) {
+    if (text.startsWith(CHECKSUM_COMMENT)) {
+      String rest = text.substring(text.indexOf('\n') + 1);
+      return text.equals(CHECKSUM_COMMENT + checksum(rest) + "\n" + rest);
     }
+    return !HAS_CHECKSUM.matcher(text).lookingAt()
+        || text.equals(withChecksum(text.replaceFirst(CHECKSUM + "[0-9a-f]{16}\n", "\n")));
   }
 
   /**

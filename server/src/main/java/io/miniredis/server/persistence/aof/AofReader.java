@@ -145,6 +145,11 @@ final class AofReader {
     return markedEnd == offset();
   }
 
+  /** The checksum of the bytes between the last checksum line and {@link #offset}. */
+  long tailChecksum() {
+    return Crc64.update(checksum, buffer, summed, Math.max(0, from - summed));
+  }
+
   /** The file offset of the last unit. */
   long unitOffset() {
     return unit;

@@ -77,7 +77,7 @@ public final class AppendOnlyFile {
   private final AtomicBoolean serverIsEnding = new AtomicBoolean();
   private final FsyncWaiters fsyncWaiters = new FsyncWaiters();
   private volatile long lastPosition; // of the last writer
-  private List<AofManifest.Entry> unmarked = List.of(); // loaded files that need an end mark
+  private AofFilesLoader.Tail tail = new AofFilesLoader.Tail(List.of(), 0);
 
   public AppendOnlyFile(Engine engine, Disk disk, Bases bases, Owner owner, Path directory) {
     this.engine = engine;
@@ -112,7 +112,7 @@ public final class AppendOnlyFile {
     }
     manifest = found;
     engine.loading().begin(engine.clock().millis(), files.bytes(found));
-    unmarked = new AofFilesLoader(engine, disk, bases, true).load(files, found);
+    tail = new AofFilesLoader(engine, disk, bases, true).load(files, found);
   }
 
   // ---- writing
@@ -137,45 +137,40 @@ public final class AppendOnlyFile {
     files.deleteTemporary();
     files.adoptOldFile(manifest);
     manifest = files.deleteOld(manifest);
-    closedBytes = files.bytes(manifest);
-    bytesAtRewrite = closedBytes;
-    Disk.Appender file = openLast();
+    Disk.Appender file = manifest.changes().isEmpty() ? openNext() : openLast();
+    bytesAtRewrite = files.bytes(manifest);
+    closedBytes = bytesAtRewrite - file.size();
     AofWriter made = new AofWriter(engine, new WriterOwner(), file, lastPosition);
     begin(made);
     complete = true;
     engine.follow(made);
   }
 
-  /**
-   * Opens an empty incremental file at the end: files of another server or version stay as they
-   * are.
-   */
+  /** Continues the last incremental file, as Redis does: its tools repair only the last one. */
   private Disk.Appender openLast() throws IOException {
-    AofManifest.Entry empty = emptyLast();
-    for (AofManifest.Entry entry : unmarked) {
-      if (!entry.equals(empty)) {
+    AofManifest.Entry last = manifest.changes().getLast();
+    for (AofManifest.Entry entry : tail.unmarked()) {
+      if (!entry.equals(last)) {
         files.markEnd(entry);
       }
     }
-    if (empty != null) {
-      return disk.append(files.path(empty));
+    // the next checksum begins at 0; a killed server may not have fsynced the loaded changes
+    files.appendLine(last, tail.checksum() == 0 ? "" : AofReader.checksumLine(tail.checksum()));
+    if (!last.isMarked()) {
+      manifest = manifest.withLastMarked();
+      files.writeManifest(manifest);
     }
+    return disk.append(files.path(last));
+  }
+
+  /** Adds an empty incremental file to the manifest. */
+  private Disk.Appender openNext() throws IOException {
     AofManifest.Entry next = files.nextChanges(manifest);
     Disk.Appender file = files.begin(next);
     AofManifest extended = manifest.withChanges(next);
     files.writeManifest(extended);
     manifest = extended;
     return file;
-  }
-
-  /** The last incremental file if it is empty, else null. */
-  private AofManifest.@Nullable Entry emptyLast() throws IOException {
-    List<AofManifest.Entry> changes = manifest.changes();
-    if (changes.isEmpty()) {
-      return null;
-    }
-    AofManifest.Entry last = changes.getLast();
-    return disk.exists(files.path(last)) && files.size(last) == 0 ? last : null;
   }
 
   private void begin(AofWriter made) {
@@ -242,13 +237,9 @@ public final class AppendOnlyFile {
       startAnew();
       return;
     }
-    AofManifest.Entry next = files.nextChanges(manifest);
-    Disk.Appender file = files.begin(next);
-    AofManifest extended = manifest.withChanges(next);
-    files.writeManifest(extended);
-    manifest = extended;
+    Disk.Appender file = openNext();
     try (Base base = beginIn(file, current)) {
-      activate(write(base), extended, next.number());
+      activate(write(base), manifest, manifest.lastChanges());
     }
   }
 

@@ -19,4 +19,13 @@ public final class DataException extends IOException {
   public DataException(Path file, String problem) {
     super(file + ": " + problem);
   }
+
+  private DataException(String message) {
+    super(message);
+  }
+
+  /** A file that a manifest lists does not exist. */
+  public static DataException missing(Path file) {
+    return new DataException(file + " is listed in the manifest: No such file or directory");
+  }
 }

@@ -3,6 +3,7 @@ package io.miniredis.server.persistence.aof;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miniredis.server.persistence.rdb.Crc64;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +21,8 @@ class AofManifestTest {
   @Test
   void parsesItsOwnOutput() throws Exception {
     AofManifest manifest = AofManifest.parse(TEXT);
-    assertThat(manifest.text()).matches("#C[0-9a-f]{16}\n(?s:.*)").endsWith("\n" + TEXT);
+    assertThat(manifest.text())
+        .matches(TEXT.replace("type b", "type b checksum crc64:[0-9a-f]{16}"));
     assertThat(AofManifest.parse(manifest.text())).isEqualTo(manifest);
     assertThat(manifest.lastBase()).isEqualTo(2);
     assertThat(manifest.lastChanges()).isEqualTo(4);
@@ -57,7 +59,7 @@ class AofManifestTest {
       try {
         assertThat(AofManifest.parse(new String(bytes, StandardCharsets.UTF_8)))
             .isEqualTo(manifest);
-        unchanged++; // the checksum line became an ordinary comment
+        unchanged++; // the checksum was not recognized
       } catch (AofManifest.ManifestException e) {
         assertThat(e).hasMessageStartingWith("line ");
       }
@@ -90,5 +92,14 @@ class AofManifestTest {
     assertThatThrownBy(() -> AofManifest.parse(text.replace("%n", "\n")))
         .isInstanceOf(AofManifest.ManifestException.class)
         .hasMessageContaining(message);
+  }
+
+  @Test
+  void theChecksumCommentOfEarlierVersionsIsChecked() throws Exception {
+    byte[] bytes = TEXT.getBytes(StandardCharsets.UTF_8);
+    String text = "#C%016x\n%s".formatted(Crc64.of(bytes, 0, bytes.length), TEXT);
+    assertThat(AofManifest.parse(text)).isEqualTo(AofManifest.parse(TEXT));
+    assertThatThrownBy(() -> AofManifest.parse(text.replace("3 type i", "3 type h")))
+        .hasMessageContaining("checksum");
   }
 }
