@@ -191,6 +191,7 @@ final class ShutdownSequence {
     FinalSaveResult saved =
         quiet ? persistence.saveAtEnd(attempt.diskTimeoutMillis()) : FinalSaveResult.DONE;
     if (saved == FinalSaveResult.FAILED && !options.contains("force")) {
+      LOG.warn("Error trying to save the DB, can't exit");
       engine.pausedCommands().end();
       return Outcome.CANCELLED;
     }

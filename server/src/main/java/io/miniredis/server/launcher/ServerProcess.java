@@ -56,6 +56,7 @@ final class ServerProcess {
     Runtime.getRuntime().addShutdownHook(hook); // in case signals cannot be handled
     MiniRedis started = start();
     server = started;
+    SignalHandlers.handle(this::signalled, log); // a signal may follow the next lines at once
     config.warnings().forEach(log::warn);
     warnings.forEach(log::warn);
     log.info(
@@ -65,7 +66,6 @@ final class ServerProcess {
         started.transport(),
         started.eventLoops(),
         ProcessHandle.current().pid());
-    SignalHandlers.handle(this::signalled, log);
     PidFile.write(pidFile, log);
     try {
       new CountDownLatch(1).await(); // forever: the server's threads are daemons
@@ -110,7 +110,7 @@ final class ServerProcess {
   }
 
   private void end(String reason) {
-    log.info("Received {}, shutting down", reason);
+    log.info("Received {} scheduling shutdown...", reason);
     MiniRedis running = server;
     if (running == null) { // still loading: there is nothing to save
       log.warn("The server is still starting, exiting now.");
@@ -129,7 +129,7 @@ final class ServerProcess {
     }
     if (!ends) {
       log.error(
-          "Error trying to save the DB, can't exit. Fix the cause, or shut down without saving:"
+          "Errors trying to shut down the server. Fix the cause, or shut down without saving:"
               + " SHUTDOWN NOSAVE, or a signal twice");
       ending.set(false);
     }

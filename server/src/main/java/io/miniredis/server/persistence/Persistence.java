@@ -33,11 +33,13 @@ public final class Persistence {
   private final StallDetector stallDetector;
   private final SaveStatus saveStatus;
   private final MisconfGuard misconfGuard;
+  private final SnapshotJobs snapshots;
   private final PersistenceJobs jobs = new PersistenceJobs();
   private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.NEW);
   private volatile FunctionStore functionStore = FunctionStore.NONE;
   private volatile @Nullable AppendOnlyFile appendOnly;
   private volatile RdbLoader.Outcome lastLoad = new RdbLoader.Outcome(0, 0, 0);
+  private final boolean appendsAtStart; // CONFIG SET must not change which file is loaded
   private volatile boolean inMemory;
   private volatile boolean running;
   private volatile boolean savesAtEnd;
@@ -62,10 +64,13 @@ public final class Persistence {
   private Persistence(Engine engine, Disk disk) {
     this.engine = engine;
     this.disk = disk;
+    appendsAtStart = engine.config().get(Settings.APPENDONLY);
     locks = new DataFileLocks(engine.config(), disk);
     stallDetector = new StallDetector(disk);
     saveStatus = new SaveStatus(engine.clock());
     misconfGuard = new MisconfGuard(engine, saveStatus, () -> appendOnly);
+    snapshots =
+        new SnapshotJobs(engine, () -> functionStore, locks, disk, saveStatus, jobs, misconfGuard);
   }
 
   /** Returns the server's instance. */
@@ -159,10 +164,15 @@ public final class Persistence {
         new AppendOnlyFile(engine, disk, bases(), new AppendFailureHandler(), locks.directory());
     appendOnly = aof;
     try {
-      if (engine.config().get(Settings.APPENDONLY)) {
+      if (appendsAtStart) {
         startAppending(aof);
       } else {
         loadIfAny(false);
+      }
+      if (!aof.isWanted()) { // the setting may have changed while loading
+        aof.end();
+      } else if (!aof.isOn() && stage.get() != Stage.ENDED) {
+        rewriteNow();
       }
       engine.config().onChange(Settings.APPENDONLY, this::append);
       misconfGuard.followSettings();
@@ -189,7 +199,9 @@ public final class Persistence {
   private void startAppending(AppendOnlyFile aof) throws IOException {
     boolean exists = aof.exists();
     if (exists) {
+      long begin = System.nanoTime();
       aof.load();
+      LOG.info("DB loaded from append only file: {} seconds", SnapshotSaver.seconds(begin));
     } else {
       loadIfAny(false);
     }
@@ -252,11 +264,7 @@ public final class Persistence {
     RdbLoader.Outcome outcome = RdbLoader.load(engine, functionStore, disk, file(), kind);
     lastLoad = outcome;
     saveStatus.changesPersisted(engine.changes());
-    LOG.info(
-        "Done loading RDB, keys loaded: {}, keys expired: {}, {} seconds",
-        outcome.loaded(),
-        outcome.expired(),
-        SnapshotSaver.seconds(begin));
+    LOG.info("DB loaded from disk: {} seconds", SnapshotSaver.seconds(begin));
   }
 
   /** The append-only file; null before the server has {@linkplain #start started}. */
@@ -279,7 +287,7 @@ public final class Persistence {
   /** Whether the append-only file is on, and useless until its first base is written. */
   public boolean isWritingFirstAppendOnlyFile() {
     AppendOnlyFile aof = appendOnly;
-    return aof != null && aof.isFirstBeingWritten();
+    return aof != null && running && aof.lacksFirstBase();
   }
 
   /** Waits until all changes so far are written to the append-only file, if it is on. */
@@ -323,7 +331,7 @@ public final class Persistence {
    *     is still there then
    */
   public boolean trySave() {
-    return jobs.reserve(PersistenceJobs.Kind.SAVE) && saveInPlace();
+    return jobs.reserve(PersistenceJobs.Kind.SAVE) && snapshots.saveAndRelease();
   }
 
   /**
@@ -331,33 +339,24 @@ public final class Persistence {
    * not hold locks of shards.
    */
   public boolean saveInTurn() {
-    return jobs.await(PersistenceJobs.Kind.SAVE) && saveInPlace();
+    return jobs.await(PersistenceJobs.Kind.SAVE) && snapshots.saveAndRelease();
   }
 
-  private boolean saveInPlace() {
-    try {
-      return isSavedNow();
-    } finally {
-      jobs.release();
+  /**
+   * Keeps the keys that FLUSHALL has deleted from returning after a crash: cancels a background
+   * save, and replaces the snapshot if there are save points.
+   *
+   * @param isNested whether a transaction or script is running, which must not be saved half done
+   */
+  public void datasetFlushed(boolean isNested) {
+    jobs.cancel(PersistenceJobs.Kind.SAVE);
+    if (!running || engine.loading().isOn() || engine.config().get(Settings.SAVE).isEmpty()) {
+      return;
     }
-  }
-
-  /** Writes a snapshot. Returns false if it failed, which is logged. */
-  private boolean isSavedNow() {
-    try {
-      new SnapshotSaver(
-              engine,
-              functionStore,
-              locks,
-              disk,
-              saveStatus,
-              snapshot -> jobs.cancelBy(snapshot::cancel))
-          .save(file());
-      return true;
-    } catch (IOException e) {
-      return false;
-    } finally {
-      misconfGuard.update();
+    if (!isNested && jobs.reserve(PersistenceJobs.Kind.SAVE)) {
+      snapshots.saveAndRelease();
+    } else {
+      jobs.schedule(PersistenceJobs.Kind.SAVE);
     }
   }
 
@@ -368,7 +367,7 @@ public final class Persistence {
    */
   public JobStart saveInBackground(boolean schedules) {
     saveStatus.saveStarted();
-    return jobs.begin(PersistenceJobs.Kind.SAVE, this::saveLogged, schedules);
+    return jobs.begin(PersistenceJobs.Kind.SAVE, snapshots::saveInBackground, schedules);
   }
 
   /** Rewrites the append-only file in the background, or later if another job is running. */
@@ -386,39 +385,10 @@ public final class Persistence {
     return jobs.later(PersistenceJobs.Kind.REWRITE);
   }
 
-  /**
-   * Writes a snapshot in the background. A failure is recorded for {@link MisconfGuard}, since no
-   * client waits for the result.
-   */
-  private void saveLogged() {
-    if (!isSavedNow()) {
-      saveStatus.saveFailed();
-      misconfGuard.update();
-    }
-  }
-
   private void rewriteNow() {
     AppendOnlyFile aof = appendOnly;
-    if (aof == null) {
-      return;
-    }
-    long begin = System.nanoTime();
-    try {
-      saveStatus.rewriteStarted();
-      locks.lockAppendOnly();
-      if (engine.config().get(Settings.APPENDONLY)) {
-        aof.rewrite();
-      } else {
-        aof.writeOnce();
-      }
-      LOG.info("The append-only file has been rewritten: {} bytes", aof.baseSize());
-      saveStatus.rewritten();
-    } catch (IOException | RuntimeException | Error e) {
-      saveStatus.rewriteFailed();
-      LOG.warn("Rewriting the append-only file failed: {}", e.toString());
-    } finally {
-      saveStatus.rewriteTook(System.nanoTime() - begin);
-      misconfGuard.update();
+    if (aof != null) {
+      snapshots.rewrite(aof);
     }
   }
 
@@ -431,7 +401,7 @@ public final class Persistence {
     }
     aof.tick();
     PersistenceJobs.Kind wanted = jobs.nextScheduled();
-    if (wanted == PersistenceJobs.Kind.END) {
+    if (wanted == PersistenceJobs.Kind.END || (aof.isOn() && !aof.isWanted())) {
       jobs.start(PersistenceJobs.Kind.END, this::endAppending);
     } else if (wanted == PersistenceJobs.Kind.SAVE) {
       saveInBackground(false);
@@ -472,8 +442,7 @@ public final class Persistence {
     public void failed(IOException e, boolean always) {
       if (always) {
         LOG.error(
-            "The append-only file cannot be written. With appendfsync always, the server ends,"
-                + " since it cannot make changes durable");
+            "Can't recover from AOF write error when the AOF fsync policy is 'always'. Exiting...");
         engine.serverControl().fail();
       } else {
         misconfGuard.update();
@@ -523,7 +492,7 @@ public final class Persistence {
     boolean whole = !finalSaveStuck;
     if (!finalSaveStuck && jobs.takeOver(PersistenceJobs.Kind.SAVE)) {
       try {
-        whole = !savesAtEnd() || isSavedNow();
+        whole = !savesAtEnd() || snapshots.save();
       } finally {
         savesAtEnd = false;
         jobs.end();
@@ -550,11 +519,12 @@ public final class Persistence {
       LOG.error("Cannot write the snapshot: {}", NO_PLACE);
       return FinalSaveResult.FAILED;
     }
+    LOG.info("Saving the final RDB snapshot before exiting.");
     boolean was = running;
     running = false;
     FinalSaveResult saved =
         stallDetector.runWithTimeout(
-            () -> jobs.takeOver(PersistenceJobs.Kind.SAVE) && saveInPlace(),
+            () -> jobs.takeOver(PersistenceJobs.Kind.SAVE) && snapshots.saveAndRelease(),
             "The final snapshot failed",
             patienceMillis);
     running = was;

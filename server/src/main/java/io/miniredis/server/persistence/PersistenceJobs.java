@@ -25,11 +25,13 @@ final class PersistenceJobs {
 
   private static final class Work {
     final Kind kind;
+    final boolean inBackground;
     final CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
     private volatile Runnable way = () -> {};
     private volatile boolean cancelled;
 
-    Work(Kind kind) {
+    Work(Kind kind, boolean inBackground) {
+      this.inBackground = inBackground;
       this.kind = kind;
     }
 
@@ -47,8 +49,8 @@ final class PersistenceJobs {
   }
 
   private final Set<Kind> scheduled = ConcurrentHashMap.newKeySet();
-  private final Work none = new Work(Kind.NONE);
-  private final Work ended = new Work(Kind.NONE); // after the end: no job starts any more
+  private final Work none = new Work(Kind.NONE, false);
+  private final Work ended = new Work(Kind.NONE, false); // after the end: no job starts any more
   private final AtomicReference<Work> current = new AtomicReference<>(none);
   private volatile long begun;
 
@@ -69,7 +71,7 @@ final class PersistenceJobs {
 
   /** Starts a job on a thread of its own. Returns false if another job is running. */
   boolean start(Kind kind, Runnable work) {
-    if (!reserve(kind)) {
+    if (!reserve(kind, true)) {
       return false;
     }
     Thread worker =
@@ -125,7 +127,11 @@ final class PersistenceJobs {
    * if another job is running.
    */
   boolean reserve(Kind kind) {
-    if (!current.compareAndSet(none, new Work(kind))) {
+    return reserve(kind, false);
+  }
+
+  private boolean reserve(Kind kind, boolean inBackground) {
+    if (!current.compareAndSet(none, new Work(kind, inBackground))) {
       return false;
     }
     begun = System.nanoTime();
@@ -183,12 +189,17 @@ final class PersistenceJobs {
     scheduled.remove(kind);
   }
 
-  /** Cancels the running job if it is of this kind. */
+  /** Cancels the running job if it is of this kind, and no caller waits for it. */
   void cancel(Kind kind) {
     Work work = current.get();
-    if (work.kind == kind) {
+    if (work.kind == kind && work.inBackground) {
       work.cancel();
     }
+  }
+
+  /** Whether the running job was cancelled. */
+  boolean isCancelled() {
+    return current.get().cancelled;
   }
 
   /** Whether a job of this kind is scheduled. */

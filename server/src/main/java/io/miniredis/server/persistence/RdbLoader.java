@@ -113,6 +113,11 @@ final class RdbLoader implements RdbVisitor {
         throw in.corrupt("there are " + in.remaining() + " bytes behind the end of the data");
       }
       channel.position(in.offset());
+      LOG.info(
+          "Done loading RDB, keys loaded: {}, keys expired: {}{}.",
+          loader.loaded,
+          loader.expired,
+          loader.empty == 0 ? "" : ", empty keys skipped: " + loader.empty);
       return new Outcome(loader.loaded, loader.expired, size);
     } catch (RdbException e) {
       throw new DataException(file, e);
@@ -202,7 +207,7 @@ final class RdbLoader implements RdbVisitor {
   @Override
   public void emptyKey(Slice key) {
     if (empty++ < EMPTY_KEYS_LOGGED) {
-      LOG.warn("Skipped the key {}: its collection is empty", KeyFormatter.of(key));
+      LOG.warn("Loading RDB, skipping empty key: {}", KeyFormatter.of(key));
     }
   }
 }

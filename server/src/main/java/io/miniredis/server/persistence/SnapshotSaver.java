@@ -6,23 +6,18 @@ import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Writes a snapshot to a temporary file, and then replaces the old one atomically.
- *
- * @param begun receives each new snapshot
- */
+/** Writes a snapshot to a temporary file, and then replaces the old one atomically. */
 record SnapshotSaver(
     Engine engine,
     FunctionStore functions,
     DataFileLocks locks,
     Disk disk,
     SaveStatus record,
-    Consumer<SnapshotFile> begun) {
+    PersistenceJobs jobs) {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotSaver.class);
   private static final double NANOS_A_SECOND = 1e9;
 
@@ -36,7 +31,7 @@ record SnapshotSaver(
     Path fresh =
         file.resolveSibling("temp-" + ProcessHandle.current().pid() + "." + file.getFileName());
     try (SnapshotFile snapshot = SnapshotFile.begin(engine, functions, false, () -> {})) {
-      begun.accept(snapshot);
+      jobs.cancelBy(snapshot::cancel);
       DataFiles.refuseDirectory(file);
       locks.lockSnapshot(file);
       disk.delete(fresh);
@@ -48,7 +43,11 @@ record SnapshotSaver(
       record.saved(snapshot.changes());
       LOG.info("DB saved on disk: {} keys, {} seconds", snapshot.keys(), seconds(begin));
     } catch (IOException | RuntimeException | Error e) {
-      LOG.error("Saving to {} failed: {}", file, e.toString());
+      if (jobs.isCancelled()) {
+        LOG.info("Saving to {} was cancelled", file);
+      } else {
+        LOG.error("Write error while saving DB to the disk, {}: {}", file, e.toString());
+      }
       deleteQuietly(fresh);
       throw e instanceof IOException io ? io : new IOException(e);
     } finally {

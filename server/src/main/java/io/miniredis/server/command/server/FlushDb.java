@@ -7,10 +7,12 @@ import io.miniredis.server.engine.spec.AclCategory;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.persistence.Persistence;
 
 /**
  * FLUSHDB and FLUSHALL: remove all keys of the database, or of all. The memory is given back by the
- * garbage collector, so ASYNC and SYNC are the same.
+ * garbage collector, so ASYNC and SYNC are the same. FLUSHALL also cancels BGSAVE and, with save
+ * points, writes an empty snapshot.
  */
 record FlushDb(boolean all) implements Command {
   static final CommandSpec FLUSHDB =
@@ -43,6 +45,9 @@ record FlushDb(boolean all) implements Command {
     }
     call.changedBeyondKeys();
     call.engine().clientSideCaching().flushed();
+    if (all) {
+      Persistence.of(call.engine()).datasetFlushed(call.isNested());
+    }
     call.reply().simple(SharedReplies.OK);
   }
 }

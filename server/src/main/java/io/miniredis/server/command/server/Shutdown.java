@@ -10,6 +10,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Shuts the server down as SIGTERM does: a process exits, an embedded server closes. There is no
@@ -28,6 +30,7 @@ final class Shutdown implements Command {
           .anytime()
           .docs("1.0.0", "O(1)", "Shuts the server down.");
 
+  private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
   private static final CommandError NOT_ENDING = CommandError.of("ERR No shutdown in progress.");
   private static final CommandError FAILED =
       CommandError.of("ERR Errors trying to SHUTDOWN. Check logs.");
@@ -50,6 +53,9 @@ final class Shutdown implements Command {
     Engine engine = call.engine();
     if (engine.busy().isOn() && !options.contains("nosave") && !call.isResumed()) {
       throw CommandError.of(engine.busy().reply());
+    }
+    if (!call.isResumed()) {
+      LOG.info("User requested shutdown...");
     }
     if (!call.offload(() -> engine.serverControl().shutDown(options))) {
       throw FAILED;

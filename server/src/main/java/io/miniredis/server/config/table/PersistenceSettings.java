@@ -87,7 +87,7 @@ public interface PersistenceSettings {
       PERSISTENCE.bool("rdb-skip-unsupported-keys", false).with(EFFECTIVE);
 
   /** Write an append-only file. */
-  Setting<Boolean> APPENDONLY = PERSISTENCE.bool("appendonly", false).with(DENY_LOADING, EFFECTIVE);
+  Setting<Boolean> APPENDONLY = PERSISTENCE.bool("appendonly", false).with(EFFECTIVE);
 
   /** Base name of the append-only files. */
   Setting<String> APPENDFILENAME =

@@ -126,7 +126,11 @@ final class AofFilesLoader {
           "Unexpected end of file reading the append only file, which ends with an incomplete"
               + " command. check-aof --fix writes a file without it");
     }
-    LOG.warn("{} ends with an incomplete command, which was skipped, after {} bytes", file, end);
+    LOG.warn(
+        "{} ends with an incomplete command, which was skipped, after {} bytes."
+            + " AOF loaded anyway because aof-load-truncated is enabled",
+        file,
+        end);
     if (cuts) {
       try (Disk.Appender out = disk.append(file)) {
         out.truncate(end);

@@ -246,7 +246,7 @@ final class AofWriter implements ChangeLog.Follower {
         policy == AppendFsync.EVERYSEC && !defersFsync() && now - safeSince >= MAX_UNSAFE_NANOS;
     if (isLate && !late) {
       timesLate++;
-      LOG.warn("Fsync of the append-only file is slow (is the disk busy?): writes are paused");
+      LOG.warn("Asynchronous AOF fsync is taking too long (disk is busy?): writes are paused");
     }
     late(isLate);
     wakeUp();
@@ -315,7 +315,7 @@ final class AofWriter implements ChangeLog.Follower {
 
   private void fail(IOException e) {
     failure = e;
-    LOG.error("Writing the append-only file failed: {}", e.toString());
+    LOG.error("Error writing to the AOF file: {}", e.toString());
     owner.failed(e);
     owner.progressed(); // commands no longer wait for the disk
     closeQuietly();

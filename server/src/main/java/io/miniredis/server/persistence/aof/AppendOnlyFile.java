@@ -122,9 +122,9 @@ public final class AppendOnlyFile {
     return writer != null;
   }
 
-  /** Whether its first base is being written, without which its changes are of no use. */
-  public boolean isFirstBeingWritten() {
-    return isOn() && !complete && failure == null;
+  /** Whether it is turned on, but its first base is still scheduled or being written. */
+  public boolean lacksFirstBase() {
+    return isWanted() && !(isOn() && complete) && failure == null;
   }
 
   /** Whether changes should be appended, even if that currently fails. */
