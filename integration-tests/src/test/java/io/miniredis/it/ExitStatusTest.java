@@ -137,7 +137,8 @@ class ExitStatusTest {
       jedis.set("a", "1");
       Files.createDirectory(server.directory().resolve("dump.rdb")); // blocks the snapshot
       server.signal("TERM");
-      await(() -> server.log().contains("Error trying to save the DB, can't exit"));
+      await(() -> server.log().contains("Errors trying to shut down the server"));
+      assertThat(server.log()).contains("Error trying to save the DB, can't exit");
       assertThat(jedis.get("a")).isEqualTo("1");
 
       Files.delete(server.directory().resolve("dump.rdb"));

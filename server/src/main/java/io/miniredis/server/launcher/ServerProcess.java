@@ -128,10 +128,10 @@ final class ServerProcess {
       exit(FAILURE);
     }
     if (!ends) {
+      ending.set(false);
       log.error(
           "Errors trying to shut down the server. Fix the cause, or shut down without saving:"
               + " SHUTDOWN NOSAVE, or a signal twice");
-      ending.set(false);
     }
   }
 }

@@ -4,6 +4,7 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.keyspace.Dataset;
 import io.miniredis.server.persistence.disk.DataException;
+import io.miniredis.server.persistence.disk.DebugSwitches;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.rdb.KeyFormatter;
 import io.miniredis.server.persistence.rdb.RdbException;
@@ -107,7 +108,8 @@ final class RdbLoader implements RdbVisitor {
     try {
       RdbInput in = new RdbInput(channel, size);
       RdbLoader loader = new RdbLoader(engine, functionStore, in, kind);
-      boolean checks = engine.config().get(Settings.RDBCHECKSUM);
+      boolean checks =
+          engine.config().get(Settings.RDBCHECKSUM) && !DebugSwitches.of(engine).skipsChecksums();
       new RdbReader(in, engine.limits(), checks, loader).read();
       if (kind != Kind.PREAMBLE && in.remaining() > 0) {
         throw in.corrupt("there are " + in.remaining() + " bytes behind the end of the data");
@@ -207,7 +209,7 @@ final class RdbLoader implements RdbVisitor {
   @Override
   public void emptyKey(Slice key) {
     if (empty++ < EMPTY_KEYS_LOGGED) {
-      LOG.warn("Loading RDB, skipping empty key: {}", KeyFormatter.of(key));
+      LOG.warn("Loading RDB, skipping empty key: {}", KeyFormatter.unquoted(key));
     }
   }
 }

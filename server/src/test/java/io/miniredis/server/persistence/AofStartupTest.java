@@ -118,6 +118,32 @@ class AofStartupTest {
     assertThat(client.send("MGET session:1 session:2")).isEqualTo("[a b]");
   }
 
+  @Test
+  void turningItOffWhileLoadingStillLoadsIt() throws Exception {
+    run(disk, "SET k 1");
+    persistence.prepare();
+    assertThat(client.send("CONFIG SET appendonly no")).isEqualTo("+OK");
+    persistence.start();
+    assertThat(client.send("GET k")).isEqualTo("1");
+    assertThat(persistence.isAppending()).isFalse();
+  }
+
+  @Test
+  void turningItOnWhileLoadingReplacesAStaleFile() throws Exception {
+    run(disk, "SET k stale");
+    LocalEngine other = new LocalEngine("save 3600 1");
+    Persistence starting = Persistence.of(other.engine, disk);
+    other.client().send("SET k saved");
+    starting.trySave();
+    other.client().send("DEL k");
+    starting.prepare();
+    assertThat(other.client().send("CONFIG SET appendonly yes")).isEqualTo("+OK");
+    starting.start();
+    starting.end();
+    other.close();
+    assertThat(run(disk, "GET k")).isEqualTo("saved");
+  }
+
   /** Runs commands on a server that uses this disk. Returns the last reply. */
   private static String run(Disk disk, String... commands) throws Exception {
     LocalEngine engine = new LocalEngine("appendonly yes", "appendfsync always");

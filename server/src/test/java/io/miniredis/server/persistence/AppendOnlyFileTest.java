@@ -483,4 +483,37 @@ class AppendOnlyFileTest {
     assertThatThrownBy(() -> start("appendfilename", "appendonly.aof2"))
         .hasMessageContaining("is used by another server");
   }
+
+  @Test
+  void aPayloadWithAnIgnoredChecksumSurvivesARestart() {
+    String payload = "\0\1v\n\0" + "checksum";
+    MiniRedis server = start();
+    TestClient client = client(server);
+    assertThat(client.send("RESTORE", "k", "0", payload)).contains("checksum are wrong");
+    client.send("DEBUG", "SET-SKIP-CHECKSUM-VALIDATION", "1");
+    assertThat(client.send("RESTORE", "k", "0", payload)).isEqualTo("+OK");
+    server.close();
+    assertThat(client(start()).send("GET", "k")).isEqualTo("v");
+  }
+
+  @Test
+  void sanitizingRejectsUnsortedExpiriesOfClientsButNotOfTheFile() {
+    String fields = "\1\1\1\1\0\1" + "\2\1\2\1\5\1"; // 1 without an expiry, then 2 with one
+    String payload =
+        "\31\5" + "\0".repeat(7) + "\23\23\0\0\0\6\0" + fields + "\377\14" + "\0".repeat(9);
+    MiniRedis server = start();
+    assertThat(client(server).send("RESTORE", "k", "0", payload)).isEqualTo("+OK");
+    server.close();
+    TestClient client = client(start("sanitize-dump-payload", "yes"));
+    assertThat(client.send("HGET", "k", "1")).isEqualTo("1");
+    assertThat(client.send("RESTORE", "other", "0", payload)).isEqualTo("-ERR Bad data format");
+  }
+
+  @Test
+  void aDelayedWriteDelaysTheReplyWithAlways() {
+    TestClient client = client(start("appendfsync", "always"));
+    assertThat(client.send("DEBUG", "AOF-FLUSH-SLEEP", "50000")).isEqualTo("+OK");
+    client.send("SET", "k", "v");
+    assertThat(file("appendonly.aof.1.incr.aof")).isNotEmptyFile();
+  }
 }

@@ -90,4 +90,49 @@ class PersistenceJobsTest {
     assertThat(work.reserve(Kind.REWRITE)).isFalse();
     assertThat(work.begunNanos()).isEqualTo(begun);
   }
+
+  @Test
+  void flushAllCancelsABackgroundSaveWithoutAFailure() throws Exception {
+    persistence.start();
+    client.send("SET a 1");
+    client.send("CONFIG SET rdb-key-save-delay 2000000000");
+    client.send("BGSAVE");
+    TestServer.await("it has begun", () -> SnapshotProgress.of(local.engine).total() == 1);
+    client.send("FLUSHALL");
+    TestServer.await("it is cancelled", () -> !persistence.info().isSaving());
+    assertThat(persistence.info().saves()).isZero();
+    assertThat(persistence.info().lastSaveFailed()).isFalse();
+    awaitQuiet();
+    assertThat(persistence.info().saves()).as("the empty snapshot").isOne();
+  }
+
+  @Test
+  void flushAllEmptiesTheSnapshot() throws Exception {
+    persistence.start();
+    client.send("SET a 1");
+    persistence.trySave();
+    client.send("FLUSHALL");
+    assertThat(persistence.info().unsavedChanges()).isZero();
+    client.send("DEBUG RELOAD NOSAVE");
+    assertThat(client.send("DBSIZE")).isEqualTo(":0");
+  }
+
+  @Test
+  void flushAllInAScriptSavesAfterItsEnd() throws Exception {
+    persistence.start();
+    client.send("EVAL redis.call('flushall')redis.call('incr','a') 0");
+    awaitQuiet();
+    assertThat(client.send("DEBUG RELOAD NOSAVE")).isEqualTo("+OK");
+    assertThat(client.send("GET a")).isEqualTo("1");
+  }
+
+  @Test
+  void aScheduledFirstAppendOnlyFileCountsAsBeingWritten() throws Exception {
+    client.send("CONFIG SET appendonly no");
+    persistence.start();
+    disk.stickFor("mini-redis-save");
+    client.send("BGSAVE");
+    client.send("CONFIG SET appendonly yes");
+    assertThat(persistence.isWritingFirstAppendOnlyFile()).isTrue();
+  }
 }

@@ -1,6 +1,7 @@
 package io.miniredis.server.command.generic;
 
 import io.miniredis.protocol.SharedReplies;
+import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.changelog.Effects;
@@ -10,8 +11,10 @@ import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.persistence.disk.DebugSwitches;
 import io.miniredis.server.persistence.rdb.DumpPayload;
 import io.miniredis.server.persistence.rdb.RdbInput;
+import io.miniredis.server.persistence.rdb.RdbType;
 import io.miniredis.server.persistence.rdb.RdbVisitor;
 import io.miniredis.server.persistence.rdb.UnsupportedValueException;
 import io.miniredis.server.persistence.rdb.ValueReader;
@@ -126,23 +129,38 @@ final class Restore implements Command {
     }
   }
 
+  /** The payload. An ignored checksum is removed, since it would fail in the append-only file. */
+  private static Slice payload(Call call) {
+    return DebugSwitches.of(call.engine()).skipsChecksums()
+        ? DumpPayload.withoutChecksum(call.arg(3))
+        : call.arg(3);
+  }
+
   private static @Nullable Value read(Call call, Slice text) {
-    RdbInput in = DumpPayload.open(call.arg(3));
+    RdbInput in = DumpPayload.open(payload(call));
     if (in == null) {
       throw BAD_FOOTER;
     }
+    int type = -1;
     try {
-      ValueReader reader = new ValueReader(call.engine().limits());
-      Value value = reader.read(ValueReader.readType(in), in, text);
+      type = ValueReader.readType(in);
+      ValueReader reader = new ValueReader(call.engine().limits(), isStrict(call));
+      Value value = reader.read(type, in, text);
       if (in.remaining() == 0 && (value == null || !value.isEmpty())) {
         return value;
       }
     } catch (UnsupportedValueException e) {
       throw CommandError.of(BAD_FORMAT.getMessage() + ": " + e.getMessage() + " is not supported");
     } catch (IOException e) {
-      LOG.debug("RESTORE refuses its payload: {}", e.getMessage());
+      LOG.debug("RESTORE: {} integrity check failed: {}", RdbType.name(type), e.getMessage());
     }
     throw BAD_FORMAT;
+  }
+
+  /** A replay is never strict: the payload was accepted once. */
+  private static boolean isStrict(Call call) {
+    return !call.engine().loading().isOn()
+        && !call.engine().config().get(Settings.SANITIZE_DUMP_PAYLOAD).equals("no");
   }
 
   private static void propagateDeletion(Call call) {
@@ -153,7 +171,7 @@ final class Restore implements Command {
 
   private static void propagate(Call call, long expiry, long idle, long frequency) {
     Effects effect = call.effect("RESTORE").add(call.arg(1));
-    effect.add(expiry == PackedRecord.NO_EXPIRY ? 0 : expiry).add(call.arg(3));
+    effect.add(expiry == PackedRecord.NO_EXPIRY ? 0 : expiry).add(payload(call));
     effect.add("REPLACE").add("ABSTTL");
     if (idle != RdbVisitor.UNKNOWN) {
       effect.add("IDLETIME").add(idle);

@@ -4,6 +4,7 @@ import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.persistence.Persistence;
+import io.miniredis.server.persistence.disk.DebugSwitches;
 import java.io.IOException;
 import java.util.List;
 import org.slf4j.Logger;
@@ -20,10 +21,27 @@ final class DebugPersistence {
 
   static final List<DebugSubcommand> ALL =
       List.of(
+          new DebugSubcommand("AOF-FLUSH-SLEEP", 1, 1, DebugPersistence::delayWrites),
+          new DebugSubcommand(
+              "SET-SKIP-CHECKSUM-VALIDATION", 1, 1, DebugPersistence::skipChecksums),
           new DebugSubcommand("RELOAD", 0, Integer.MAX_VALUE, DebugPersistence::reload),
           new DebugSubcommand("LOADAOF", 0, 0, DebugPersistence::loadAppendOnly));
 
   private DebugPersistence() {}
+
+  private static void delayWrites(Call call) {
+    DebugSwitches.of(call.engine()).aofFlushSleepMicros(numberOrZero(call));
+    call.reply().simple(SharedReplies.OK);
+  }
+
+  private static void skipChecksums(Call call) {
+    DebugSwitches.of(call.engine()).skipChecksums(numberOrZero(call) != 0);
+    call.reply().simple(SharedReplies.OK);
+  }
+
+  private static long numberOrZero(Call call) {
+    return call.arg(2).isLong() ? call.arg(2).asLong() : 0;
+  }
 
   private static void loadAppendOnly(Call call) {
     try {

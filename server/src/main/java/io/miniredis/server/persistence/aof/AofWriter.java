@@ -5,6 +5,7 @@ import io.miniredis.server.config.type.AppendFsync;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.persistence.disk.DebugSwitches;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.rdb.Crc64;
 import java.io.IOException;
@@ -55,6 +56,7 @@ final class AofWriter implements ChangeLog.Follower {
   private final Engine engine;
   private final Clock clock;
   private final Owner owner;
+  private final DebugSwitches debug;
   private final Thread thread;
 
   // guarded by the lock of the change log
@@ -89,6 +91,7 @@ final class AofWriter implements ChangeLog.Follower {
     this.engine = engine;
     clock = engine.clock();
     this.owner = owner;
+    debug = DebugSwitches.of(engine);
     this.file = file;
     appended = first;
     written = first;
@@ -302,7 +305,7 @@ final class AofWriter implements ChangeLog.Follower {
         }
         owner.progressed();
         if (!last && policy() != AppendFsync.ALWAYS) {
-          pause();
+          pause(PAUSE_NANOS);
         }
       }
       file.close();
@@ -321,9 +324,9 @@ final class AofWriter implements ChangeLog.Follower {
     closeQuietly();
   }
 
-  private void pause() {
+  private void pause(long nanos) {
     try {
-      TimeUnit.NANOSECONDS.sleep(PAUSE_NANOS);
+      TimeUnit.NANOSECONDS.sleep(nanos);
     } catch (InterruptedException e) {
       LOG.debug("ignored an interrupt, which would close the file", e);
     }
@@ -371,6 +374,7 @@ final class AofWriter implements ChangeLog.Follower {
 
   private void write(Part part) throws IOException {
     if (part.length > 0) {
+      pause(TimeUnit.MICROSECONDS.toNanos(debug.aofFlushSleepMicros()));
       file.write(ByteBuffer.wrap(part.bytes, 0, part.length));
       String sum = AofReader.checksumLine(Crc64.of(part.bytes, 0, part.length));
       file.write(ByteBuffer.wrap(sum.getBytes(StandardCharsets.US_ASCII)));

@@ -1,6 +1,7 @@
 package io.miniredis.server.persistence.rdb;
 
 import io.miniredis.server.value.bytes.Slice;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,5 +48,12 @@ public final class DumpPayload {
     RdbInput in = new RdbInput(payload.array(), payload.offset(), length);
     in.version(version);
     return in;
+  }
+
+  /** Returns a copy of a payload that {@link #open} accepts whatever its checksum was. */
+  public static Slice withoutChecksum(Slice payload) {
+    byte[] copy = payload.toBytes();
+    Arrays.fill(copy, Math.max(0, copy.length - Long.BYTES), copy.length, (byte) 0);
+    return Slice.of(copy);
   }
 }

@@ -11,6 +11,7 @@ final class HashDecoder {
   private static final long NO_EXPIRY_OF_VALKEY = -1;
 
   private final ValueLimits limits;
+  private final boolean isStrict;
   private final Slice packed = new Slice();
   private final Slice field = new Slice();
   private final Slice value = new Slice();
@@ -18,7 +19,8 @@ final class HashDecoder {
   private final DuplicateFilter duplicateFilter = new DuplicateFilter();
   private byte[] held = new byte[64];
 
-  HashDecoder(ValueLimits limits) {
+  HashDecoder(ValueLimits limits, boolean isStrict) {
+    this.isStrict = isStrict;
     this.limits = limits;
   }
 
@@ -69,9 +71,15 @@ final class HashDecoder {
     long offset = in.offset();
     PackedArrayReader triples = new ListpackReader(in.readString(packed), offset);
     hash.announceExpiries();
+    long previous = 0;
     while (triples.next(field)) {
       triples.need(value);
       long at = ElementExpiryReader.read(triples, expiry);
+      long rank = at == 0 ? Long.MAX_VALUE : at;
+      if (isStrict && rank < previous) {
+        throw triples.corrupt("is not sorted by expiry");
+      }
+      previous = rank;
       set(hash, offset);
       if (at != 0) {
         ElementExpiryReader.expire(hash, field, at, offset);

@@ -10,7 +10,12 @@ public final class KeyFormatter {
 
   /** Returns the key in quotes, shortened, with unprintable bytes in hexadecimal. */
   public static String of(Slice key) {
-    StringBuilder text = new StringBuilder("\"");
+    return '"' + unquoted(key) + (key.length() > LONGEST ? "\"..." : "\"");
+  }
+
+  /** Returns the key as {@link #of} does, without the quotes. */
+  public static String unquoted(Slice key) {
+    StringBuilder text = new StringBuilder();
     for (int i = 0; i < Math.min(LONGEST, key.length()); i++) {
       int b = key.byteAt(i) & 0xff;
       if (b == '"' || b == '\\') {
@@ -21,6 +26,6 @@ public final class KeyFormatter {
         text.append(String.format("\\x%02x", b));
       }
     }
-    return text.append(key.length() > LONGEST ? "\"..." : "\"").toString();
+    return text.toString();
   }
 }

@@ -1,7 +1,7 @@
 package io.miniredis.server.persistence.rdb;
 
 /** The numbers of the value types and their encodings. */
-final class RdbType {
+public final class RdbType {
   static final int STRING = 0;
   static final int LIST = 1;
   static final int SET = 2;
@@ -50,4 +50,21 @@ final class RdbType {
   static final int PATH_HASH_OF_VALKEY = 23;
 
   private RdbType() {}
+
+  /** The name of a packed encoding in Redis's log; "Value" for other types. */
+  public static String name(int type) {
+    return switch (type) {
+      case HASH_ZIPMAP -> "Zipmap";
+      case HASH_ZIPLIST -> "Hash ziplist";
+      case HASH_LISTPACK, HASH_TIMED_LISTPACK -> "Hash listpack";
+      case LIST_ZIPLIST, LIST_QUICKLIST -> "Ziplist";
+      case LIST_QUICKLIST_2 -> "Listpack";
+      case SET_INTSET -> "Intset";
+      case SET_LISTPACK -> "Set listpack";
+      case ZSET_ZIPLIST -> "Zset ziplist";
+      case ZSET_LISTPACK -> "Zset listpack";
+      case STREAM, STREAM_2, STREAM_3, STREAM_4, STREAM_5 -> "Stream listpack";
+      default -> "Value";
+    };
+  }
 }

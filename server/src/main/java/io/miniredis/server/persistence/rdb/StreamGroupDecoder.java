@@ -75,7 +75,7 @@ final class StreamGroupDecoder {
     long offset = in.offset();
     in.readString(name);
     if (group.consumer(name) != null) {
-      throw new RdbException(offset, "a group with a duplicate consumer");
+      throw new RdbException(offset, "Duplicate stream consumer detected");
     }
     byte[] consumerName = name.toBytes();
     long seen = in.readLongLe();

@@ -20,10 +20,17 @@ public final class ValueReader {
   private final StreamDecoder streams;
 
   public ValueReader(ValueLimits limits) {
+    this(limits, false);
+  }
+
+  /**
+   * @param isStrict whether to reject also a disorder that decoding repairs
+   */
+  public ValueReader(ValueLimits limits, boolean isStrict) {
     lists = new ListDecoder(limits);
     sets = new SetDecoder(limits);
     sortedSets = new SortedSetDecoder(limits);
-    hashes = new HashDecoder(limits);
+    hashes = new HashDecoder(limits, isStrict);
     templates = new HashTemplateDecoder(limits);
     streams = new StreamDecoder(limits);
   }

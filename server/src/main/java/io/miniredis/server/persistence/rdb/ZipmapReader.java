@@ -59,6 +59,9 @@ final class ZipmapReader extends PackedArrayReader {
     if (at != end - 1) {
       throw corrupt("ends before its last byte");
     }
+    if (seen == 0) {
+      throw corrupt("is empty");
+    }
     if (count < LONG_LENGTH && count != seen / 2) {
       throw corrupt("has " + seen / 2 + " fields instead of " + count);
     }
