@@ -85,7 +85,9 @@ final class ConfigLoader {
 
   private void apply(ConfigDirective directive, Setting<?> setting) {
     try {
-      List<String> args = arguments(setting.settingType(), directive.args());
+      boolean noSavePoints = Settings.SAVE.equals(setting) && directive.args().isEmpty();
+      List<String> args =
+          arguments(setting.settingType(), noSavePoints ? List.of("") : directive.args());
       values.parse(setting, args, given.put(setting, directive) != null);
     } catch (ConfigException e) {
       String why = e.getMessage();

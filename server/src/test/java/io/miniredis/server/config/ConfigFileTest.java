@@ -73,6 +73,7 @@ class ConfigFileTest {
         .isEqualTo("900 1 300 10 60 5");
     assertThat(load("save 900 1\nsave \"\"").text(Settings.SAVE)).isEmpty();
     assertThat(load("save ''\nsave 1 1").text(Settings.SAVE)).isEqualTo("1 1");
+    assertThat(load("save 900 1\nsave").text(Settings.SAVE)).isEmpty();
     assertThat(load("save \"900 1 300 5\"").text(Settings.SAVE)).isEqualTo("900 1 300 5");
   }
 
