@@ -112,8 +112,9 @@ class ConfigUpdateTest {
 
   @Test
   void someSettingsCannotChangeWhileLoading() {
+    config.put(Settings.ENABLE_PROTECTED_CONFIGS, ProtectedActionPolicy.YES);
     assertThatExceptionOfType(ConfigException.class)
-        .isThrownBy(() -> set(false, true, "appendonly", "yes"))
+        .isThrownBy(() -> set(false, true, "dir", "."))
         .withMessage("LOADING Redis is loading the dataset in memory");
     set(false, true, "timeout", "1");
   }

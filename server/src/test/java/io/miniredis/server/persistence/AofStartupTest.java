@@ -105,7 +105,7 @@ class AofStartupTest {
   @Test
   void nothingExpiresBeforeAllChangesAreLoaded() throws Exception {
     long soon = local.clock.millis() + 100;
-    run(disk, "SET session:1 a PXAT " + soon, "SET session:2 b PXAT " + soon);
+    run(disk, "SET session:1 a PXAT " + soon, "SET session:2 b PXAT " + soon, "BGREWRITEAOF");
     run(disk, "PERSIST session:1", "PEXPIREAT session:2 " + (soon + 100_000));
     persistence.prepare();
     local.clock.advance(Duration.ofSeconds(1));

@@ -398,7 +398,8 @@ class AppendOnlyFileTest {
     server.close();
     Files.delete(file("appendonly.aof.1.base.rdb"));
     assertThatThrownBy(() -> start())
-        .hasMessageContaining("appendonly.aof.1.base.rdb: No such file or directory");
+        .hasMessageContaining(
+            "appendonly.aof.1.base.rdb is listed in the manifest: No such file or directory");
     Files.writeString(file("appendonly.aof.manifest"), "what is this\n");
     assertThatThrownBy(() -> start()).hasMessageContaining("appendonly.aof.manifest: line 1");
   }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.persistence.PersistenceJobs.Kind;
-import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.testing.TestServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +22,6 @@ class PersistenceJobsTest {
     disk.release();
     persistence.disableSaveAtEnd();
     persistence.end();
-    TestLogs.takeErrors(); // of the cancelled job
     local.close();
   }
 

@@ -57,7 +57,7 @@ class ShutdownSaveTest {
 
     assertThat(end.get()).isTrue();
     assertThat(save.get()).as("it was cancelled").isFalse();
-    assertThat(TestLogs.takeErrors()).singleElement().asString().contains("cancelled");
+    assertThat(TestLogs.takeErrors()).as("which is no error").isEmpty();
     assertSaved("a b", "[1 2]");
     local.close();
   }
