@@ -61,6 +61,11 @@ public final class RespConnectionCache {
     }
   }
 
+  /** The number of cached connections. */
+  public int size() {
+    return idle.size();
+  }
+
   private void expire(RemoteServer server, RespConnection connection) {
     CachedConnection found = idle.get(server);
     if (found != null && found.connection == connection && idle.remove(server, found)) {

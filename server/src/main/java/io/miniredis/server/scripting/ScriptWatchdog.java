@@ -10,12 +10,15 @@ import io.miniredis.server.lua.LuaState;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Watches a running script. After {@code busy-reply-threshold}, the event loop's other clients are
  * served regularly, and get BUSY. SCRIPT KILL stops the script here.
  */
 final class ScriptWatchdog implements LuaState.Watch {
+  private static final Logger LOG = LoggerFactory.getLogger(ScriptWatchdog.class);
   private static final int STEPS = 10_000;
   private static final long NANOS_A_MILLI = 1_000_000;
 
@@ -69,6 +72,9 @@ final class ScriptWatchdog implements LuaState.Watch {
         && clock.nanos() - begin > limit
         && System.nanoTime() - served > NANOS_A_MILLI) {
       if (!busy.isOn()) {
+        LOG.warn(
+            "Slow script detected: still in execution after {} milliseconds",
+            (clock.nanos() - begin) / NANOS_A_MILLI);
         busy.markBusy(function(call));
       }
       call.serveOtherClients();

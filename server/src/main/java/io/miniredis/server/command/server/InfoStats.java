@@ -3,6 +3,7 @@ package io.miniredis.server.command.server;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.stats.CommandStats;
 import io.miniredis.server.engine.stats.ServerStats;
+import io.miniredis.server.outbound.RespConnectionCache;
 import io.miniredis.server.persistence.SnapshotProgress;
 import io.miniredis.server.pubsub.ChannelKind;
 import io.miniredis.server.scripting.Scripting;
@@ -52,8 +53,8 @@ final class InfoStats {
         .put("pubsubshard_channels", engine.pubsub().count(ChannelKind.SHARD))
         .put("latest_fork_usec", SnapshotProgress.of(engine).lastMomentMicros())
         .put("total_forks", SnapshotProgress.of(engine).moments())
+        .put("migrate_cached_sockets", RespConnectionCache.of(engine).size())
         .zeros(
-            "migrate_cached_sockets",
             "slave_expires_tracked_keys",
             "active_defrag_hits",
             "active_defrag_misses",

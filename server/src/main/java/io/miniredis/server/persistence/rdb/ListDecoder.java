@@ -45,7 +45,10 @@ final class ListDecoder {
     long offset = in.offset();
     long container = in.readLength();
     if (container == PLAIN) {
-      list.push(ListEnd.RIGHT, in.readString(element));
+      if (in.readString(element).length() == 0) {
+        throw new RdbException(offset, "an empty plain list node");
+      }
+      list.push(ListEnd.RIGHT, element);
     } else if (container == PACKED) {
       offset = in.offset();
       addAll(new ListpackReader(in.readString(packed), offset), list);

@@ -204,6 +204,7 @@ class MigrateTest {
     assertThat(other.engine().stats().connectionsReceived.sum()).isEqualTo(before + 1);
     assertThat(other.engine().sessionRegistry().count()).isEqualTo(2);
     assertThat(there.send("DBSIZE")).isEqualTo(":20");
+    assertThat(client.send("INFO", "stats")).contains("migrate_cached_sockets:1");
     server.advance(Duration.ofSeconds(10));
     TestServer.await("it is closed", () -> other.engine().sessionRegistry().count() == 1);
   }
