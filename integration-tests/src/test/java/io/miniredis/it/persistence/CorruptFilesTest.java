@@ -181,7 +181,8 @@ class CorruptFilesTest {
 
     byte[] base = Files.readAllBytes(file(BASE));
     Files.delete(file(BASE));
-    assertThat(refusal(on)).startsWith(file(BASE) + ": No such file or directory");
+    assertThat(refusal(on))
+        .startsWith(file(BASE) + " is listed in the manifest: No such file or directory");
     Files.createDirectory(file(BASE));
     assertThat(refusal(on)).startsWith(file(BASE) + " is a directory");
     Files.delete(file(BASE));

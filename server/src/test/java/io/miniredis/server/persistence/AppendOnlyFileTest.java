@@ -517,4 +517,13 @@ class AppendOnlyFileTest {
     client.send("SET", "k", "v");
     assertThat(file("appendonly.aof.1.incr.aof")).isNotEmptyFile();
   }
+
+  @Test
+  void anEmptyPlainListNodeIsRejected() {
+    TestClient client = client(start());
+    String footer = "\n" + "\0".repeat(9);
+    assertThat(client.send("RESTORE", "k", "0", "\22\1\1\0" + footer))
+        .isEqualTo("-ERR Bad data format");
+    assertThat(client.send("RESTORE", "k", "0", "\22\1\1\1x" + footer)).isEqualTo("+OK");
+  }
 }
