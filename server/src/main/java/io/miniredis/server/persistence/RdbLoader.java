@@ -4,6 +4,7 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.keyspace.Dataset;
 import io.miniredis.server.persistence.disk.DataException;
+import io.miniredis.server.persistence.disk.DebugSwitches;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.rdb.KeyFormatter;
 import io.miniredis.server.persistence.rdb.RdbException;
@@ -14,10 +15,8 @@ import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +28,6 @@ final class RdbLoader implements RdbVisitor {
   private static final Logger LOG = LoggerFactory.getLogger(RdbLoader.class);
   private static final int SHORTEST_KEY = 4; // bytes
   private static final int KEYS_A_LOOK = 1 << 10;
-  private static final long NANOS_A_MICRO = 1000;
   private static final long EMPTY_KEYS_LOGGED = 10;
 
   private final Engine engine;
@@ -39,6 +37,7 @@ final class RdbLoader implements RdbVisitor {
   private final Dataset.KeyLoader keys;
   private final int databases;
   private final long now;
+  private final KeyDelay delay;
   private final Set<String> skipped = new HashSet<>();
   private int database;
   private long loaded;
@@ -52,6 +51,7 @@ final class RdbLoader implements RdbVisitor {
     this.in = in;
     keys = engine.dataset().loader();
     databases = engine.dataset().databases();
+    delay = new KeyDelay(engine.config(), Settings.KEY_LOAD_DELAY, () -> false);
     now = engine.clock().millis();
   }
 
@@ -108,12 +108,18 @@ final class RdbLoader implements RdbVisitor {
     try {
       RdbInput in = new RdbInput(channel, size);
       RdbLoader loader = new RdbLoader(engine, functionStore, in, kind);
-      boolean checks = engine.config().get(Settings.RDBCHECKSUM);
+      boolean checks =
+          engine.config().get(Settings.RDBCHECKSUM) && !DebugSwitches.of(engine).skipsChecksums();
       new RdbReader(in, engine.limits(), checks, loader).read();
       if (kind != Kind.PREAMBLE && in.remaining() > 0) {
         throw in.corrupt("there are " + in.remaining() + " bytes behind the end of the data");
       }
       channel.position(in.offset());
+      LOG.info(
+          "Done loading RDB, keys loaded: {}, keys expired: {}{}.",
+          loader.loaded,
+          loader.expired,
+          loader.empty == 0 ? "" : ", empty keys skipped: " + loader.empty);
       return new Outcome(loader.loaded, loader.expired, size);
     } catch (RdbException e) {
       throw new DataException(file, e);
@@ -187,7 +193,7 @@ final class RdbLoader implements RdbVisitor {
       throw in.corrupt("the key " + KeyFormatter.of(key) + " is in the file twice");
     }
     loaded++;
-    delay();
+    delay.sleep(loaded);
     if (loaded % KEYS_A_LOOK == 0) {
       engine.loading().progress(in.offset());
     }
@@ -200,26 +206,10 @@ final class RdbLoader implements RdbVisitor {
     }
   }
 
-  /**
-   * Sleeps as {@code key-load-delay} demands: microseconds per key, or if negative, one microsecond
-   * per that many keys.
-   */
-  private void delay() throws InterruptedIOException {
-    int delay = engine.config().integer(Settings.KEY_LOAD_DELAY);
-    if (delay > 0 || (delay < 0 && loaded % -(long) delay == 0)) {
-      try {
-        Thread.sleep(Duration.ofNanos(Math.max(1, delay) * NANOS_A_MICRO));
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new InterruptedIOException("interrupted while loading");
-      }
-    }
-  }
-
   @Override
   public void emptyKey(Slice key) {
     if (empty++ < EMPTY_KEYS_LOGGED) {
-      LOG.warn("Skipped the key {}: its collection is empty", KeyFormatter.of(key));
+      LOG.warn("Loading RDB, skipping empty key: {}", KeyFormatter.unquoted(key));
     }
   }
 }

@@ -105,7 +105,7 @@ class AofStartupTest {
   @Test
   void nothingExpiresBeforeAllChangesAreLoaded() throws Exception {
     long soon = local.clock.millis() + 100;
-    run(disk, "SET session:1 a PXAT " + soon, "SET session:2 b PXAT " + soon);
+    run(disk, "SET session:1 a PXAT " + soon, "SET session:2 b PXAT " + soon, "BGREWRITEAOF");
     run(disk, "PERSIST session:1", "PEXPIREAT session:2 " + (soon + 100_000));
     persistence.prepare();
     local.clock.advance(Duration.ofSeconds(1));
@@ -116,6 +116,32 @@ class AofStartupTest {
         });
     persistence.start();
     assertThat(client.send("MGET session:1 session:2")).isEqualTo("[a b]");
+  }
+
+  @Test
+  void turningItOffWhileLoadingStillLoadsIt() throws Exception {
+    run(disk, "SET k 1");
+    persistence.prepare();
+    assertThat(client.send("CONFIG SET appendonly no")).isEqualTo("+OK");
+    persistence.start();
+    assertThat(client.send("GET k")).isEqualTo("1");
+    assertThat(persistence.isAppending()).isFalse();
+  }
+
+  @Test
+  void turningItOnWhileLoadingReplacesAStaleFile() throws Exception {
+    run(disk, "SET k stale");
+    LocalEngine other = new LocalEngine("save 3600 1");
+    Persistence starting = Persistence.of(other.engine, disk);
+    other.client().send("SET k saved");
+    starting.trySave();
+    other.client().send("DEL k");
+    starting.prepare();
+    assertThat(other.client().send("CONFIG SET appendonly yes")).isEqualTo("+OK");
+    starting.start();
+    starting.end();
+    other.close();
+    assertThat(run(disk, "GET k")).isEqualTo("saved");
   }
 
   /** Runs commands on a server that uses this disk. Returns the last reply. */

@@ -331,8 +331,11 @@ class AppendOnlyFileTest {
     server = start();
     assertThat(client(server).send("GET", "a")).isEqualTo("1");
     server.close();
-    whole += "#E\r\n".length(); // the end mark, since another file follows
     assertThat(Files.size(changes)).isEqualTo(whole);
+    server = start("rdb-key-save-delay", "100000000");
+    client(server).pipeline("BGREWRITEAOF"); // begins another file, and is cancelled
+    server.close();
+    whole += "#E\r\n".length();
     server = start();
     client(server).pipeline("SET b 1");
     server.close();
@@ -395,7 +398,8 @@ class AppendOnlyFileTest {
     server.close();
     Files.delete(file("appendonly.aof.1.base.rdb"));
     assertThatThrownBy(() -> start())
-        .hasMessageContaining("appendonly.aof.1.base.rdb: No such file or directory");
+        .hasMessageContaining(
+            "appendonly.aof.1.base.rdb is listed in the manifest: No such file or directory");
     Files.writeString(file("appendonly.aof.manifest"), "what is this\n");
     assertThatThrownBy(() -> start()).hasMessageContaining("appendonly.aof.manifest: line 1");
   }
@@ -452,5 +456,74 @@ class AppendOnlyFileTest {
     TestClient client = client(start());
     assertThat(client.send("INFO", "persistence"))
         .contains("aof_enabled:1", "aof_last_write_status:ok", "aof_base_size:");
+  }
+
+  @Test
+  void aRestartContinuesTheLastFileAlsoBehindCommandsWithoutAChecksum() throws Exception {
+    Path changes = file("appendonly.aof.1.incr.aof");
+    for (int i = 0; i < 3; i++) {
+      try (MiniRedis server = start()) {
+        assertThat(client(server).send("INCR", "n")).isEqualTo(":" + (i + 1));
+      }
+      Files.writeString(
+          changes,
+          TestClient.encode("SELECT", "1") + TestClient.encode("SET", "k", "foreign"),
+          StandardOpenOption.APPEND);
+    }
+    assertThat(files()).hasSize(3);
+    Files.writeString(changes, Files.readString(changes).replaceFirst("foreign", "damaged"));
+    assertThatThrownBy(() -> start()).hasMessageContaining("checksum");
+  }
+
+  @Test
+  void filesOfDifferentNamesShareTheirDirectory() throws Exception {
+    client(start("appendfilename", "appendonly.aof2")).send("SET", "k", "v");
+    Path unfinished = Files.createFile(file("temp-appendonly.aof2-base"));
+    assertThat(client(start()).send("DBSIZE")).isEqualTo(":0");
+    assertThat(unfinished).exists();
+    assertThatThrownBy(() -> start("appendfilename", "appendonly.aof2"))
+        .hasMessageContaining("is used by another server");
+  }
+
+  @Test
+  void aPayloadWithAnIgnoredChecksumSurvivesARestart() {
+    String payload = "\0\1v\n\0" + "checksum";
+    MiniRedis server = start();
+    TestClient client = client(server);
+    assertThat(client.send("RESTORE", "k", "0", payload)).contains("checksum are wrong");
+    client.send("DEBUG", "SET-SKIP-CHECKSUM-VALIDATION", "1");
+    assertThat(client.send("RESTORE", "k", "0", payload)).isEqualTo("+OK");
+    server.close();
+    assertThat(client(start()).send("GET", "k")).isEqualTo("v");
+  }
+
+  @Test
+  void sanitizingRejectsUnsortedExpiriesOfClientsButNotOfTheFile() {
+    String fields = "\1\1\1\1\0\1" + "\2\1\2\1\5\1"; // 1 without an expiry, then 2 with one
+    String payload =
+        "\31\5" + "\0".repeat(7) + "\23\23\0\0\0\6\0" + fields + "\377\14" + "\0".repeat(9);
+    MiniRedis server = start();
+    assertThat(client(server).send("RESTORE", "k", "0", payload)).isEqualTo("+OK");
+    server.close();
+    TestClient client = client(start("sanitize-dump-payload", "yes"));
+    assertThat(client.send("HGET", "k", "1")).isEqualTo("1");
+    assertThat(client.send("RESTORE", "other", "0", payload)).isEqualTo("-ERR Bad data format");
+  }
+
+  @Test
+  void aDelayedWriteDelaysTheReplyWithAlways() {
+    TestClient client = client(start("appendfsync", "always"));
+    assertThat(client.send("DEBUG", "AOF-FLUSH-SLEEP", "50000")).isEqualTo("+OK");
+    client.send("SET", "k", "v");
+    assertThat(file("appendonly.aof.1.incr.aof")).isNotEmptyFile();
+  }
+
+  @Test
+  void anEmptyPlainListNodeIsRejected() {
+    TestClient client = client(start());
+    String footer = "\n" + "\0".repeat(9);
+    assertThat(client.send("RESTORE", "k", "0", "\22\1\1\0" + footer))
+        .isEqualTo("-ERR Bad data format");
+    assertThat(client.send("RESTORE", "k", "0", "\22\1\1\1x" + footer)).isEqualTo("+OK");
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.persistence.PersistenceJobs.Kind;
-import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.testing.TestServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +22,6 @@ class PersistenceJobsTest {
     disk.release();
     persistence.disableSaveAtEnd();
     persistence.end();
-    TestLogs.takeErrors(); // of the cancelled job
     local.close();
   }
 
@@ -89,5 +87,50 @@ class PersistenceJobsTest {
     long begun = work.begunNanos();
     assertThat(work.reserve(Kind.REWRITE)).isFalse();
     assertThat(work.begunNanos()).isEqualTo(begun);
+  }
+
+  @Test
+  void flushAllCancelsABackgroundSaveWithoutAFailure() throws Exception {
+    persistence.start();
+    client.send("SET a 1");
+    client.send("CONFIG SET rdb-key-save-delay 2000000000");
+    client.send("BGSAVE");
+    TestServer.await("it has begun", () -> SnapshotProgress.of(local.engine).total() == 1);
+    client.send("FLUSHALL");
+    TestServer.await("it is cancelled", () -> !persistence.info().isSaving());
+    assertThat(persistence.info().saves()).isZero();
+    assertThat(persistence.info().lastSaveFailed()).isFalse();
+    awaitQuiet();
+    assertThat(persistence.info().saves()).as("the empty snapshot").isOne();
+  }
+
+  @Test
+  void flushAllEmptiesTheSnapshot() throws Exception {
+    persistence.start();
+    client.send("SET a 1");
+    persistence.trySave();
+    client.send("FLUSHALL");
+    assertThat(persistence.info().unsavedChanges()).isZero();
+    client.send("DEBUG RELOAD NOSAVE");
+    assertThat(client.send("DBSIZE")).isEqualTo(":0");
+  }
+
+  @Test
+  void flushAllInAScriptSavesAfterItsEnd() throws Exception {
+    persistence.start();
+    client.send("EVAL redis.call('flushall')redis.call('incr','a') 0");
+    awaitQuiet();
+    assertThat(client.send("DEBUG RELOAD NOSAVE")).isEqualTo("+OK");
+    assertThat(client.send("GET a")).isEqualTo("1");
+  }
+
+  @Test
+  void aScheduledFirstAppendOnlyFileCountsAsBeingWritten() throws Exception {
+    client.send("CONFIG SET appendonly no");
+    persistence.start();
+    disk.stickFor("mini-redis-save");
+    client.send("BGSAVE");
+    client.send("CONFIG SET appendonly yes");
+    assertThat(persistence.isWritingFirstAppendOnlyFile()).isTrue();
   }
 }

@@ -57,7 +57,7 @@ public interface PersistenceSettings {
   Setting<Integer> RDB_KEY_SAVE_DELAY =
       PERSISTENCE
           .integer("rdb-key-save-delay", 0, Integer.MIN_VALUE, Integer.MAX_VALUE)
-          .with(HIDDEN);
+          .with(HIDDEN, EFFECTIVE);
 
   /** Microseconds to wait at each loaded key, for tests. */
   Setting<Integer> KEY_LOAD_DELAY =
@@ -87,7 +87,7 @@ public interface PersistenceSettings {
       PERSISTENCE.bool("rdb-skip-unsupported-keys", false).with(EFFECTIVE);
 
   /** Write an append-only file. */
-  Setting<Boolean> APPENDONLY = PERSISTENCE.bool("appendonly", false).with(DENY_LOADING, EFFECTIVE);
+  Setting<Boolean> APPENDONLY = PERSISTENCE.bool("appendonly", false).with(EFFECTIVE);
 
   /** Base name of the append-only files. */
   Setting<String> APPENDFILENAME =
