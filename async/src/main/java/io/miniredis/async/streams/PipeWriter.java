@@ -3,6 +3,7 @@ package io.miniredis.async.streams;
 import static io.miniredis.async.Async.await;
 import static io.miniredis.async.Async.runInExecutor;
 
+import io.miniredis.async.EventLoop;
 import io.miniredis.async.Queue;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -19,29 +20,55 @@ public final class PipeWriter implements AutoCloseable {
   private final Queue<byte[]> blocks = new Queue<>();
   private final OutputStream pipe;
   private final Executor threads;
+  private final String taskName;
+  private final EventLoop loop = EventLoop.getRunningLoop();
+  private boolean copying;
+  private boolean closed;
   private @Nullable IOException failure;
 
-  PipeWriter(OutputStream pipe, Executor threads) {
+  PipeWriter(OutputStream pipe, Executor threads, String taskName) {
     this.pipe = pipe;
     this.threads = threads;
+    this.taskName = taskName;
   }
 
-  /** Copies the blocks to the pipe until {@link #close}. Runs as a task. */
-  void copy() {
-    for (byte[] block : blocks) {
-      inThread(
-          () -> {
-            pipe.write(block);
-            pipe.flush();
-            return true;
-          });
-      blocks.taskDone();
+  /** Starts the task that copies. It exists only while there is work, so none is left behind. */
+  private void startCopying() {
+    if (!copying) {
+      loop.createTask(this::copy, taskName, null);
+      copying = true;
     }
-    inThread(
-        () -> {
-          pipe.close();
-          return true;
-        });
+  }
+
+  private void copy() {
+    try {
+      while (!blocks.empty()) {
+        byte[] block = blocks.getNowait();
+        try {
+          inThread(
+              () -> {
+                pipe.write(block);
+                pipe.flush();
+                return true;
+              });
+        } finally {
+          blocks.taskDone();
+        }
+      }
+    } finally {
+      copying = false;
+      if (closed) {
+        threads.execute(this::closePipe);
+      }
+    }
+  }
+
+  private void closePipe() {
+    try {
+      pipe.close();
+    } catch (IOException broken) {
+      // Each block was flushed, and drain() reports the failure of that.
+    }
   }
 
   /** Runs {@code work} in another thread, because a full pipe blocks. */
@@ -62,11 +89,12 @@ public final class PipeWriter implements AutoCloseable {
    */
   public void write(byte[] bytes) {
     blocks.putNowait(bytes.clone());
+    startCopying();
   }
 
   /** Sends {@code text} in UTF-8. */
   public void write(String text) {
-    blocks.putNowait(text.getBytes(StandardCharsets.UTF_8));
+    write(text.getBytes(StandardCharsets.UTF_8));
   }
 
   /**
@@ -85,6 +113,12 @@ public final class PipeWriter implements AutoCloseable {
   /** Ends the input after all bytes that were written. A second call does nothing. */
   @Override
   public void close() {
-    blocks.shutdown();
+    if (!closed) {
+      closed = true;
+      blocks.shutdown();
+      if (!copying) {
+        threads.execute(this::closePipe);
+      }
+    }
   }
 }

@@ -15,7 +15,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,25 +35,27 @@ import org.jspecify.annotations.Nullable;
 public final class Subprocess implements Awaitable<Integer>, AutoCloseable {
   private static final int BLOCK = 64 * 1024;
 
+  /** Pipes block, so each one that is in use needs a thread. */
+  private static final Executor THREADS =
+      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("async-pipe-", 0).factory());
+
   private final Process process;
   private final EventLoop loop = EventLoop.getRunningLoop();
-
-  /** Pipes block, so each one that is used needs a thread. */
-  private final ExecutorService threads =
-      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("async-pipe-", 0).factory());
 
   private final Future<Process> exit;
   private final PipeWriter stdin;
   private final StreamReader stdout;
   private final StreamReader stderr;
+  private final Event stdoutRoom = new Event();
+  private final Event stderrRoom = new Event();
+  private boolean closed;
 
   private Subprocess(Process process) {
     this.process = process;
     this.exit = wrapFuture(process.onExit());
-    this.stdin = new PipeWriter(process.getOutputStream(), threads);
-    loop.createTask(stdin::copy, "stdin of " + process.pid(), null);
-    this.stdout = reader(process.getInputStream(), "stdout of ");
-    this.stderr = reader(process.getErrorStream(), "stderr of ");
+    this.stdin = new PipeWriter(process.getOutputStream(), THREADS, "stdin of " + process.pid());
+    this.stdout = reader(process.getInputStream(), stdoutRoom, "stdout of ");
+    this.stderr = reader(process.getErrorStream(), stderrRoom, "stderr of ");
   }
 
   /** Starts {@code command}: the program and its arguments. */
@@ -72,8 +74,7 @@ public final class Subprocess implements Awaitable<Integer>, AutoCloseable {
     return new Subprocess(builder.start());
   }
 
-  private StreamReader reader(InputStream pipe, String name) {
-    Event room = new Event();
+  private StreamReader reader(InputStream pipe, Event room, String name) {
     room.set();
     StreamReader reader =
         new StreamReader(
@@ -96,6 +97,9 @@ public final class Subprocess implements Awaitable<Integer>, AutoCloseable {
     try {
       for (int size = 0; size >= 0; size = read(pipe, block)) {
         reader.feed(Arrays.copyOf(block, size));
+        if (closed) {
+          throw new IOException("the subprocess was closed before its output was read");
+        }
         room.await();
       }
       reader.feedEof();
@@ -105,7 +109,7 @@ public final class Subprocess implements Awaitable<Integer>, AutoCloseable {
   }
 
   private int read(InputStream pipe, byte[] block) throws IOException {
-    return Async.await(runInExecutor(threads, () -> pipe.read(block)), IOException.class);
+    return Async.await(runInExecutor(THREADS, () -> pipe.read(block)), IOException.class);
   }
 
   /** The process's standard input. Close it to end the input. */
@@ -171,11 +175,14 @@ public final class Subprocess implements Awaitable<Integer>, AutoCloseable {
     process.toHandle().destroyForcibly();
   }
 
-  /** Kills the process if it still runs. */
+  /** Kills the process if it still runs. Read its output before. */
   @Override
   public void close() {
     stdin.close();
     kill();
+    closed = true;
+    stdoutRoom.set();
+    stderrRoom.set();
   }
 
   @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.async.Async;
+import io.miniredis.async.Task;
 import io.miniredis.async.TimeoutError;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -91,5 +92,22 @@ class SubprocessTest {
             assertThatThrownBy(() -> Subprocess.exec("no-such-program"))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("no-such-program"));
+  }
+
+  @Test
+  void aProcessThatHasEndedLeavesNoTaskBehind() {
+    Async.run(
+        () -> {
+          await(Subprocess.exec("true"));
+          try (Subprocess unread = Subprocess.exec("yes")) {
+            unread.stdout().readLine();
+          }
+          for (Task<?> task : Async.allTasks()) {
+            if (task != Async.currentTask()) {
+              await(task);
+            }
+          }
+          assertThat(Async.allTasks()).hasSize(1);
+        });
   }
 }
