@@ -179,6 +179,7 @@ public final class Async {
    * Runs all awaitables concurrently and returns the first result. The others are then cancelled.
    *
    * @throws ExceptionGroup if all of them fail
+   * @throws IllegalArgumentException if there is none
    */
   public static <T extends @Nullable Object> T firstSuccessful(
       Collection<? extends Awaitable<? extends T>> awaitables) {

@@ -14,6 +14,9 @@ final class NonCancellable {
   private final @Nullable NonCancellable outer;
   private final List<@Nullable String> held = new ArrayList<>();
 
+  /** The requests from before. The body does not see them: a task group would act on them. */
+  private int earlierRequests;
+
   private NonCancellable(Task<?> task) {
     this.task = task;
     this.outer = task.nonCancellable;
@@ -36,11 +39,14 @@ final class NonCancellable {
       task.uncancel();
       task.mustCancel = false;
     }
+    earlierRequests = task.cancelRequests;
+    task.cancelRequests = 0;
     task.nonCancellable = this;
   }
 
   private void end() {
     task.nonCancellable = outer;
+    task.cancelRequests += earlierRequests;
     held.forEach(message -> task.cancelWithin(outer, message));
   }
 

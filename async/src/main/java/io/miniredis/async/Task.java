@@ -30,7 +30,7 @@ public final class Task<T extends @Nullable Object> extends Future<T> {
   boolean exit;
 
   Context context;
-  private int cancelRequests;
+  int cancelRequests;
 
   /** Whether a request is being passed to the awaited future. */
   private boolean cancelling;

@@ -33,6 +33,9 @@ final class Wait {
   /** Returns the first result, and cancels the others; fails if all of them fail. */
   static <T extends @Nullable Object> T firstSuccessful(
       Collection<? extends Awaitable<? extends T>> awaitables) {
+    if (awaitables.isEmpty()) {
+      throw new IllegalArgumentException("firstSuccessful needs at least one awaitable");
+    }
     EventLoop loop = EventLoop.getRunningLoop();
     List<Future<? extends T>> futures = new ArrayList<>();
     for (Awaitable<? extends T> awaitable : awaitables) {

@@ -107,4 +107,35 @@ class NonCancellableTest {
                 }));
     assertThat(seen).containsExactly("inner ended");
   }
+
+  @Test
+  void aGroupInTheCleanUpEndsWithoutEndingTheCleanUp() {
+    TestLoop.run(
+        () -> {
+          Task<?> task =
+              createTask(
+                  () -> {
+                    try {
+                      sleep(60);
+                    } finally {
+                      nonCancellable(this::cleanUpInAGroup);
+                    }
+                  });
+          sleep(1);
+          task.cancel();
+          assertThatThrownBy(task::await).isInstanceOf(CancelledError.class);
+          assertThat(task.cancelling()).isOne();
+        });
+    assertThat(seen).containsExactly("clean-up ended");
+  }
+
+  private void cleanUpInAGroup() {
+    Async.with(
+        new TaskGroup(),
+        group -> {
+          group.cancel();
+          sleep(60);
+        });
+    seen.add("clean-up ended");
+  }
 }

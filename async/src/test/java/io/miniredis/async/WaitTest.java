@@ -330,4 +330,12 @@ class WaitTest {
         });
     assertThat(seen).containsExactly("after 1");
   }
+
+  @Test
+  void firstSuccessfulOfNothingIsAnErrorAndNoSilentCancellation() {
+    TestLoop.run(
+        () ->
+            assertThatThrownBy(() -> Async.firstSuccessful(List.of()))
+                .isInstanceOf(IllegalArgumentException.class));
+  }
 }
