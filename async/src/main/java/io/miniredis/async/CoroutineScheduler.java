@@ -43,6 +43,9 @@ final class CoroutineScheduler {
    */
   private boolean freshThreads;
 
+  /** Whether new workers get platform threads instead of virtual ones. */
+  boolean platformThreads;
+
   /** Set by {@link EventLoop#stop}: the loop ends with this iteration. */
   boolean stopping;
 
@@ -123,6 +126,11 @@ final class CoroutineScheduler {
       generator.unwind(from);
       from.park();
     }
+  }
+
+  /** Whether {@code from} waits for the current run. */
+  boolean runsFor(ParkableThread from) {
+    return caller == from;
   }
 
   /** The number of steps that have begun. From any thread. */

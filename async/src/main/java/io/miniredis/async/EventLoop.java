@@ -59,6 +59,17 @@ public final class EventLoop implements AutoCloseable {
   }
 
   /**
+   * Creates a loop whose coroutines run on platform threads, so that virtual threads that calculate
+   * cannot delay it. A switch between tasks is much slower, and each started task needs a thread of
+   * the operating system.
+   */
+  public static EventLoop newPlatformEventLoop() {
+    EventLoop loop = newEventLoop();
+    loop.scheduler.platformThreads = true;
+    return loop;
+  }
+
+  /**
    * Returns the loop that runs the calling coroutine or callback.
    *
    * @throws RuntimeError if there is none

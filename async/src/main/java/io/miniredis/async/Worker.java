@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A virtual thread of a loop. It runs one coroutine at a time and is parked while that waits. When
- * the coroutine has ended, it starts the next one, or becomes idle.
+ * A thread of a loop. It runs one coroutine at a time and is parked while that waits. When the
+ * coroutine has ended, it starts the next one, or becomes idle.
  *
  * <p>The worker is its thread's handler of uncaught exceptions. That links the thread to its loop,
  * in less time and memory than a {@code ThreadLocal} needs with a million threads.
@@ -39,8 +39,10 @@ final class Worker extends ParkableThread implements Runnable, UncaughtException
 
   Worker(CoroutineScheduler coroutineScheduler) {
     this.scheduler = coroutineScheduler;
+    Thread.Builder builder =
+        coroutineScheduler.platformThreads ? Thread.ofPlatform().daemon() : Thread.ofVirtual();
     this.thread =
-        Thread.ofVirtual()
+        builder
             .name(NAME)
             .inheritInheritableThreadLocals(false)
             .uncaughtExceptionHandler(this)

@@ -30,4 +30,32 @@ class BusyLoopTest {
     assertThat(ChildJvm.run(OneProcessor.class, "-XX:ActiveProcessorCount=1"))
         .contains("the other thread ran");
   }
+
+  /** Runs a loop while a virtual thread calculates for ever. */
+  static final class BesideACalculation {
+    private BesideACalculation() {}
+
+    public static void main(String[] args) throws InterruptedException {
+      CountDownLatch began = new CountDownLatch(1);
+      Thread.ofVirtual()
+          .start(
+              () -> {
+                began.countDown();
+                while (!Thread.interrupted()) {
+                  Thread.onSpinWait();
+                }
+              });
+      began.await();
+      try (Runner runner = new Runner(EventLoop.newPlatformEventLoop())) {
+        runner.run(() -> Async.await(Async.gather(() -> sleep(0), () -> sleep(0.001))));
+      }
+      System.out.println("the loop ran");
+    }
+  }
+
+  @Test
+  void aLoopOnPlatformThreadsIsNotStarvedByVirtualThreads() throws Exception {
+    assertThat(ChildJvm.run(BesideACalculation.class, "-XX:ActiveProcessorCount=1"))
+        .contains("the loop ran");
+  }
 }

@@ -70,11 +70,12 @@ class InterruptTest {
 
   @Test
   void endsABlockingCallTheSecondTime() {
+    Thread interrupter = Thread.ofPlatform().unstarted(this::interruptUntilSeen);
     assertThatThrownBy(
             () ->
                 Async.run(
                     () -> {
-                      Thread.ofPlatform().start(this::interruptUntilSeen);
+                      interrupter.start();
                       try {
                         new CountDownLatch(1).await();
                       } finally {
@@ -82,7 +83,31 @@ class InterruptTest {
                       }
                     }))
         .isInstanceOfAny(InterruptedException.class, CancelledError.class);
+    while (interrupter.isAlive()) { // its last interrupt must not reach the next test
+      Thread.onSpinWait();
+    }
     Thread.interrupted();
+  }
+
+  @Test
+  void inTheLastStepOfARunDoesNotStopTheNextRun() {
+    try (EventLoop loop = EventLoop.newEventLoop()) {
+      loop.callSoon(
+          () -> {
+            loop.stop();
+            caller.interrupt();
+            while (caller.isInterrupted()) {
+              Thread.onSpinWait();
+            }
+          });
+      assertThatThrownBy(loop::runForever).isInstanceOf(CancelledError.class);
+      loop.runUntilComplete(
+          () -> {
+            sleep(0);
+            seen.add("cleaned up");
+          });
+    }
+    assertThat(seen).containsExactly("cleaned up");
   }
 
   private void interruptUntilSeen() {
