@@ -162,6 +162,7 @@ public final class QueueValue extends QueueContents {
       totals.expired--;
       totals.dead -= job.state == JobState.DEAD ? 1 : 0;
       extend(job, now, now);
+      job.deliveries = Math.max(1, job.deliveries); // Q.RETRY may have reset them
     }
   }
 

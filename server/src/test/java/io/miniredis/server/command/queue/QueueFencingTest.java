@@ -84,4 +84,15 @@ class QueueFencingTest extends QueueTestBase {
     send("Q.FAIL q 1 DELAY 0");
     assertThat(get()).isNotEqualTo(first);
   }
+
+  @Test
+  void aLateReleaseOfARetriedJobCountsNoLessThanNoDelivery() {
+    send("Q.CREATE late LEASE 100 MAXDELIVERIES 1");
+    send("Q.PUT late a");
+    String delivery = send("Q.GET late").replaceAll(".*:(\\d+)]]", "$1");
+    pass(101);
+    send("Q.RETRY late 1");
+    assertThat(send("Q.FAIL late 1 RELEASE DELIVERY " + delivery)).isEqualTo("+ready");
+    assertThat(send("Q.JOB late 1")).contains("deliveries :0");
+  }
 }
