@@ -91,15 +91,22 @@ final class QPutOptions {
       QueueArguments.id(call, group);
     } else if (!batch && options.option("ID")) {
       id = options.value();
-      if (QueueArguments.id(call, id).isLong()) {
-        throw QueueErrors.NUMERIC_ID;
-      }
+      checkId(call, id);
     } else if (!batch && options.flag("REPLACE")) {
       replace = true;
     } else if (batch && options.option("VALUES")) {
       values = options.value();
     } else {
       throw CommandError.SYNTAX;
+    }
+  }
+
+  private static void checkId(Call call, int arg) {
+    if (QueueArguments.id(call, arg).isLong()) {
+      throw QueueErrors.NUMERIC_ID;
+    }
+    if (call.argIs(arg, "ALL") || call.argIs(arg, "DELIVERY") || call.argIs(arg, "RESULT")) {
+      throw QueueErrors.KEYWORD_ID;
     }
   }
 

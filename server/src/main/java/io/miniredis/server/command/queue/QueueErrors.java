@@ -18,6 +18,8 @@ final class QueueErrors {
       CommandError.of("ERR PRIORITY is for queues of ORDER PRIORITY alone");
   static final CommandError ID_LENGTH = CommandError.of("ERR an id must have from 1 to 512 bytes");
 
+  static final CommandError KEYWORD_ID =
+      CommandError.of("ERR ID must not be ALL, DELIVERY or RESULT, which are keywords");
   static final CommandError NUMERIC_ID =
       CommandError.of(
           "ERR ID must not be a number, since the automatic ids are numbers: put a letter in"

@@ -151,4 +151,12 @@ class QueueIdTest extends QueueTestBase {
     assertThat(send("Q.DONE q x")).isEqualTo(":1");
     assertThat(send("Q.LEN q")).isEqualTo(":0");
   }
+
+  @Test
+  void aKeywordIsNoIdSinceItWouldSpoilTheAcknowledgementOfABatch() {
+    for (String word : new String[] {"result", "Delivery", "ALL"}) {
+      assertThat(send("Q.PUT q a ID " + word))
+          .startsWith("-ERR ID must not be ALL, DELIVERY or RESULT");
+    }
+  }
 }
