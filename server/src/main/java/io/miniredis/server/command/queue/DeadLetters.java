@@ -74,6 +74,7 @@ final class DeadLetters {
     copy(other, target, letter, origin.priority());
     other.changed(1, QueueEvents.PUT);
     letters.sendBack(letter);
+    JobReply.notifyResultWaiters(call, letter);
     return true;
   }
 

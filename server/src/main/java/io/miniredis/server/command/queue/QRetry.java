@@ -42,7 +42,10 @@ final class QRetry implements Command {
     }
     int n = 0;
     for (QueueJob each : jobs) {
-      n += retry(call, queue, each) ? 1 : 0;
+      if (retry(call, queue, each)) {
+        QueuePropagation.retry(call, each);
+        n++;
+      }
     }
     call.reply().integer(n);
     if (n > 0) {

@@ -111,6 +111,13 @@ final class QueuePropagation {
     }
   }
 
+  /** Propagates a retry by id. In a replay, ALL could take the jobs in another order. */
+  static void retry(Call call, QueueJob job) {
+    if (call.isFollowed()) {
+      call.effect("Q.RETRY").add(call.arg(1)).add(job.id(new Slice())).end();
+    }
+  }
+
   /** Propagates a dead job: {@code DIE} or {@code MOVE}. */
   static void death(Call call, String what, QueueJob job, boolean leaseEnded) {
     if (call.isFollowed()) {

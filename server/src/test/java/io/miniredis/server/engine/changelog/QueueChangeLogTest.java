@@ -139,7 +139,7 @@ class QueueChangeLogTest extends ChangeLogTestBase {
         .containsExactly(
             "Q.APPLY q DELIVER 1700000030000 1700000000000000 2",
             "Q.APPLY q DIE 2 FAIL",
-            "Q.RETRY q ALL",
+            "Q.RETRY q 2",
             "Q.APPLY q DELIVER 1700000030000 1700000000000001 2",
             "Q.APPLY q RELEASE 2");
   }
@@ -161,7 +161,7 @@ class QueueChangeLogTest extends ChangeLogTestBase {
     logged("Q.CREATE q MAXDELIVERIES 1 DEADLETTER d", "Q.PUT q a GROUP g", "Q.GET q", "Q.FAIL q 1");
     assertThat(logged("Q.RETRY d ALL", "Q.PUT q b GROUP g"))
         .containsExactly(
-            "Q.RETRY d ALL",
+            "Q.RETRY d 1",
             "MULTI",
             "Q.APPLY q PUT 2 b 1700000000000 0 0",
             "Q.APPLY q ATTRIBUTE 2 GROUP g",
