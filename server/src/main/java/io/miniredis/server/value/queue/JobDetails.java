@@ -38,7 +38,7 @@ final class JobDetails {
     }
     JobGroup g = group;
     if (g != null) {
-      boolean waits = job.state == JobState.READY && g.current != job;
+      boolean waits = job.waitsForGroup();
       image.attribute(waits ? JobAttribute.WAITING_GROUP : JobAttribute.GROUP, g.name(new Slice()));
     }
     JobOrigin o = origin;

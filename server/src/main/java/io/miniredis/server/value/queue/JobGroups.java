@@ -39,12 +39,13 @@ final class JobGroups {
     }
   }
 
-  /** Visits the waiting jobs, group by group; first that whose next job came first. */
+  /** Visits the waiting jobs, group by group; first that whose next job was put first. */
   void forEachWaiting(JobPager page) {
     List<JobGroup> groups = new ArrayList<>();
     byName.forEach(o -> groups.add((JobGroup) o));
     groups.sort(
-        Comparator.<JobGroup>comparingLong(group -> group.waiting.behind.due)
+        Comparator.<JobGroup>comparingLong(
+                group -> group.waiting.behind instanceof QueueJob next ? next.putAt() : 0)
             .thenComparing(group -> group.name(new Slice()), Slice::compare));
     groups.forEach(group -> page.walk(group.waiting, true));
   }

@@ -148,6 +148,12 @@ public class QueueJob extends QueueNode {
     return d == null ? null : d.group;
   }
 
+  /** Whether the job is ready, but another one of its group comes first. */
+  final boolean waitsForGroup() {
+    JobGroup group = group();
+    return state == JobState.READY && group != null && group.current != this;
+  }
+
   /** Points {@code into} at the name of the group; null if there is none. */
   public final @Nullable Slice group(Slice into) {
     JobGroup group = group();

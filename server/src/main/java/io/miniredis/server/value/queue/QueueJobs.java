@@ -231,12 +231,15 @@ final class QueueJobs {
     job.deliveries = 0;
     job.delivery = 0;
     bytes += job.bytes();
-    boolean moves = priority != job.priority() || due != 0 || job.state == JobState.DELAYED;
+    boolean reorders = priority != job.priority() && !job.waitsForGroup();
+    boolean moves = reorders || due != 0 || job.state == JobState.DELAYED;
     if (moves) {
       unlink(job);
-      if (job instanceof QueueJob.Prioritized p) {
-        p.priority = priority;
-      }
+    }
+    if (job instanceof QueueJob.Prioritized p) {
+      p.priority = priority;
+    }
+    if (moves) {
       place(job, due, now);
     }
   }
@@ -309,6 +312,11 @@ final class QueueJobs {
     if (waits && job.state != JobState.READY) {
       throw new IllegalArgumentException("a job that is not ready waits for its group " + name);
     }
+    JobGroup former = job.group();
+    if (!waits && former != null && former.name(text).contentEquals(name)) {
+      return; // keeps its place
+    }
+    boolean waited = job.waitsForGroup();
     leaveGroup(job);
     JobGroups g = groups;
     if (g == null) {
@@ -323,7 +331,7 @@ final class QueueJobs {
     if (waits) {
       unlink(job);
       group.waiting.precededBy(job);
-    } else if (job.state == JobState.READY && !group.admits(job)) {
+    } else if (waited || (job.state == JobState.READY && !group.admits(job))) {
       unlink(job);
       ready(job, 0);
     } else if (isCurrent(job)) {
@@ -462,7 +470,10 @@ final class QueueJobs {
   void timed(QueueJob job, JobState state, long due, long now) {
     state(job, state);
     timed(job, due, now);
-    if (!isCurrent(job)) {
+    JobGroup group = job.group();
+    if (group != null && isCurrent(job)) {
+      group.admits(job); // also a dead one that its late consumer revives
+    } else {
       followInGroup(job);
     }
   }

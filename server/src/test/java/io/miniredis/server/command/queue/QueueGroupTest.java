@@ -108,4 +108,44 @@ class QueueGroupTest extends QueueTestBase {
     send("Q.DONE q 1");
     assertThat(get()).isEqualTo("urgent");
   }
+
+  @Test
+  void theLatestDataKeepsItsPlaceInTheGroup() {
+    send("Q.PUT q old ID first GROUP anna");
+    put("anna", "a2");
+    send("Q.PUT q new ID first REPLACE GROUP anna");
+    assertThat(jobs(send("Q.GET q COUNT 2"))).isEqualTo("[[q first new :1]]");
+  }
+
+  @Test
+  void aJobThatMovesToAnotherGroupHoldsUpNeither() {
+    put("anna", "a1");
+    send("Q.PUT q old ID moved GROUP anna");
+    put("anna", "a2");
+    send("Q.PUT q new ID moved REPLACE GROUP ben");
+    assertThat(jobs(send("Q.GET q COUNT 3"))).isEqualTo("[[q 1 a1 :1] [q moved new :1]]");
+    send("Q.DONE q 1");
+    assertThat(get()).isEqualTo("a2");
+  }
+
+  @Test
+  void aNewPriorityKeepsTheOrderOfTheGroup() {
+    send("Q.CREATE q ORDER PRIORITY");
+    put("anna", "a1", "a2", "a3");
+    send("Q.UPDATE q 2 PRIORITY -1");
+    get();
+    send("Q.DONE q 1");
+    assertThat(get()).isEqualTo("a2");
+  }
+
+  @Test
+  void aLateWorkerThatRevivesItsJobHoldsTheGroupAgain() {
+    send("Q.CREATE q LEASE 100 MAXDELIVERIES 1");
+    put("anna", "a1");
+    String delivery = send("Q.GET q").replaceAll(".*:(\\d+)]]", "$1");
+    pass(101);
+    assertThat(send("Q.EXTEND q 1 100 DELIVERY " + delivery)).isEqualTo(":100");
+    put("anna", "a2");
+    assertThat(get()).isEqualTo("nil");
+  }
 }

@@ -1,0 +1,99 @@
+package io.miniredis.server.engine.changelog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miniredis.server.testing.SeededRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.RepeatedTest;
+
+/** All features of a queue at random: no job gets stuck, and a replay restores the same data. */
+class RandomQueueCommandsTest extends ChangeLogTestBase {
+  private static final Pattern JOB = Pattern.compile("\\[q (\\S+) \\S+ :\\d+ :(\\d+)]");
+
+  private final Random random = SeededRandom.random("queue commands");
+  private final List<MatchResult> held = new ArrayList<>();
+
+  @RepeatedTest(50)
+  void everyJobThatIsLeftCanBeTaken() {
+    send(
+        "Q.CREATE q LEASE 20 BACKOFF 5 MAXDELIVERIES 2 ORDER PRIORITY"
+            + perhaps("DEADLETTER d")
+            + perhaps("MAXLEASED 2")
+            + perhaps("MAXDEAD 2"));
+    send("Q.CREATE d");
+    for (int i = 0; i < 300; i++) {
+      step();
+    }
+    send("COPY q kept"); // for the comparison with the replay
+    local.advance(Duration.ofSeconds(10));
+    local.advance(Duration.ofSeconds(10));
+    for (String queue : List.of("q", "d")) {
+      send("Q.GET " + queue + " COUNT 1000 LEASE 0 NOWAIT");
+      assertThat(send("Q.LEN " + queue)).as(send("Q.PEEK " + queue)).isEqualTo(":0");
+    }
+  }
+
+  private void step() {
+    String id = "j" + random.nextInt(8);
+    String change = perhaps("PRIORITY " + random.nextInt(3)) + perhaps("DELAY 9");
+    switch (random.nextInt(16)) {
+      case 0, 1, 2, 3 ->
+          send(
+              "Q.PUT q p"
+                  + oneOf("", " ID " + id, " ID " + id + " REPLACE")
+                  + oneOf("", " GROUP a", " GROUP b")
+                  + perhaps("TTL 30")
+                  + change);
+      case 4, 5, 6 -> JOB.matcher(send("Q.GET q COUNT 2 NOWAIT")).results().forEach(held::add);
+      case 7, 8, 9, 10 -> endADelivery();
+      case 11 -> send("Q.UPDATE q " + id + " PAYLOAD new" + change);
+      case 12 ->
+          send(oneOf("Q.CANCEL q " + id, "Q.RETRY q " + id, "Q.RETRY q ALL", "Q.RETRY d ALL"));
+      case 13 -> changeTheWholeQueue();
+      default -> local.advance(Duration.ofMillis(random.nextInt(20)));
+    }
+  }
+
+  private void endADelivery() {
+    if (!held.isEmpty()) {
+      MatchResult job = held.remove(Math.max(0, held.size() - 1 - random.nextInt(4)));
+      String of = " q " + job.group(1);
+      String fail = "Q.FAIL" + of + oneOf("", " DEAD", " RELEASE", " DELAY 0");
+      send(oneOf("Q.DONE" + of, "Q.EXTEND" + of + " 20", fail, fail) + " DELIVERY " + job.group(2));
+    }
+  }
+
+  private void changeTheWholeQueue() {
+    switch (random.nextInt(8)) {
+      case 0 -> send("Q.PURGE q STATE " + oneOf("READY", "DELAYED", "LEASED", "DEAD"));
+      case 1 -> {
+        send("COPY q copy");
+        send("RENAME copy q");
+      }
+      case 2 -> {
+        send("Q.ALTER q ORDER LIFO");
+        send("Q.ALTER q ORDER PRIORITY");
+      }
+      default -> {}
+    }
+  }
+
+  private String send(String command) {
+    String reply = client.send(command);
+    assertThat(reply).as(command).doesNotStartWith("-ERR");
+    return reply;
+  }
+
+  private String perhaps(String option) {
+    return oneOf("", "", " " + option);
+  }
+
+  private String oneOf(String... choices) {
+    return choices[random.nextInt(choices.length)];
+  }
+}
