@@ -1,5 +1,6 @@
 package io.miniredis.server.engine.spec;
 
+import io.miniredis.protocol.Numbers;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Arrays;
 
@@ -111,10 +112,11 @@ public abstract class Arguments {
   /** An argument as a whole number of 64 bits, or the given error. */
   public final long longArg(int index, CommandError otherwise) {
     Slice a = arg(index);
-    if (!a.isLong()) {
+    long value = Numbers.parseLong(a.array(), a.offset(), a.length(), 0);
+    if (value == 0 && !a.isLong()) {
       throw otherwise;
     }
-    return a.asLong();
+    return value;
   }
 
   /**

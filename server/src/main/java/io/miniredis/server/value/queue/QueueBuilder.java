@@ -27,7 +27,7 @@ public final class QueueBuilder implements QueueVisitor {
     this(0);
   }
 
-  /** Creates a builder of a queue with so many jobs. */
+  /** Creates a builder of a queue with so many jobs whose id was given. */
   QueueBuilder(int expected) {
     this.expected = expected;
   }

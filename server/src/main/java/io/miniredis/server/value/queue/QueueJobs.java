@@ -1,8 +1,6 @@
 package io.miniredis.server.value.queue;
 
-import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
-import io.miniredis.server.value.table.RecordTable;
 import io.miniredis.server.value.table.TableSnapshotIterator;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,15 +8,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The jobs of a queue. Each is in a hash table by id, and in one list by state: ready jobs in a
- * linked list (FIFO, LIFO) or a heap (priorities), delayed and leased ones in a timer wheel, dead
- * ones in a linked list.
+ * The jobs of a queue. Each is in an index by id, and in one list by state: ready jobs in a linked
+ * list (FIFO, LIFO) or a heap (priorities), delayed and leased ones in a timer wheel, dead ones in
+ * a linked list.
  */
 final class QueueJobs {
   private static final long NUMBERS_A_MILLI = 1000; // more than are possible
 
   private final QueueOrder order;
-  private RecordTable byId = new RecordTable();
+  private JobIndex byId = new JobIndex();
   private final QueueNode ready = QueueNode.end();
   private final @Nullable QueueHeap heap; // in a priority queue
   private final QueueNode dead = QueueNode.end();
@@ -39,15 +37,16 @@ final class QueueJobs {
     QueueHeap h = heap;
     TimerWheel w = wheel;
     JobGroups g = groups;
-    return byId.heapBytes()
+    return byId.bytes()
         + bytes
         + (h == null ? 0 : h.bytes())
         + (w == null ? 0 : w.bytes())
         + (g == null ? 0 : g.bytes());
   }
 
-  int size() {
-    return byId.size();
+  /** The number of jobs with a given id. */
+  int named() {
+    return byId.named();
   }
 
   int count(JobState state) {
@@ -61,7 +60,7 @@ final class QueueJobs {
 
   /** Returns the job with this id, or null. */
   @Nullable QueueJob find(Slice id) {
-    return (QueueJob) byId.find(id);
+    return byId.find(id);
   }
 
   /** The next job to take, or null. */
@@ -99,8 +98,8 @@ final class QueueJobs {
   }
 
   /** Begins to visit all jobs in steps, in no order. */
-  TableSnapshotIterator walk(QueueVisitor image) {
-    return byId.walk(o -> show((QueueJob) o, image));
+  List<TableSnapshotIterator> walk(QueueVisitor image) {
+    return byId.walk(job -> show(job, image));
   }
 
   void moved() {
@@ -139,9 +138,9 @@ final class QueueJobs {
 
   // ---- adding and removing jobs
 
-  /** Makes room for so many jobs. There must be none yet. */
+  /** Makes room for so many jobs with a given id. There must be none yet. */
   void reserve(int expected) {
-    byId.clear(expected);
+    byId.reserve(expected);
   }
 
   /** Creates a job, which is not in a list yet, from its {@linkplain QueueJob#record record}. */
@@ -156,7 +155,7 @@ final class QueueJobs {
   }
 
   private void insert(QueueJob job) {
-    byId.insert(job, Hashing.hash(job.id(text)));
+    byId.insert(job);
     bytes += job.bytes();
     counts[job.state.ordinal()]++;
   }
@@ -173,8 +172,7 @@ final class QueueJobs {
   /** Removes a job from its list and from the table. Its successor takes its place. */
   void remove(QueueJob job) {
     unlink(job);
-    Slice id = job.id(text);
-    byId.removeAt(byId.locate(id.array(), id.offset(), id.length(), Hashing.hash(id)));
+    byId.remove(job);
     ended(job);
     addSuccessor(job);
   }
@@ -251,12 +249,11 @@ final class QueueJobs {
   int purge(JobState state, Consumer<QueueJob> visitor) {
     int n = count(state);
     if (n > 0) {
-      RecordTable rest = new RecordTable(byId.size() - n);
+      JobIndex rest = new JobIndex();
       List<QueueJob> succeeded = new ArrayList<>();
       byId.forEach(
-          o -> {
-            QueueJob job = (QueueJob) o;
-            byId.beforeChange(job); // an iteration stays in this table
+          job -> {
+            byId.beforeChange(job); // an iteration stays in this index
             if (job.state == state) {
               unlink(job);
               ended(job);
@@ -265,7 +262,7 @@ final class QueueJobs {
               }
               visitor.accept(job);
             } else {
-              rest.insert(job, Hashing.hash(job.id(text)));
+              rest.insert(job);
             }
           });
       byId = rest;

@@ -10,7 +10,7 @@ record QueueSnapshotIterator(List<TableSnapshotIterator> tables, QueueVisitor im
     implements SnapshotIterator {
   static QueueSnapshotIterator of(
       QueueJobs jobs, JobHistory history, RepeatingJobRegistry repeats, QueueVisitor image) {
-    List<TableSnapshotIterator> tables = new ArrayList<>(List.of(jobs.walk(image)));
+    List<TableSnapshotIterator> tables = new ArrayList<>(jobs.walk(image));
     tables.addAll(history.walk(image));
     TableSnapshotIterator repeating = repeats.walk(image);
     if (repeating != null) {

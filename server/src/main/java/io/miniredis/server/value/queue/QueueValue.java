@@ -397,7 +397,7 @@ public final class QueueValue extends QueueContents {
   /** Returns an independent copy, including leases. */
   @Override
   public QueueValue copy() {
-    QueueBuilder copy = new QueueBuilder(jobs.size());
+    QueueBuilder copy = new QueueBuilder(jobs.named());
     show(copy);
     return copy.build();
   }

@@ -187,6 +187,11 @@ public sealed class RecordTable permits ExpiringRecordTable {
     return begun;
   }
 
+  /** Whether an iteration of {@link #walk} is running. */
+  public boolean isWalked() {
+    return walk != null;
+  }
+
   void follow(@Nullable TableSnapshotIterator next) {
     walk = next;
   }

@@ -21,6 +21,7 @@ public final class TableSnapshotIterator implements SnapshotIterator {
   private final RecordTable keysToSkip = new RecordTable(); // keys to skip
   private RecordTable table;
   private long cursor;
+  private int weight = 1;
   private boolean complete;
   private boolean moved;
   private boolean broken;
@@ -34,12 +35,18 @@ public final class TableSnapshotIterator implements SnapshotIterator {
     this.visitor = visitor;
   }
 
+  /** Shortens the steps, for elements that each take as long as so many usual ones. */
+  public TableSnapshotIterator weighing(int elements) {
+    weight = elements;
+    return this;
+  }
+
   @Override
   public boolean advance(int groups) {
     if (broken) {
       throw new IllegalStateException("an element could not be copied before its change");
     }
-    for (int i = 0; i < groups && !complete; i++) {
+    for (int i = 0; i < groups && !complete; i += weight) {
       cursor = table.scan(cursor, this::visit);
       complete = cursor == 0;
     }
