@@ -1,6 +1,5 @@
 package io.miniredis.client;
 
-import io.lettuce.core.protocol.CommandArgs;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -73,15 +72,7 @@ final class AckBatcher {
   }
 
   private void send(List<LeasedJob> batch) {
-    CommandArgs<byte[], byte[]> arguments = Request.arguments().addKey(batch.get(0).raw.key());
-    for (LeasedJob job : batch) {
-      arguments.add(PendingCalls.key(job.raw.id()));
-    }
-    arguments.add("DELIVERY");
-    for (LeasedJob job : batch) {
-      arguments.add(job.raw.delivery());
-    }
-    link.send(new Request<>(Keyword.DONE, arguments, true, Replies::number))
+    link.send(new Request<>(Keyword.DONE, new AckArguments(batch), true, Replies::number))
         .whenComplete((count, problem) -> answered(batch, problem));
   }
 

@@ -13,7 +13,12 @@ import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.NettyCustomizer;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.AbstractByteBufAllocator;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import java.time.Duration;
 import java.util.Set;
@@ -39,7 +44,7 @@ final class Connector implements AutoCloseable {
 
   Connector(RedisURI uri) {
     this.uri = uri;
-    resources = ClientResources.builder().nettyCustomizer(new FlushConsolidation()).build();
+    resources = ClientResources.builder().nettyCustomizer(new ChannelTuning()).build();
     client = RedisClient.create(resources, uri);
     client.setOptions(
         ClientOptions.builder()
@@ -124,8 +129,34 @@ final class Connector implements AutoCloseable {
     }
   }
 
-  /** Combines the writes of concurrent threads to one socket write. */
-  private static final class FlushConsolidation implements NettyCustomizer {
+  /**
+   * Prefers the heap, except for the socket. Lettuce parses replies byte by byte, which is slow in
+   * direct memory where Netty does not use {@code Unsafe}, as on Java 25.
+   */
+  private static final class HeapAllocator extends AbstractByteBufAllocator {
+    @Override
+    protected ByteBuf newHeapBuffer(int capacity, int max) {
+      return Unpooled.buffer(capacity, max);
+    }
+
+    @Override
+    protected ByteBuf newDirectBuffer(int capacity, int max) {
+      return DEFAULT.directBuffer(capacity, max);
+    }
+
+    @Override
+    public boolean isDirectBufferPooled() {
+      return DEFAULT.isDirectBufferPooled();
+    }
+  }
+
+  private static final class ChannelTuning implements NettyCustomizer {
+    @Override
+    public void afterBootstrapInitialized(Bootstrap bootstrap) {
+      bootstrap.option(ChannelOption.ALLOCATOR, new HeapAllocator());
+    }
+
+    /** Combines the writes of concurrent threads to one socket write. */
     @Override
     public void afterChannelInitialized(Channel channel) {
       channel.pipeline().addFirst(new FlushConsolidationHandler(FLUSHES_TOGETHER, true));

@@ -23,7 +23,7 @@ final class Fetcher {
   private final Runnable drained;
   private final PendingGets pendingGets;
   private final ReentrantLock lock = new ReentrantLock();
-  private boolean asked;
+  private volatile boolean asked;
   private boolean stopped;
   private int failures;
   private @Nullable CompletableFuture<List<RawJob>> underWay;
@@ -52,6 +52,9 @@ final class Fetcher {
 
   /** Fetches one to {@code most} jobs, unless a fetch is running already. */
   void fetch(int most) {
+    if (most <= 0 || asked) {
+      return;
+    }
     lock.lock();
     try {
       if (asked || stopped) {

@@ -44,11 +44,11 @@ final class JobRunner {
    * exceptions.
    */
   void run(LeasedJob job) {
-    if (held.mayHaveExpired(job)) { // this program was frozen; the job may run elsewhere
+    long start = System.nanoTime();
+    if (held.mayHaveExpired(job, start)) { // this program was frozen; the job may run elsewhere
       release(List.of(job));
       return;
     }
-    long start = System.nanoTime();
     options.listener().started(job.queue, job.raw.id());
     byte[] result = null;
     Throwable failure = null;

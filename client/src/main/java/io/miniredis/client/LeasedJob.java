@@ -17,6 +17,9 @@ final class LeasedJob {
   /** Whether the lease was lost, so that the job may run elsewhere. */
   volatile boolean lost;
 
+  /** The index in {@link LeasedJobs}, which guards it; negative after the removal. */
+  int index;
+
   private final AtomicBoolean ended = new AtomicBoolean();
   private @Nullable Thread handler;
 

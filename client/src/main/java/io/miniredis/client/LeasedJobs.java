@@ -2,8 +2,6 @@ package io.miniredis.client;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +16,7 @@ final class LeasedJobs {
   private final ClientContext context;
   private final WorkerListener listener;
   private final long leaseNanos;
-  private final Set<LeasedJob> jobs = ConcurrentHashMap.newKeySet();
+  private final List<LeasedJob> jobs = new ArrayList<>();
   private final AtomicInteger size = new AtomicInteger();
   private final RateLimitedLog warnings;
   private volatile boolean stopped;
@@ -34,7 +32,7 @@ final class LeasedJobs {
     return size.get();
   }
 
-  List<LeasedJob> all() {
+  synchronized List<LeasedJob> all() {
     return List.copyOf(jobs);
   }
 
@@ -44,19 +42,29 @@ final class LeasedJobs {
     for (RawJob each : raw) {
       added.add(new LeasedJob(each, now));
     }
-    jobs.addAll(added);
-    size.addAndGet(added.size());
+    synchronized (this) {
+      for (LeasedJob job : added) {
+        job.index = jobs.size();
+        jobs.add(job);
+      }
+      size.setRelease(jobs.size());
+    }
     return added;
   }
 
   /** Whether no lease was confirmed for so long that the last one may have expired. */
-  boolean mayHaveExpired(LeasedJob job) {
-    return job.lost || System.nanoTime() - job.leasedAt >= leaseNanos;
+  boolean mayHaveExpired(LeasedJob job, long now) {
+    return job.lost || now - job.leasedAt >= leaseNanos;
   }
 
-  void remove(LeasedJob job) {
-    if (jobs.remove(job)) {
-      size.decrementAndGet();
+  synchronized void remove(LeasedJob job) {
+    if (job.index >= 0) {
+      LeasedJob last = jobs.getLast();
+      jobs.set(job.index, last);
+      last.index = job.index;
+      jobs.removeLast();
+      job.index = -1;
+      size.setRelease(jobs.size());
     }
   }
 
@@ -75,7 +83,7 @@ final class LeasedJobs {
     start();
     long now = System.nanoTime();
     List<Request<Long>> beats = new ArrayList<>();
-    for (LeasedJob job : jobs) {
+    for (LeasedJob job : all()) {
       if (!job.lost && !job.hasEnded() && now - job.leasedAt >= leaseNanos * 2 / BEATS) {
         beats.add(heartbeat(job, now));
       }

@@ -38,6 +38,7 @@ public final class Worker implements AutoCloseable {
   private final LeasedJobs held;
   private final Fetcher fetcher;
   private final JobRunner runner;
+  private @Nullable Thread starting; // has not asked for its first job yet
   private boolean stopping;
   private boolean drained;
 
@@ -90,20 +91,22 @@ public final class Worker implements AutoCloseable {
     fetchMore();
   }
 
-  /** Fetches jobs if threads are idle, or if there is room for at least half of the maximum. */
   private void fetchMore() {
-    int room;
+    int wanted;
     lock.lock();
     try {
-      room = options.most() - held.size();
-      boolean hasIdleThreads = fetched.isEmpty() && threads.size() < options.concurrency();
-      if (stopping || drained || room <= 0 || !(hasIdleThreads || room >= options.most() / 2)) {
-        return;
-      }
+      wanted = wanted();
     } finally {
       lock.unlock();
     }
-    fetcher.fetch(room);
+    fetcher.fetch(wanted);
+  }
+
+  /** The number of jobs to fetch: 0 unless threads are idle, or half of the maximum is free. */
+  private int wanted() {
+    int room = options.most() - held.size();
+    boolean hasIdleThreads = fetched.isEmpty() && threads.size() < options.concurrency();
+    return !stopping && !drained && (hasIdleThreads || room >= options.most() / 2) ? room : 0;
   }
 
   private void arrived(List<RawJob> jobs) {
@@ -115,7 +118,7 @@ public final class Worker implements AutoCloseable {
       tooLate = stopping;
       if (!tooLate) {
         fetched.addAll(taken);
-        startThreads();
+        startThread();
         if (!fetched.isEmpty()) {
           timer.after(PATIENCE_NANOS, this::releaseUnstarted);
         }
@@ -159,36 +162,43 @@ public final class Worker implements AutoCloseable {
     endIfNothingLeft();
   }
 
-  private void startThreads() {
-    int wanted = Math.min(options.concurrency() - threads.size(), fetched.size());
-    for (int i = 0; i < wanted; i++) {
+  /** Starts a thread if a job waits for one. That starts the next, so quick handlers need few. */
+  private void startThread() {
+    if (starting == null && !fetched.isEmpty() && threads.size() < options.concurrency()) {
       Thread thread = options.threads().newThread(this::runJobs);
-      threads.add(thread);
       thread.start();
+      threads.add(thread);
+      starting = thread;
     }
   }
 
   private void runJobs() {
     for (LeasedJob job = next(); job != null; job = next()) {
-      fetchMore();
       runner.run(job);
     }
-    fetchMore();
     endIfNothingLeft();
   }
 
-  /** Returns the next job, or null if this thread should end. */
+  /** Returns the next job, or null if this thread should end. Fetches more in time. */
   private @Nullable LeasedJob next() {
+    LeasedJob job;
+    int wanted;
     lock.lock();
     try {
-      LeasedJob job = stopping ? null : fetched.poll();
+      if (starting == Thread.currentThread()) {
+        starting = null;
+      }
+      job = stopping ? null : fetched.poll();
       if (job == null) {
         threads.remove(Thread.currentThread());
       }
-      return job;
+      startThread();
+      wanted = wanted();
     } finally {
       lock.unlock();
     }
+    fetcher.fetch(wanted);
+    return job;
   }
 
   private void endIfNothingLeft() {
