@@ -1,5 +1,6 @@
 package io.miniredis.server.persistence.rdb;
 
+import io.miniredis.server.value.bytes.ByteArrayViews;
 import io.miniredis.server.value.bytes.Slice;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +21,11 @@ public final class DumpPayload {
    */
   public static byte[] seal(RdbOutput content, int version) {
     content.writeShortLe(version);
-    byte[] unsigned = content.toBytes();
-    content.writeLongLe(Crc64.of(unsigned, 0, unsigned.length));
-    return content.toBytes();
+    content.writeLongLe(0);
+    byte[] payload = content.toBytes();
+    int signed = payload.length - Long.BYTES;
+    ByteArrayViews.LONG_LE.set(payload, signed, Crc64.of(payload, 0, signed));
+    return payload;
   }
 
   /**

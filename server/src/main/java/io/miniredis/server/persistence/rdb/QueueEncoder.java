@@ -13,6 +13,11 @@ import java.nio.charset.StandardCharsets;
 
 /** Encodes queues. */
 final class QueueEncoder implements QueueVisitor {
+  /**
+   * A shorter payload seldom repeats itself, and the attempt costs more than the rest of its job.
+   */
+  private static final int SHORTEST_TO_COMPRESS = 256;
+
   private final RdbOutput out;
   private final Slice text = new Slice();
 
@@ -69,7 +74,7 @@ final class QueueEncoder implements QueueVisitor {
   public void job(QueueJob job) {
     number(QueueFormat.JOB);
     string(job.id(text));
-    string(job.payload(text));
+    payload(job.payload(text));
     number(job.state().ordinal());
     number(job.deliveries());
     number(job.delivery());
@@ -129,6 +134,16 @@ final class QueueEncoder implements QueueVisitor {
   private void string(Slice text) {
     out.writeLength(QueueFormat.STRING);
     out.writeString(text);
+  }
+
+  private void payload(Slice payload) {
+    if (payload.length() >= SHORTEST_TO_COMPRESS) {
+      string(payload);
+      return;
+    }
+    out.writeLength(QueueFormat.STRING);
+    out.writeLength(payload.length());
+    out.writeBytes(payload.array(), payload.offset(), payload.length());
   }
 
   private void text(String latin1) {

@@ -20,6 +20,7 @@ public final class QueueBuilder implements QueueVisitor {
   private final List<QueueJob> timed = new ArrayList<>(); // of an unordered queue
   private QueueValue queue = new QueueValue(QueueOptions.DEFAULT);
   private @Nullable QueueJob last;
+  private @Nullable QueueJob successor; // of the job that was copied last
   private boolean unordered;
   private final int expected;
 
@@ -28,8 +29,15 @@ public final class QueueBuilder implements QueueVisitor {
   }
 
   /** Creates a builder of a queue with so many jobs whose id was given. */
-  QueueBuilder(int expected) {
+  private QueueBuilder(int expected) {
     this.expected = expected;
+  }
+
+  /** Returns a copy of a queue. It comes in order, and needs no sorting. */
+  static QueueValue copy(QueueValue original) {
+    QueueBuilder copy = new QueueBuilder(original.jobs().named());
+    original.show(copy);
+    return copy.queue;
   }
 
   /** Returns the queue. The builder must not be used afterwards. */
@@ -54,6 +62,11 @@ public final class QueueBuilder implements QueueVisitor {
   /** Adds a copy of a job. */
   @Override
   public void job(QueueJob job) {
+    if (job == successor) {
+      succeed(job.record, job.priority(), job.due);
+      return;
+    }
+    successor = job.successor();
     add(job.record, job.state, job.deliveries, job.delivery, job.priority(), job.due, job.error());
   }
 
@@ -78,7 +91,20 @@ public final class QueueBuilder implements QueueVisitor {
       long putAt,
       byte @Nullable [] error) {
     byte[] record = QueueJob.record(id, payload, putAt);
-    add(record, state, deliveries, delivery, priority, due, error);
+    if (queue.find(id) == null) {
+      add(record, state, deliveries, delivery, priority, due, error);
+    } else {
+      succeed(record, priority, due);
+    }
+  }
+
+  private void succeed(byte[] record, long priority, long due) {
+    Slice id = PackedRecord.key(record, new Slice());
+    QueueJob leased = queue.find(id);
+    if (leased == null || leased.state != JobState.LEASED || leased.successor() != null) {
+      throw new IllegalArgumentException("duplicate job id " + id);
+    }
+    last = queue.jobs().succeed(leased, record, priority, due);
   }
 
   private void add(
@@ -90,15 +116,6 @@ public final class QueueBuilder implements QueueVisitor {
       long due,
       byte @Nullable [] error) {
     QueueJobs jobs = queue.jobs();
-    Slice id = PackedRecord.key(record, new Slice());
-    QueueJob leased = jobs.find(id);
-    if (leased != null) {
-      if (leased.state != JobState.LEASED || leased.successor() != null) {
-        throw new IllegalArgumentException("duplicate job id " + id);
-      }
-      last = jobs.succeed(leased, record, priority, due);
-      return;
-    }
     QueueJob job = jobs.add(record, priority);
     last = job;
     job.deliveries = deliveries;

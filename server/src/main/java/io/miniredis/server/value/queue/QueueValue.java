@@ -397,8 +397,6 @@ public final class QueueValue extends QueueContents {
   /** Returns an independent copy, including leases. */
   @Override
   public QueueValue copy() {
-    QueueBuilder copy = new QueueBuilder(jobs.named());
-    show(copy);
-    return copy.build();
+    return QueueBuilder.copy(this);
   }
 }
