@@ -8,6 +8,7 @@ import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueValue;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Acknowledges leased jobs, all or none, and replies with their number. RESULT stores a result for
@@ -70,10 +71,15 @@ final class QDone implements Command {
     call.changed(1, QueueEvents.DONE);
   }
 
-  /** Acknowledges the job whose id is at an argument, with its delivery number behind it. */
-  static void acknowledge(Call call, int id) {
-    QueueValue queue = QueueArguments.existing(call);
-    QueueJob job = QueueArguments.held(call, queue, id, id + 1);
+  /** Acknowledges a delivery of the job whose id is at an argument. */
+  static void acknowledge(Call call, @Nullable QueueValue queue, int id, long delivery) {
+    if (queue == null) {
+      throw QueueErrors.NO_QUEUE;
+    }
+    QueueJob job = queue.find(call.arg(id));
+    if (job == null || !job.isHeldBy(delivery)) {
+      throw QueueArguments.notLeased(call.arg(id).toString());
+    }
     finish(call, queue, job);
     QueuePropagation.of(call, 1, "DONE", job);
     call.changed(1, QueueEvents.DONE);

@@ -63,16 +63,17 @@ final class QGet implements Command {
     if (call.isValueLost()) {
       throw QueueErrors.GONE;
     }
+    QueueValue first = call.find(1, QueueValue.TYPE);
     boolean othersFirst = false;
     if (options.done > 0 && !call.isServed()) {
-      QDone.acknowledge(call, options.done);
+      QDone.acknowledge(call, first, options.done, options.delivery);
       othersFirst = call.hasEarlierWaiters(1, QueueValue.TYPE, QueueValue.GET);
     }
     int drained = 0;
     for (int key = 1; key <= options.keys; key++) {
-      QueueValue queue = call.find(key, QueueValue.TYPE);
+      QueueValue queue = key == 1 ? first : call.find(key, QueueValue.TYPE);
       if (queue != null && !othersFirst && hasJobs(call, key, queue)) {
-        take(call, options, key);
+        take(call, options, key, queue);
         return;
       }
       drained += queue != null && queue.isDrained() ? 1 : 0;
@@ -95,13 +96,16 @@ final class QGet implements Command {
   }
 
   /** Takes jobs from the first keys that have any. */
-  private static void take(Call call, QGetOptions options, int first) {
+  private static void take(Call call, QGetOptions options, int first, QueueValue firstQueue) {
+    for (int key = first + 1; key <= options.keys && options.count > 1; key++) {
+      call.find(key, QueueValue.TYPE); // an error must come before any job is taken
+    }
     QueueGetUndo undo = call.isServed() ? new QueueGetUndo() : null;
     long array = call.reply().beginArray();
     int n = 0;
     for (int key = first; key <= options.keys && n < options.count; key++) {
-      QueueValue queue = call.find(key, QueueValue.TYPE);
-      if (queue != null && hasJobs(call, key, queue)) {
+      QueueValue queue = key == first ? firstQueue : call.find(key, QueueValue.TYPE);
+      if (queue != null && (key == first || hasJobs(call, key, queue))) {
         n += take(call, options, key, queue, options.count - n, undo);
         call.changed(key, QueueEvents.GET);
       }
@@ -122,7 +126,7 @@ final class QGet implements Command {
     return queue.canGet();
   }
 
-  /** Takes at most so many jobs from a queue; returns their number. */
+  /** Takes one to {@code max} jobs from a queue that has some; returns their number. */
   private static int take(
       Call call,
       QGetOptions options,
@@ -131,15 +135,16 @@ final class QGet implements Command {
       long max,
       @Nullable QueueGetUndo undo) {
     long lease = options.lease < 0 ? queue.options().lease() : options.lease;
-    long until = lease == 0 ? 0 : call.monotonicMillis().after(lease);
-    long now = call.monotonicMillis().now();
+    long nanos = call.engine().clock().nanos();
+    long until = lease == 0 ? 0 : call.monotonicMillis().after(nanos, lease);
+    long now = call.monotonicMillis().at(nanos);
     Effects propagated =
         lease == 0
             ? QueuePropagation.taken(call, key)
             : QueuePropagation.leased(call, key, until, queue.nextDelivery(now));
     Slice text = call.scratch();
     int n = 0;
-    for (; n < max && queue.canGet() && !queue.next().isStale(now); n++) {
+    for (; n == 0 || (n < max && queue.canGet() && !queue.next().isStale(now)); n++) {
       QueueJob job = queue.next();
       if (propagated != null) {
         propagated.add(job.id(text));

@@ -27,9 +27,10 @@ final class QGetOptions {
   /** -1: the lease of the queue. */
   long lease;
 
-  /** Index of the id of the job to acknowledge, followed by its delivery number; or 0. */
+  /** Index of the id of the job to acknowledge, or 0. */
   int done;
 
+  long delivery;
   long timeout;
   boolean noWait;
   private boolean hasTimeout;
@@ -73,7 +74,7 @@ final class QGetOptions {
       lease = QueueArguments.millis(call, options.value(), "LEASE", 0);
     } else if (options.option("DONE", 2)) {
       done = options.value();
-      call.longArg(done + 1);
+      delivery = call.longArg(done + 1);
       if (keys > 1) {
         throw ONE_KEY;
       }

@@ -113,10 +113,9 @@ final class QueueArguments {
     QueueJob job = queue.find(call.arg(id));
     boolean held =
         job != null
-            && job.isHeld()
             && (delivery == 0
                 ? job.state() == JobState.LEASED
-                : call.longArg(delivery) == job.delivery());
+                : job.isHeldBy(call.longArg(delivery)));
     return held ? job : null;
   }
 

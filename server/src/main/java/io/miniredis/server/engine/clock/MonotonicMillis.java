@@ -27,12 +27,22 @@ public final class MonotonicMillis {
 
   /** The current tick, rounded down. */
   public long now() {
-    return base + Math.floorDiv(clock.nanos(), NANOS_A_TICK);
+    return at(clock.nanos());
+  }
+
+  /** As {@link #now}, for a reading of the clock. */
+  public long at(long nanos) {
+    return base + Math.floorDiv(nanos, NANOS_A_TICK);
   }
 
   /** The tick by which so many milliseconds will have passed. */
   public long after(long millis) {
-    return base + Math.ceilDiv(clock.nanos(), NANOS_A_TICK) + millis;
+    return after(clock.nanos(), millis);
+  }
+
+  /** As {@link #after(long)}, from a reading of the clock. */
+  public long after(long nanos, long millis) {
+    return base + Math.ceilDiv(nanos, NANOS_A_TICK) + millis;
   }
 
   /**

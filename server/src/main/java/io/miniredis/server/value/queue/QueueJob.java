@@ -107,6 +107,11 @@ public class QueueJob extends QueueNode {
     return state == JobState.LEASED || delivery != 0;
   }
 
+  /** Whether the consumer of this delivery can end it. */
+  public final boolean isHeldBy(long number) {
+    return isHeld() && delivery == number;
+  }
+
   /** The number of deliveries, including the current one. */
   public final int deliveries() {
     return deliveries;

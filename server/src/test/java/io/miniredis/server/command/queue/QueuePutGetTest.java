@@ -247,4 +247,12 @@ class QueuePutGetTest extends QueueTestBase {
     assertThat(send("Q.GET q")).isEqualTo("-QUEUESHUTDOWN the queue is shut down");
     assertThat(send("Q.DONE q 1")).isEqualTo(":1");
   }
+
+  @Test
+  void aKeyOfAnotherTypeLosesNoJobOfTheKeysBeforeIt() {
+    send("Q.PUT first a");
+    send("SET second text");
+    assertThat(send("Q.GET first second COUNT 2 LEASE 0")).startsWith("-WRONGTYPE");
+    assertThat(send("Q.LEN first")).isEqualTo(":1");
+  }
 }
