@@ -1,6 +1,7 @@
 package io.miniredis.server.value.queue;
 
 import io.miniredis.protocol.Numbers;
+import io.miniredis.server.value.bytes.ByteArrayViews;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
@@ -25,13 +26,18 @@ final class JobIndex {
   private static final class Page extends RecordTable.Holder {
     static final int BYTES = 32 + 32 + 16 + 4 * PAGE; // with the record and the array
 
-    final long number;
+    long number;
     final @Nullable QueueJob[] jobs = new QueueJob[PAGE];
     int size;
 
-    Page(long number, byte[] record) {
-      super(record);
-      this.number = number;
+    Page() {
+      super(PackedRecord.of(Slice.of(new byte[Long.BYTES]), new Slice()));
+    }
+
+    /** Sets the number, which is also the key. The page must not be in the table. */
+    void number(long value) {
+      number = value;
+      ByteArrayViews.LONG_LE.set(record, PackedRecord.keyOffset(record), value);
     }
 
     void forEach(Consumer<QueueJob> visitor) {
@@ -157,21 +163,22 @@ final class JobIndex {
     }
     page = recent;
     if (page == null || page.number != number) {
-      page = (Page) pages.find(text.number(number));
+      page = (Page) pages.find(text.packed(number, Long.BYTES));
       recent = page;
     }
     return page;
   }
 
   private Page addPage(long number) {
-    Slice key = text.number(number);
-    Page page = new Page(number, PackedRecord.of(key, new Slice()));
-    pages.insert(page, Hashing.hash(key));
-    Page former = newest;
-    newest = page;
-    if (former != null) {
-      dropIfUnused(former);
+    Page page = newest;
+    if (page != null && page.size == 0) {
+      remove(pages, page); // reused: a queue whose workers keep up allocates no pages
+    } else {
+      page = new Page();
+      newest = page;
     }
+    page.number(number);
+    pages.insert(page, Hashing.hash(text.packed(number, Long.BYTES)));
     return page;
   }
 
