@@ -107,6 +107,11 @@ public class QueueJob extends QueueNode {
     return state == JobState.LEASED || delivery != 0;
   }
 
+  /** Whether the consumer of this delivery can end it. */
+  public final boolean isHeldBy(long number) {
+    return isHeld() && delivery == number;
+  }
+
   /** The number of deliveries, including the current one. */
   public final int deliveries() {
     return deliveries;
@@ -146,6 +151,12 @@ public class QueueJob extends QueueNode {
   final @Nullable JobGroup group() {
     JobDetails d = details;
     return d == null ? null : d.group;
+  }
+
+  /** Whether the job is ready, but another one of its group comes first. */
+  final boolean waitsForGroup() {
+    JobGroup group = group();
+    return state == JobState.READY && group != null && group.current != this;
   }
 
   /** Points {@code into} at the name of the group; null if there is none. */

@@ -1,8 +1,6 @@
 package io.miniredis.server.value.queue;
 
-import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
-import io.miniredis.server.value.table.RecordTable;
 import io.miniredis.server.value.table.TableSnapshotIterator;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,15 +8,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The jobs of a queue. Each is in a hash table by id, and in one list by state: ready jobs in a
- * linked list (FIFO, LIFO) or a heap (priorities), delayed and leased ones in a timer wheel, dead
- * ones in a linked list.
+ * The jobs of a queue. Each is in an index by id, and in one list by state: ready jobs in a linked
+ * list (FIFO, LIFO) or a heap (priorities), delayed and leased ones in a timer wheel, dead ones in
+ * a linked list.
  */
 final class QueueJobs {
   private static final long NUMBERS_A_MILLI = 1000; // more than are possible
 
   private final QueueOrder order;
-  private RecordTable byId = new RecordTable();
+  private JobIndex byId = new JobIndex();
   private final QueueNode ready = QueueNode.end();
   private final @Nullable QueueHeap heap; // in a priority queue
   private final QueueNode dead = QueueNode.end();
@@ -39,15 +37,16 @@ final class QueueJobs {
     QueueHeap h = heap;
     TimerWheel w = wheel;
     JobGroups g = groups;
-    return byId.heapBytes()
+    return byId.bytes()
         + bytes
         + (h == null ? 0 : h.bytes())
         + (w == null ? 0 : w.bytes())
         + (g == null ? 0 : g.bytes());
   }
 
-  int size() {
-    return byId.size();
+  /** The number of jobs with a given id. */
+  int named() {
+    return byId.named();
   }
 
   int count(JobState state) {
@@ -61,7 +60,7 @@ final class QueueJobs {
 
   /** Returns the job with this id, or null. */
   @Nullable QueueJob find(Slice id) {
-    return (QueueJob) byId.find(id);
+    return byId.find(id);
   }
 
   /** The next job to take, or null. */
@@ -99,8 +98,8 @@ final class QueueJobs {
   }
 
   /** Begins to visit all jobs in steps, in no order. */
-  TableSnapshotIterator walk(QueueVisitor image) {
-    return byId.walk(o -> show((QueueJob) o, image));
+  List<TableSnapshotIterator> walk(QueueVisitor image) {
+    return byId.walk(job -> show(job, image));
   }
 
   void moved() {
@@ -139,9 +138,9 @@ final class QueueJobs {
 
   // ---- adding and removing jobs
 
-  /** Makes room for so many jobs. There must be none yet. */
+  /** Makes room for so many jobs with a given id. There must be none yet. */
   void reserve(int expected) {
-    byId.clear(expected);
+    byId.reserve(expected);
   }
 
   /** Creates a job, which is not in a list yet, from its {@linkplain QueueJob#record record}. */
@@ -156,7 +155,7 @@ final class QueueJobs {
   }
 
   private void insert(QueueJob job) {
-    byId.insert(job, Hashing.hash(job.id(text)));
+    byId.insert(job);
     bytes += job.bytes();
     counts[job.state.ordinal()]++;
   }
@@ -173,8 +172,7 @@ final class QueueJobs {
   /** Removes a job from its list and from the table. Its successor takes its place. */
   void remove(QueueJob job) {
     unlink(job);
-    Slice id = job.id(text);
-    byId.removeAt(byId.locate(id.array(), id.offset(), id.length(), Hashing.hash(id)));
+    byId.remove(job);
     ended(job);
     addSuccessor(job);
   }
@@ -231,12 +229,15 @@ final class QueueJobs {
     job.deliveries = 0;
     job.delivery = 0;
     bytes += job.bytes();
-    boolean moves = priority != job.priority() || due != 0 || job.state == JobState.DELAYED;
+    boolean reorders = priority != job.priority() && !job.waitsForGroup();
+    boolean moves = reorders || due != 0 || job.state == JobState.DELAYED;
     if (moves) {
       unlink(job);
-      if (job instanceof QueueJob.Prioritized p) {
-        p.priority = priority;
-      }
+    }
+    if (job instanceof QueueJob.Prioritized p) {
+      p.priority = priority;
+    }
+    if (moves) {
       place(job, due, now);
     }
   }
@@ -248,12 +249,11 @@ final class QueueJobs {
   int purge(JobState state, Consumer<QueueJob> visitor) {
     int n = count(state);
     if (n > 0) {
-      RecordTable rest = new RecordTable(byId.size() - n);
+      JobIndex rest = new JobIndex();
       List<QueueJob> succeeded = new ArrayList<>();
       byId.forEach(
-          o -> {
-            QueueJob job = (QueueJob) o;
-            byId.beforeChange(job); // an iteration stays in this table
+          job -> {
+            byId.beforeChange(job); // an iteration stays in this index
             if (job.state == state) {
               unlink(job);
               ended(job);
@@ -262,7 +262,7 @@ final class QueueJobs {
               }
               visitor.accept(job);
             } else {
-              rest.insert(job, Hashing.hash(job.id(text)));
+              rest.insert(job);
             }
           });
       byId = rest;
@@ -309,6 +309,11 @@ final class QueueJobs {
     if (waits && job.state != JobState.READY) {
       throw new IllegalArgumentException("a job that is not ready waits for its group " + name);
     }
+    JobGroup former = job.group();
+    if (!waits && former != null && former.name(text).contentEquals(name)) {
+      return; // keeps its place
+    }
+    boolean waited = job.waitsForGroup();
     leaveGroup(job);
     JobGroups g = groups;
     if (g == null) {
@@ -323,7 +328,7 @@ final class QueueJobs {
     if (waits) {
       unlink(job);
       group.waiting.precededBy(job);
-    } else if (job.state == JobState.READY && !group.admits(job)) {
+    } else if (waited || (job.state == JobState.READY && !group.admits(job))) {
       unlink(job);
       ready(job, 0);
     } else if (isCurrent(job)) {
@@ -462,7 +467,10 @@ final class QueueJobs {
   void timed(QueueJob job, JobState state, long due, long now) {
     state(job, state);
     timed(job, due, now);
-    if (!isCurrent(job)) {
+    JobGroup group = job.group();
+    if (group != null && isCurrent(job)) {
+      group.admits(job); // also a dead one that its late consumer revives
+    } else {
       followInGroup(job);
     }
   }

@@ -162,6 +162,7 @@ public final class QueueValue extends QueueContents {
       totals.expired--;
       totals.dead -= job.state == JobState.DEAD ? 1 : 0;
       extend(job, now, now);
+      job.deliveries = Math.max(1, job.deliveries); // Q.RETRY may have reset them
     }
   }
 
@@ -396,8 +397,6 @@ public final class QueueValue extends QueueContents {
   /** Returns an independent copy, including leases. */
   @Override
   public QueueValue copy() {
-    QueueBuilder copy = new QueueBuilder(jobs.size());
-    show(copy);
-    return copy.build();
+    return QueueBuilder.copy(this);
   }
 }
