@@ -438,6 +438,8 @@
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
+              <!-- A leak is reported with the stack of its allocation; a stack for each access is slow. -->
+              <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
             </systemPropertyVariables>
           </configuration>
         </plugin>

@@ -24,7 +24,7 @@ import org.testcontainers.images.builder.ImageFromDockerfile;
 class ShopContainersBoot4Test {
   /** The image of {@code docker build -t mini-redis .}. */
   static final ImageFromDockerfile IMAGE =
-      new ImageFromDockerfile("mini-redis-test", true).withDockerfile(Path.of("../Dockerfile"));
+      new ImageFromDockerfile("mini-redis-test", false).withDockerfile(Path.of("../Dockerfile"));
 
   @TestConfiguration(proxyBeanMethods = false)
   static class Containers {
