@@ -12,8 +12,10 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -120,8 +122,12 @@ class RedissonMessagesTest {
   void manyMessagesArriveInOrder() throws InterruptedException {
     RTopic topic = redisson.getTopic("flood", StringCodec.INSTANCE);
     topic.addListener(String.class, (channel, message) -> received.add(message));
-    for (int i = 0; i < 2_000; i++) {
-      topic.publishAsync(Integer.toString(i));
+    // in batches, since Redisson drops a command that waits too long for one of its connections
+    for (int first = 0; first < 2_000; first += 100) {
+      IntStream.range(first, first + 100)
+          .mapToObj(i -> topic.publishAsync(Integer.toString(i)).toCompletableFuture())
+          .toList()
+          .forEach(CompletableFuture::join);
     }
     List<Integer> numbers = new ArrayList<>();
     for (int i = 0; i < 2_000; i++) {

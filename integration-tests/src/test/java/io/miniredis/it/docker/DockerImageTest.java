@@ -45,7 +45,8 @@ class DockerImageTest {
         DockerClientFactory.instance().isDockerAvailable(),
         "no Docker engine answers: start one to test the image");
     image =
-        new ImageFromDockerfile("mini-redis-test", false).withDockerfile(ROOT.resolve("Dockerfile"));
+        new ImageFromDockerfile("mini-redis-test", false)
+            .withDockerfile(ROOT.resolve("Dockerfile"));
     server = container();
     server.start();
   }

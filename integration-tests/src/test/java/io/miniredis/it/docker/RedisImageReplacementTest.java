@@ -51,7 +51,8 @@ class RedisImageReplacementTest {
         DockerClientFactory.instance().isDockerAvailable(),
         "no Docker engine answers: start one to test the image");
     image =
-        new ImageFromDockerfile("mini-redis-test", false).withDockerfile(ROOT.resolve("Dockerfile"));
+        new ImageFromDockerfile("mini-redis-test", false)
+            .withDockerfile(ROOT.resolve("Dockerfile"));
   }
 
   private static GenericContainer<?> service(String... command) {
