@@ -1,15 +1,32 @@
 package io.miniredis.server.net;
 
+import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.clock.TimerQueue;
 import io.netty.channel.Channel;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
 
-/** Pauses and resumes reads from a connection. There are two independent reasons for a pause. */
+/**
+ * Pauses and resumes reads from a connection. There are two independent reasons for a pause.
+ *
+ * <p>Many clients send a whole pipeline before they read a reply, and would wait for the server
+ * while it waits for them. So the input of a peer that has stalled is read again, into the query
+ * buffer. It is executed as the peer reads.
+ */
 final class AutoReadControl {
+  private static final long STALL_NANOS = 100_000_000;
+
+  private final Engine engine;
   private final Channel channel;
   boolean paused; // while its command blocks, or replies wait for the fsync
   boolean peerSlow; // while the peer does not read its replies
   private boolean over; // the peer has closed its side
+  private boolean stalled; // the peer has read nothing for long
+  private int waits; // counts the waits for the peer that have ended
+  private TimerQueue.@Nullable TimerHandle stallCheck;
 
-  AutoReadControl(Channel channel) {
+  AutoReadControl(Channel channel, Engine engine) {
+    this.engine = engine;
     this.channel = channel;
   }
 
@@ -32,6 +49,43 @@ final class AutoReadControl {
   void waitForPeer() {
     peerSlow = true;
     update();
+    if (stallCheck == null && channel.isActive()) {
+      int wait = waits;
+      stallCheck =
+          engine
+              .timerQueue()
+              .add(engine.clock().nanos() + STALL_NANOS, () -> checkStallOnLoop(wait));
+    }
+  }
+
+  private void checkStallOnLoop(int wait) {
+    try {
+      channel.eventLoop().execute(() -> checkStall(wait));
+    } catch (RejectedExecutionException e) {
+      // the event loop has ended, and with it the connection
+    }
+  }
+
+  private void checkStall(int wait) {
+    stallCheck = null;
+    if (wait == waits) {
+      stalled = true;
+      update();
+    } else if (peerSlow) {
+      waitForPeer();
+    }
+  }
+
+  /** Whether input is buffered for a peer that reads no replies. */
+  boolean isStalled() {
+    return stalled;
+  }
+
+  /** Cancels the timer of a connection that has ended. */
+  void close() {
+    if (stallCheck != null) {
+      engine.timerQueue().remove(stallCheck);
+    }
   }
 
   /** Whether the peer does not read its replies; no command is executed then. */
@@ -47,6 +101,8 @@ final class AutoReadControl {
     boolean taken = peerSlow && channel.isWritable();
     if (taken) {
       peerSlow = false;
+      stalled = false;
+      waits++;
       update();
     }
     return taken;
@@ -59,7 +115,7 @@ final class AutoReadControl {
 
   private void update() {
     if (!over) {
-      channel.config().setAutoRead(!paused && !peerSlow);
+      channel.config().setAutoRead(!paused && (!peerSlow || stalled));
     }
   }
 }

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * there, and sends their replies in one write for each batch. Runs on the connection's event loop.
  *
  * <p>Only incomplete commands, and those behind a blocked one, are copied into a {@link
- * QueryBuffer}. While a peer does not read its replies, the server does not read its commands.
+ * QueryBuffer}. While a peer does not read its replies, the server does not execute its commands.
  */
 final class Connection extends AbstractConnection {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
@@ -52,7 +52,7 @@ final class Connection extends AbstractConnection {
     this.by = loop.dispatcher;
     this.session = engine.sessionRegistry().make(this, engine.users(), engine.clock().millis());
     this.input = new ConnectionInput(engine, loop, session);
-    this.autoReadControl = new AutoReadControl(channel);
+    this.autoReadControl = new AutoReadControl(channel, engine);
     this.held = new DurableReplies(channel, engine, output, this::repliesDurable);
     this.account = new ClientBufferUsage(channel, loop.dispatcher, session, input, output, held);
   }
@@ -130,6 +130,9 @@ final class Connection extends AbstractConnection {
     if (input.append(in)) {
       if (held.isHolding() && input.size() > WRITE_OUT) {
         stopReading();
+      }
+      if (input.size() > WRITE_OUT && !running) {
+        account.update(); // maxmemory-clients applies before a large command runs
       }
       runBacklog();
     } else {
@@ -324,7 +327,7 @@ final class Connection extends AbstractConnection {
     if (event instanceof ChannelInputShutdownEvent) {
       held.flush();
       autoReadControl.end();
-      last = hasPendingWork();
+      last = hasPendingWork() || autoReadControl.isStalled();
       if (!last) {
         channel.close();
       }
@@ -355,6 +358,7 @@ final class Connection extends AbstractConnection {
   }
 
   private void leave() {
+    autoReadControl.close();
     account.end();
     engine.ended(session);
   }

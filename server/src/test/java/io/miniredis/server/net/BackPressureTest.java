@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -153,5 +154,24 @@ class BackPressureTest {
       least = Math.min(least, ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
     }
     return least;
+  }
+
+  @Test
+  void aPeerMaySendItsWholePipelineBeforeItReads() {
+    TestClient client = server.client();
+    String text = "x".repeat(100_000);
+    int commands = 400; // more than the system's buffers hold in both directions
+    Thread writer =
+        Thread.ofPlatform()
+            .start(() -> IntStream.range(0, commands).forEach(i -> client.write("ECHO", text)));
+    TestServer.await(
+        "the pipeline is sent",
+        () -> {
+          server.advance(Duration.ofSeconds(1));
+          return !writer.isAlive();
+        });
+    for (int i = 0; i < commands; i++) {
+      assertThat(client.readRaw(100_011)).startsWith("$100000\r\nx").endsWith("x\r\n");
+    }
   }
 }

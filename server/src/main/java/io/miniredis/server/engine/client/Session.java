@@ -352,13 +352,15 @@ public final class Session implements Subscriber {
     BlockingState w = waiter;
     Subscriptions s = subscriptions;
     HashFieldsets f = fieldsets;
+    TrackingState c = tracking;
     return name.length()
         + libraryName.length()
         + libraryVersion.length()
         + (t == null ? 0 : t.heapBytes())
         + (w == null ? 0 : w.heapBytes())
         + (s == null ? 0 : s.heapBytes())
-        + (f == null ? 0 : f.heapBytes());
+        + (f == null ? 0 : f.heapBytes())
+        + (c == null ? 0 : c.heapBytes());
   }
 
   /** Whether it is between MULTI and EXEC. */

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The connected clients, by their ids. Safe for use by all event loops. */
 public final class SessionRegistry {
+  /** Replies of this size may be about to be flushed: no output buffer limit applies to them. */
+  private static final int IN_FLIGHT_BYTES = 16 * 1024;
+
   private final ConcurrentSkipListMap<Long, Session> byId = new ConcurrentSkipListMap<>();
   private final AtomicInteger count = new AtomicInteger();
   private final AtomicLong lastId = new AtomicLong();
@@ -99,7 +102,8 @@ public final class SessionRegistry {
   public int killBehind(OutputBufferLimiter guard, long now) {
     int killed = 0;
     for (Session session : byId.values()) {
-      if (guard.exceedsLimit(session, session.clientConnection().outputBytes(), now)) {
+      long bytes = session.clientConnection().outputBytes();
+      if (guard.exceedsLimit(session, bytes > IN_FLIGHT_BYTES ? bytes : 0, now)) {
         kill(session);
         killed++;
       }

@@ -4,14 +4,24 @@ import java.util.List;
 
 /** The state of CLIENT TRACKING of one client. Written by its own event loop, but for one mark. */
 public final class TrackingState {
+  private static final int PREFIX_BYTES =
+      80; // its array, and its entry in the table of all prefixes
+
   private final TrackingMode mode;
   private final List<byte[]> prefixes;
+  private final long heapBytes;
   private volatile boolean broken;
   public boolean caching;
 
   public TrackingState(TrackingMode mode, List<byte[]> prefixes) {
     this.mode = mode;
     this.prefixes = prefixes;
+    this.heapBytes = prefixes.stream().mapToLong(prefix -> PREFIX_BYTES + prefix.length).sum();
+  }
+
+  /** Bytes of heap that the prefixes take, about. */
+  long heapBytes() {
+    return heapBytes;
   }
 
   public TrackingMode mode() {

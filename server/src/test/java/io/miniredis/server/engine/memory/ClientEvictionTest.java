@@ -146,4 +146,20 @@ class ClientEvictionTest {
     }
     assertThat(local.engine.stats().evictedClients.sum()).isZero();
   }
+
+  @Test
+  void aCommandBeyondTheLimitDoesNotRun() {
+    TestClient operator = operator();
+    operator.send("CONFIG", "SET", "maxmemory-clients", "1mb");
+    tryToSend(server.client(), TestClient.encode("SET", "k", "x".repeat(MB)));
+    TestServer.await("it is evicted", () -> evicted() == 1);
+    assertThat(operator.send("EXISTS", "k")).isEqualTo(":0");
+  }
+
+  @Test
+  void trackedPrefixesCount() {
+    TestClient client = server.client();
+    client.send("CLIENT", "TRACKING", "ON", "BCAST", "PREFIX", "p".repeat(MB));
+    assertThat(client.send("CLIENT", "INFO")).containsPattern(" tot-mem=\\d{7} ");
+  }
 }
