@@ -85,7 +85,9 @@ final class AclSelectorParser {
       case '&' -> addChannels(rule.substring(1));
       case '+', '-' -> {
         String name = rule.substring(1).toLowerCase(Locale.ROOT);
-        if (name.startsWith("@")) {
+        if (AbsentCommands.contains(name) && catalog.find(name) < 0) {
+          recordRule(name, first == '+');
+        } else if (name.startsWith("@")) {
           category(name, first == '+');
         } else {
           command(name, first == '+');
@@ -199,10 +201,11 @@ final class AclSelectorParser {
     if (id < 0) {
       throw new AclRuleException(UNKNOWN_COMMAND);
     }
-    if (!allow || !catalog.subcommands(id).isEmpty() && bar == last) {
+    boolean container = !catalog.subcommands(id).isEmpty();
+    if (!allow || (bar == last ? container : catalog.find(name.substring(0, last)) < 0)) {
       throw new AclRuleException(UNKNOWN_COMMAND);
     }
-    if (!catalog.subcommands(id).isEmpty()) {
+    if (container) {
       throw new AclRuleException(FIRST_OF_SUBCOMMAND);
     }
     String word = name.substring(bar + 1);

@@ -71,7 +71,7 @@ public final class InitialUsers {
       }
       String name = words.getFirst();
       if (directive.source().equals(sources.put(name, directive.source()))) {
-        throw new AclRuleException("'" + name + "' is defined twice");
+        throw new AclRuleException("Duplicate user '" + name + "'");
       }
       List<String> rules = new ArrayList<>(words);
       rules.set(0, "reset");

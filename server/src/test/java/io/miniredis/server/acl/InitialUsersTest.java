@@ -104,7 +104,7 @@ class InitialUsersTest {
     Files.writeString(file, "user alice on >a ~a +get\nuser alice on >b ~b +set\n");
     assertThatThrownBy(() -> start(Map.of(), file.toString()))
         .isInstanceOf(ConfigException.class)
-        .hasMessageEndingWith("redis.conf:2: user: 'alice' is defined twice");
+        .hasMessageEndingWith("redis.conf:2: user: Duplicate user 'alice'");
   }
 
   @Test

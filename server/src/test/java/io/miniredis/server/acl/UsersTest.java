@@ -51,4 +51,14 @@ class UsersTest {
         .contains("'nobody" + "x".repeat(122) + "... (9878 more bytes)'")
         .hasSizeLessThan(4000);
   }
+
+  @Test
+  void rulesMayNameCommandsOfRedisThatTheServerLacks() {
+    String rules = "+json.get +@search -ft.config|set -backup";
+    assertThat(admin.send(("ACL SETUSER u " + rules).split(" "))).isEqualTo("+OK");
+    assertThat(admin.send("ACL", "LIST")).contains("-@all " + rules);
+    for (String unknown : new String[] {"+json.nosuch", "+get|a|b", "+config|nosuch|b"}) {
+      assertThat(admin.send("ACL", "SETUSER", "u", unknown)).contains("Unknown command");
+    }
+  }
 }
