@@ -5,6 +5,7 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.logging.ServerLoggerFactory;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,6 +42,7 @@ final class ServerProcess {
       serverLoggerFactory.configure(config);
     }
     List<String> warnings = StartupChecks.check(config);
+    OomScore.follow(config, Path.of("/proc/self/oom_score_adj"));
     new ServerProcess(config).run(warnings);
   }
 

@@ -57,16 +57,18 @@ public interface ServerSettings {
   /** Disable transparent huge pages. */
   Setting<Boolean> DISABLE_THP = SERVER.bool("disable-thp", true).with(IMMUTABLE);
 
-  /** Adjust the process's score for Linux's out-of-memory killer. */
+  /** Adjust the standalone process's score for Linux's out-of-memory killer. */
   Setting<String> OOM_SCORE_ADJ =
-      SERVER.choice("oom-score-adj", "no", "no", "yes", "relative", "absolute");
+      SERVER.choice("oom-score-adj", "no", "no", "yes", "relative", "absolute").with(EFFECTIVE);
 
-  /** Out-of-memory scores of a master, a replica and a background child. */
+  /** Out-of-memory scores of a master, a replica and a background child; the first is used. */
   Setting<List<String>> OOM_SCORE_ADJ_VALUES =
-      SERVER.row(
-          "oom-score-adj-values",
-          new StringListType("three numbers, -2000 to 2000", SettingValidators::oomScores),
-          List.of("0", "200", "800"));
+      SERVER
+          .row(
+              "oom-score-adj-values",
+              new StringListType("three numbers, -2000 to 2000", SettingValidators::oomScores),
+              List.of("0", "200", "800"))
+          .with(EFFECTIVE);
 
   /** CPUs of the threads that serve clients. */
   Setting<String> SERVER_CPULIST =
