@@ -1,5 +1,6 @@
 package io.miniredis.server.config;
 
+import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.ArgumentSplitter;
 import io.miniredis.server.config.type.ConfigException;
 import io.miniredis.server.config.type.SurrogateEscape;
@@ -106,6 +107,9 @@ public record CommandLine(
       Path file = null;
       if (more() && !args.get(0).startsWith("-")) {
         file = path(args.get(at++));
+        if (more() && Settings.find(args.get(at)) != null) {
+          option(args.get(at++)); // Redis reads it as one more line of the file
+        }
       }
       while (more()) {
         next();

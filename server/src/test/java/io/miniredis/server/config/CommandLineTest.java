@@ -147,4 +147,16 @@ class CommandLineTest {
     assertThat(config("--rdb-del-sync-files", "yes", "--save", "").warnings())
         .containsExactly("--rdb-del-sync-files is accepted but has no effect");
   }
+
+  @Test
+  void theFirstSettingBehindAFileNeedsNoDashes() throws IOException {
+    Path file = Files.writeString(dir.resolve("redis.conf"), "port 1\n");
+    assertThat(config(file.toString(), "port", "2").integer(Settings.PORT)).isEqualTo(2);
+  }
+
+  @Test
+  void aLineSaveWithoutAValueMeansNoSavePoints() throws IOException {
+    Path file = Files.writeString(dir.resolve("redis.conf"), "save 1 1\nsave\n");
+    assertThat(config(file.toString()).get(Settings.SAVE)).isEmpty();
+  }
 }
