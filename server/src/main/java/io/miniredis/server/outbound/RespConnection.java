@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
@@ -27,7 +28,10 @@ public final class RespConnection implements AutoCloseable {
   private static final int MAX_LINE = 1024;
   private static final int PIECE = 64 * 1024; // each piece has the whole timeout, as in Redis
 
-  private final Socket tcp = new Socket();
+  /** The least timeout of connects and writes: the first ones of a JVM load classes meanwhile. */
+  private static final int MIN_SEND_MILLIS = 250;
+
+  private final Socket tcp = new Socket(Proxy.NO_PROXY);
   private final InputStream in;
   private final OutputStream out;
   private int timeoutMillis;
@@ -47,7 +51,7 @@ public final class RespConnection implements AutoCloseable {
     }
     TlsContext tls = server.tls() == null ? null : TlsContext.of(server.tls());
     try {
-      tcp.connect(address, this.timeoutMillis);
+      tcp.connect(address, Math.max(MIN_SEND_MILLIS, this.timeoutMillis));
       tcp.setTcpNoDelay(true);
       tcp.setSoTimeout(this.timeoutMillis);
       Socket socket = tls == null ? tcp : tls.connect(tcp, server.host(), server.port());
@@ -145,7 +149,7 @@ public final class RespConnection implements AutoCloseable {
     private void writePiece(byte[] bytes, int offset, int length) throws IOException {
       CompletableFuture<Boolean> written = new CompletableFuture<>();
       written
-          .completeOnTimeout(false, timeoutMillis, TimeUnit.MILLISECONDS)
+          .completeOnTimeout(false, Math.max(MIN_SEND_MILLIS, timeoutMillis), TimeUnit.MILLISECONDS)
           .thenAccept(
               inTime -> {
                 if (!inTime) {

@@ -81,7 +81,7 @@ record KeyMigration(
     try {
       connection = connections.open(target, timeoutMillis);
       send(connection);
-      doing = "reading from target instance";
+      doing = "reading to target instance";
       String refused = readRefusal(connection);
       error = error == null ? refused : error;
       for (DumpedKey item : keys) {

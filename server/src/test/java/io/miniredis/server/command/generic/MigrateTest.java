@@ -164,7 +164,7 @@ class MigrateTest {
     client.send("SET", "k", "v");
     try (ServerSocket target = target()) {
       assertThat(migrate(client, target.getLocalPort(), "k", "0", "50"))
-          .isEqualTo("-IOERR error or timeout reading from target instance");
+          .isEqualTo("-IOERR error or timeout reading to target instance");
       assertThat(client.send("GET", "k")).isEqualTo("v");
     }
   }
