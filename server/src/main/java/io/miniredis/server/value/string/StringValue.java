@@ -115,14 +115,17 @@ public final class StringValue extends Value {
       if (atLeast > MAX_LENGTH) {
         throw new IllegalArgumentException("a string cannot hold " + atLeast + " bytes");
       }
-      bytes = Arrays.copyOf(bytes, (int) roomy(atLeast));
+      bytes = Arrays.copyOf(bytes, (int) growth(atLeast));
     }
     length = (int) atLeast;
   }
 
   /** The number of bytes to allocate for a minimum length; 0 if there is room. */
   public long growth(long atLeast) {
-    return atLeast > bytes.length ? roomy(atLeast) : 0;
+    if (atLeast <= bytes.length) {
+      return 0;
+    }
+    return bytes.length == 0 ? atLeast : roomy(atLeast); // a new string may never grow
   }
 
   /** The capacity of a string that grows to this length. */

@@ -40,9 +40,11 @@ class StringValueTest {
   @Test
   void growsToTwiceTheSizeUpToAMebibyteMore() {
     value.append(Slice.of("x".repeat(1000)));
-    assertThat(value.bytes()).isEqualTo(40 + 2000);
+    assertThat(value.bytes()).as("a new string").isEqualTo(40 + 1000);
     value.append(Slice.of("x".repeat(1000)));
-    assertThat(value.bytes()).isEqualTo(40 + 2000);
+    assertThat(value.bytes()).isEqualTo(40 + 4000);
+    value.append(Slice.of("x".repeat(2000)));
+    assertThat(value.bytes()).isEqualTo(40 + 4000);
     value.ensureLength(3 << 20);
     assertThat(value.bytes()).isEqualTo(40 + (4 << 20));
   }
