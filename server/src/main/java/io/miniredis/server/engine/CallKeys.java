@@ -116,6 +116,11 @@ public abstract class CallKeys extends Arguments {
     }
   }
 
+  /** Lets the rest of this call find keys that have expired and are not deleted yet. */
+  public final void ignoreExpiry() {
+    now = CallValues.REPLAY_TIME;
+  }
+
   /** Selects another database for the rest of this call (COPY, MOVE). */
   public final void useDatabase(int number) {
     database = number;
@@ -202,9 +207,9 @@ public abstract class CallKeys extends Arguments {
     if (located == arg) {
       return locatedToken;
     }
-    long token = keyspace(arg).locate(buffer(), offset(arg), length(arg), hash(arg), now);
-    if (!spec.is(CommandFlag.READONLY)
-        && conditions.has(ServerConditions.LOGGED | ServerConditions.SNAPSHOT)) {
+    boolean reads = spec.is(CommandFlag.READONLY);
+    long token = keyspace(arg).locate(buffer(), offset(arg), length(arg), hash(arg), now, reads);
+    if (!reads && conditions.has(ServerConditions.LOGGED | ServerConditions.SNAPSHOT)) {
       token = beforeWrite(arg, token);
     }
     located = arg;
@@ -218,17 +223,32 @@ public abstract class CallKeys extends Arguments {
    * command uses all elements, only those that are arguments are removed, as there may be millions.
    */
   private long beforeWrite(int arg, long token) {
-    DatabaseShard keys = keyspace(arg);
-    keys.beforeChange(buffer(), offset(arg), length(arg), hash(arg), token);
-    if (token < 0 || !engine.changeLog().isOn()) {
-      return token;
+    keyspace(arg).beforeChange(buffer(), offset(arg), length(arg), hash(arg), token);
+    return token < 0 || !engine.changeLog().isOn()
+        ? token
+        : expireElements(arg, token, spec.gathers);
+  }
+
+  /**
+   * Removes expired elements of a key, and the key with the last one. To be called before the
+   * command takes the value.
+   *
+   * @param all false for those only that are arguments
+   */
+  public final void expireElements(int arg, boolean all) {
+    long token = locate(arg);
+    if (token >= 0 && !conditions.has(ServerConditions.PAUSED)) {
+      locatedAt(arg, expireElements(arg, token, all));
     }
+  }
+
+  private long expireElements(int arg, long token, boolean all) {
+    DatabaseShard keys = keyspace(arg);
     Value value = keys.valueAt(token);
     if (value == null || value.nextExpiry() > now) {
       return token;
     }
-    int n =
-        keys.expireElements(token, hash(arg), spec.gathers ? this::expireAll : this::expireNamed);
+    int n = keys.expireElements(token, hash(arg), all ? this::expireAll : this::expireNamed);
     return n > 0 && value.isEmpty() ? RecordTable.ABSENT : token;
   }
 

@@ -95,6 +95,11 @@ final class KeyChanges implements KeyspaceListener {
   // ---- KeyspaceListener
 
   @Override
+  public boolean isPaused() {
+    return conditions.has(ServerConditions.PAUSED);
+  }
+
+  @Override
   public void expired(int database, byte[] key) {
     engine.stats().expiredKeys.increment();
     logDeletion(database, key, 0, key.length);

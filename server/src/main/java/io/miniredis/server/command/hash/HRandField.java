@@ -39,6 +39,7 @@ final class HRandField implements Command {
     if (withValues && Math.abs(count) > Long.MAX_VALUE / 2) {
       throw CommandError.OUT_OF_RANGE;
     }
+    call.expireElements(1, true);
     HashValue hash = call.find(1, HashValue.TYPE);
     int size = hash == null ? 0 : hash.size(call.now());
     if (hash == null || size == 0 || count == 0) {
@@ -51,6 +52,7 @@ final class HRandField implements Command {
   }
 
   private static void one(Call call) {
+    call.expireElements(1, true);
     HashValue hash = call.find(1, HashValue.TYPE);
     int p = hash == null ? HashValue.NONE : hash.random(ThreadLocalRandom.current(), call.now());
     if (hash == null || p == HashValue.NONE) {

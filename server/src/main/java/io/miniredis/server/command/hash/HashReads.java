@@ -48,7 +48,7 @@ final class HashReads {
     if (hash.get(field, call.now(), into)) {
       return true;
     }
-    if (hash.removeIfExpired(field, call.now())) {
+    if (!call.engine().pausedCommands().isOn() && hash.removeIfExpired(field, call.now())) {
       if (call.isFollowed()) { // replaying the read would not delete the field
         call.effect("HDEL").add(call.arg(1)).add(field).end();
       }
@@ -80,6 +80,7 @@ final class HashReads {
 
   /** Replies with an array of the values of fields, nil for each absent one. */
   static void getAll(Call call) {
+    call.expireElements(1, false); // one keyspace event for all of them
     HashValue hash = call.find(1, HashValue.TYPE);
     call.reply().array(call.argc() - 2L);
     for (int i = 2; i < call.argc(); i++) {

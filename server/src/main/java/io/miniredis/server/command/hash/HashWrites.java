@@ -45,6 +45,7 @@ final class HashWrites {
 
   /** Sets a field if it is absent; replies 1, or 0 if it exists. */
   static void setIfAbsent(Call call) {
+    call.expireElements(1, false);
     HashValue hash = call.findOrCreate(1, HashValue.TYPE);
     if (hash.contains(call.arg(2), call.now())) {
       call.reply().integer(0);
@@ -64,6 +65,7 @@ final class HashWrites {
    */
   static void increment(Call call) {
     long delta = call.longArg(3);
+    call.expireElements(1, false);
     HashValue hash = call.findOrCreate(1, HashValue.TYPE);
     Slice text = call.scratch();
     long value = 0;
@@ -97,6 +99,7 @@ final class HashWrites {
     if (!delta.isFinite()) {
       throw NOT_FINITE;
     }
+    call.expireElements(1, false);
     HashValue hash = call.findOrCreate(1, HashValue.TYPE);
     Slice text = call.scratch();
     LongDouble sum = delta;

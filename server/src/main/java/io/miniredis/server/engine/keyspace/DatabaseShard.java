@@ -122,11 +122,20 @@ public final class DatabaseShard {
 
   /** The token of a key, or {@link RecordTable#ABSENT}. An expired key is deleted on the way. */
   public long locate(byte[] key, int offset, int length, long hash, long now) {
+    return locate(key, offset, length, hash, now, false);
+  }
+
+  /**
+   * The same; for a caller that only {@code reads}, an expired key stays while writes are paused.
+   */
+  public long locate(byte[] key, int offset, int length, long hash, long now, boolean reads) {
     long token = table.locate(key, offset, length, hash);
     if (token >= 0) {
       byte[] r = RecordTable.recordOf(table.at(token));
       if ((r[0] & PackedRecord.HAS_EXPIRY) != 0 && PackedRecord.expiry(r) <= now) {
-        expire(token);
+        if (!reads || !listener.isPaused()) {
+          expire(token);
+        }
         return RecordTable.ABSENT;
       }
     }

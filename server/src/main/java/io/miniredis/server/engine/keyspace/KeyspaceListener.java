@@ -5,6 +5,9 @@ import io.miniredis.server.value.bytes.Slice;
 
 /** Listens to changes of keys that no command announces. The shards of the keys are locked. */
 public interface KeyspaceListener {
+  /** Whether CLIENT PAUSE forbids changes. */
+  boolean isPaused();
+
   void expired(int database, byte[] key);
 
   /** An element of a key (a hash field or a set member) has expired. */

@@ -3,6 +3,7 @@ package io.miniredis.server.command.hash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.testing.LineTest;
+import io.miniredis.server.testing.TestClient;
 import io.miniredis.server.testing.TestServer;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,6 @@ class HashFieldExpirationTest extends LineTest {
     assertThat(send("HGETALL h")).isEqualTo("[b 2]");
     assertThat(send("HKEYS h")).isEqualTo("[b]");
     assertThat(send("HVALS h")).isEqualTo("[2]");
-    assertThat(send("HRANDFIELD h 9")).isEqualTo("[b]");
     assertThat(send("HSCAN h 0")).isEqualTo("[0 [b 2]]");
     assertThat(send("HLEN h")).as("counted until removed").isEqualTo(":2");
     assertThat(send("HGET h a")).isEqualTo("nil");
@@ -137,5 +137,31 @@ class HashFieldExpirationTest extends LineTest {
     assertThat(send("HTTL h FOO 0 a")).contains("FIELDS is missing");
     assertThat(send("HTTL h FIELDS 0 a")).contains("must be a positive integer");
     assertThat(send("HPERSIST h FIELDS 0 a")).contains("must be a positive integer");
+  }
+
+  @Test
+  void randomPicksAndUpdatesRemoveAndCountExpiredFields() {
+    server.engine().serverCron().activeExpiry(false);
+    send("HSET h a 5 b 5 c 5 d 5");
+    send("HPEXPIRE h 10 FIELDS 3 a b c");
+    pass(10);
+    assertThat(send("HINCRBY h a 1")).isEqualTo(":1");
+    assertThat(send("INFO stats")).contains("expired_subkeys:1\r");
+    assertThat(send("HRANDFIELD h 9")).isIn("[a d]", "[d a]");
+    assertThat(send("INFO stats")).contains("expired_subkeys:3\r");
+    assertThat(send("HLEN h")).isEqualTo(":2");
+  }
+
+  @Test
+  void oneReadOfSeveralExpiredFieldsPublishesOneEvent() {
+    server.engine().serverCron().activeExpiry(false);
+    client.pipeline(
+        "HSET h a 1 b 2", "HPEXPIRE h 10 FIELDS 2 a b", "CONFIG SET notify-keyspace-events KA");
+    TestClient subscriber = server.client();
+    subscriber.send("SUBSCRIBE", "__keyspace@0__:h");
+    pass(10);
+    send("HMGET h a b");
+    assertThat(subscriber.read()).endsWith(" hexpired]");
+    assertThat(subscriber.read()).endsWith(" del]");
   }
 }
