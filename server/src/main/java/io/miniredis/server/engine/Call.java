@@ -395,6 +395,12 @@ public final class Call extends CallValues {
     return mode == Mode.SERVED;
   }
 
+  /** Counts the error with which this call has ended the blocked command of another client. */
+  public void countFailure(int commandId, String code) {
+    dispatcher.stats().failed(commandId);
+    engine.errors().count(code);
+  }
+
   /** The request to block, if the command made one. */
   BlockRequest waiting() {
     return blockRequest;
@@ -457,6 +463,11 @@ public final class Call extends CallValues {
   /** Runs the commands that a script calls. Only for commands that lock all shards. */
   public NestedCommands nestedCommands() {
     return dispatcher.nestedCommands();
+  }
+
+  /** The time in microseconds since the epoch; the same for all commands of one script. */
+  public long micros() {
+    return dispatcher.nestedCommands().micros(this);
   }
 
   /** Whether memory was exhausted when the running script began. */

@@ -3,6 +3,7 @@ package io.miniredis.server.engine;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.acl.Denial;
 import io.miniredis.server.engine.client.Session;
+import io.miniredis.server.engine.spec.CommandError;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -28,11 +29,28 @@ public final class NestedCommands {
   private int[] lengths = new int[8];
   private int size;
   private int count;
+  private long frozenMicros; // 0 until the running script asks for the time
 
   NestedCommands(Engine engine, CommandDispatcher dispatcher) {
     this.engine = engine;
     this.dispatcher = dispatcher;
     this.call = new Call(engine, dispatcher, reply, Call.Mode.NESTED);
+  }
+
+  /** Begins the commands of another script. */
+  public void beginScript() {
+    frozenMicros = 0;
+  }
+
+  /** The reply of TIME for a call, in microseconds. It stands still while a script runs. */
+  long micros(Call caller) {
+    if (caller != call) {
+      return engine.clock().micros();
+    }
+    if (frozenMicros == 0) {
+      frozenMicros = engine.clock().micros();
+    }
+    return frozenMicros;
   }
 
   /** Begins a new command, without arguments. */
@@ -101,6 +119,14 @@ public final class NestedCommands {
     reply.protocol(protocol);
     call.show(bytes, offsets, lengths, 0, count);
     dispatcher.commandRunner().runInner(call, row, reply, session, now);
+  }
+
+  /** Counts a command that was refused with this error line; the row is null if it is unknown. */
+  public void countRefusal(CommandTable.@Nullable Row row, String line) {
+    engine.errors().count(CommandError.codeOf(line));
+    if (row != null) {
+      dispatcher.stats().rejected(row.id);
+    }
   }
 
   /** The reply of the last command. */

@@ -117,7 +117,7 @@ final class RedisLibrary {
       refused = row == null ? "ERR Unknown Redis command called from script" : refusal(row, calls);
     }
     if (row == null || !refused.isEmpty()) {
-      runner.countError(refused);
+      calls.countRefusal(row, refused);
       return failed(t, LuaString.of(refused), raises);
     }
     runner.run(row);
@@ -164,7 +164,7 @@ final class RedisLibrary {
     if (!spec.acceptsCount(calls.count())) {
       return "ERR Wrong number of args calling Redis command from script";
     }
-    if (spec.is(CommandFlag.NOSCRIPT)) {
+    if (spec.is(CommandFlag.NOSCRIPT) && !runner.allowsAllCommands) {
       return "ERR This Redis command is not allowed from script";
     }
     Denial denial = calls.denial(row, runner.session());
@@ -174,6 +174,10 @@ final class RedisLibrary {
     }
     if ((spec.is(CommandFlag.WRITE) || spec.is(CommandFlag.MAY_REPLICATE)) && runner.isReadOnly()) {
       return "ERR Write commands are not allowed from read-only scripts.";
+    }
+    String noWrites = spec.is(CommandFlag.WRITE) ? runner.refusalOfWrites() : null;
+    if (noWrites != null) {
+      return noWrites;
     }
     if (spec.is(CommandFlag.DENYOOM) && runner.lacksMemory()) {
       return OUT_OF_MEMORY;

@@ -77,6 +77,10 @@ final class ReplyToLua {
       case ',' -> single(DOUBLE, decimal());
       case '(' -> single(BIG_NUMBER, text());
       case '=' -> verbatim((int) number());
+      case '|' -> {
+        map((int) number()); // scripts do not see attributes
+        yield read();
+      }
       default -> NIL; // '_'
     };
   }

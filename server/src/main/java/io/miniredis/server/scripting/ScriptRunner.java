@@ -28,6 +28,8 @@ final class ScriptRunner {
   private final ScriptWatchdog scriptWatchdog;
   private final LuaToReply converter = new LuaToReply();
 
+  boolean allowsAllCommands; // DEBUG SET-DISABLE-DENY-SCRIPTS
+
   // the command that runs the program
   private @Nullable Call call;
   private boolean readOnly;
@@ -71,6 +73,7 @@ final class ScriptRunner {
     Session session = call.session();
     int database = session.database();
     this.call = call;
+    call.nestedCommands().beginScript();
     wrote = false;
     protocol = 2;
     readOnly = onlyReads || !program.flags.mayWrite();
@@ -143,9 +146,11 @@ final class ScriptRunner {
     calls().run(row, c.session(), protocol, c.now());
   }
 
-  /** Counts a nested command that does not run. */
-  void countError(String line) {
-    running().engine().errors().count(CommandError.codeOf(line));
+  /**
+   * The error line for a write while the disk fails, or null. A program that has written goes on.
+   */
+  @Nullable String refusalOfWrites() {
+    return wrote ? null : running().engine().refusalOfWrites();
   }
 
   Session session() {

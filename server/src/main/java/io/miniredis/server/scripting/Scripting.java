@@ -89,7 +89,13 @@ public final class Scripting {
     if (scripting != null) {
       scripting.libraries.clear();
       scripting.flush();
+      scripting.allowAllCommands(false);
     }
+  }
+
+  /** Lets scripts call the commands with the flag {@code noscript}, or forbids it again. */
+  public void allowAllCommands(boolean on) {
+    runner.allowsAllCommands = on;
   }
 
   public FunctionLibraries libraries() {

@@ -58,7 +58,7 @@ final class ServerFacts {
    * Replies with the server's time: seconds since the epoch, and the microseconds of that second.
    */
   static void time(Call call) {
-    long micros = call.engine().clock().micros();
+    long micros = call.micros();
     call.reply().array(2);
     call.reply().bulkLong(micros / 1_000_000);
     call.reply().bulkLong(micros % 1_000_000);
