@@ -175,7 +175,7 @@ public final class Config {
     return users;
   }
 
-  /** Sets the source of the current {@code user} lines for {@link #rewrite}. */
+  /** Sets the source of the current {@code user} lines for {@link #rewrite()}. */
   public void userLines(Supplier<List<String>> lines) {
     userLines = lines;
   }
@@ -187,6 +187,11 @@ public final class Config {
    * @throws ConfigException with the error to reply, including its code
    */
   public void rewrite() {
+    rewrite(false);
+  }
+
+  /** As {@link #rewrite()}; {@code withDefaults} writes every setting anew. */
+  public void rewrite(boolean withDefaults) {
     if (file == null) {
       throw new ConfigException("ERR The server is running without a config file");
     }
@@ -194,7 +199,7 @@ public final class Config {
       byte[] old = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
       Supplier<List<String>> lines = userLines;
       List<String> now = lines == null ? null : lines.get();
-      AtomicFileWriter.replace(file, ConfigRewriter.rewrite(file, old, values, now));
+      AtomicFileWriter.replace(file, ConfigRewriter.rewrite(file, old, values, now, withDefaults));
     } catch (IOException e) {
       throw new ConfigException("ERR Rewriting config file: " + ConfigFile.reason(e));
     } catch (ConfigException e) {

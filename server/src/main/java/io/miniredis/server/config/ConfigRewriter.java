@@ -27,7 +27,7 @@ final class ConfigRewriter {
   private final SettingValues now;
   private final SettingValues fileValues = SettingValues.defaults();
   private final Set<Setting<?>> inIncludes = new HashSet<>();
-  private final Set<Setting<?>> invalid = new HashSet<>();
+  private final Set<Setting<?>> forced = new HashSet<>();
   private final Set<Setting<?>> written = new HashSet<>();
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private boolean signed;
@@ -44,9 +44,18 @@ final class ConfigRewriter {
    *
    * @param old the current contents, empty if the file does not exist
    * @param users the lines that define users; null keeps those of the file
+   * @param withDefaults whether every setting is written anew
    */
-  static byte[] rewrite(Path file, byte[] old, SettingValues now, @Nullable List<String> users) {
+  static byte[] rewrite(
+      Path file,
+      byte[] old,
+      SettingValues now,
+      @Nullable List<String> users,
+      boolean withDefaults) {
     ConfigRewriter rewrite = new ConfigRewriter(now, users);
+    if (withDefaults) {
+      rewrite.forced.addAll(Settings.all());
+    }
     if (Files.exists(file)) {
       rewrite.parseCurrent(file);
     }
@@ -68,14 +77,14 @@ final class ConfigRewriter {
         try {
           loader.apply(directive);
         } catch (ConfigException e) {
-          invalid.add(setting);
+          forced.add(setting);
         }
       }
     }
   }
 
   private boolean mustChange(Setting<?> setting) {
-    return invalid.contains(setting) || !now.same(setting, fileValues);
+    return forced.contains(setting) || !now.same(setting, fileValues);
   }
 
   private void appendUsers() {

@@ -31,6 +31,7 @@ public final class ServerCron {
   private final ValueTimerRunner valueTimerRunner;
   private final ReentrantLock lock = new ReentrantLock();
   private volatile boolean activeExpiry = true;
+  private volatile boolean paused;
   private final List<Runnable> others = new CopyOnWriteArrayList<>();
   private long sampledMillis;
   private int expiringShard; // next shard to expire keys in
@@ -50,10 +51,17 @@ public final class ServerCron {
   public void tick() {
     lock.lock(); // a caller that advances a manual clock may run it too
     try {
-      tickAlone();
+      if (!paused) {
+        tickAlone();
+      }
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Stops or resumes the periodic work (DEBUG PAUSE-CRON). */
+  public void pause(boolean on) {
+    paused = on;
   }
 
   /** Adds work for each tick. It must be quick. */

@@ -194,4 +194,12 @@ class ConfigRewriterTest {
       assertThat(files).containsExactlyInAnyOrder(file, real);
     }
   }
+
+  @Test
+  void everySettingCanBeWrittenAndReadAgain() throws IOException {
+    Config config = started("");
+    config.rewrite(true);
+    assertThat(Files.readAllLines(file)).contains("port 6379");
+    assertThat(restarted().match(List.of("*"))).isEqualTo(config.match(List.of("*")));
+  }
 }

@@ -66,11 +66,15 @@ final class ConfigSubcommands {
    * clients do not wait for it.
    */
   static void rewrite(Call call) {
+    rewrite(call, false);
+  }
+
+  static void rewrite(Call call, boolean withDefaults) {
     Config config = call.engine().config();
     try {
       call.offload(
           () -> {
-            config.rewrite();
+            config.rewrite(withDefaults);
             return true;
           });
     } catch (ConfigException e) {

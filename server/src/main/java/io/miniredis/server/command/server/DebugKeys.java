@@ -60,6 +60,7 @@ final class DebugKeys {
 
   /** The length is in bytes of heap; that of Redis is of the value's serialized form. */
   private static void object(Call call) {
+    call.ignoreExpiry();
     String encoding = encoding(call);
     Value value = call.peek(KEY);
     long idle = call.idleSeconds(KEY);
@@ -72,7 +73,7 @@ final class DebugKeys {
             System.identityHashCode(value),
             encoding,
             call.heapBytes(KEY),
-            call.now() / 1000 - idle & LRU_CLOCK_MASK,
+            call.time() / 1000 - idle & LRU_CLOCK_MASK,
             idle));
     if (value instanceof ListValue list && encoding.equals("quicklist")) {
       line.append(
@@ -97,7 +98,7 @@ final class DebugKeys {
   }
 
   private static void listpack(Call call) {
-    if (!encoding(call).equals("listpack")) {
+    if (!encoding(call).startsWith("listpack")) {
       throw NOT_PACKED;
     }
     logValue(call);

@@ -3,6 +3,7 @@ package io.miniredis.server.command.server;
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.scripting.Scripting;
 import io.miniredis.server.value.bytes.GlobPattern;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.charset.StandardCharsets;
@@ -15,11 +16,15 @@ final class DebugServer {
   static final List<DebugSubcommand> ALL =
       List.of(
           new DebugSubcommand("CHANGE-REPL-ID", 0, 0, DebugServer::changeReplicationId),
+          new DebugSubcommand(
+              "CONFIG-REWRITE-FORCE-ALL", 0, 0, call -> ConfigSubcommands.rewrite(call, true)),
           new DebugSubcommand("ERROR", 1, 1, DebugServer::error),
           new DebugSubcommand("JMAP", 0, 0, DebugServer::jmap),
           new DebugSubcommand("LOG", 1, 1, DebugServer::log),
+          new DebugSubcommand("PAUSE-CRON", 1, 1, DebugServer::pauseCron),
           new DebugSubcommand("PROTOCOL", 1, 1, DebugProtocol::reply),
           new DebugSubcommand("SET-ACTIVE-EXPIRE", 1, 1, DebugServer::activeExpiry),
+          new DebugSubcommand("SET-DISABLE-DENY-SCRIPTS", 1, 1, DebugServer::allowInScripts),
           new DebugSubcommand("SLEEP", 1, 1, DebugServer::sleep),
           new DebugSubcommand("STRINGMATCH-LEN", 2, 2, DebugServer::match));
 
@@ -59,9 +64,23 @@ final class DebugServer {
   }
 
   private static void activeExpiry(Call call) {
-    Slice on = call.arg(2);
-    call.engine().serverCron().activeExpiry(on.isLong() && on.asLong() != 0);
+    call.engine().serverCron().activeExpiry(isOn(call));
     call.reply().simple(SharedReplies.OK);
+  }
+
+  private static void pauseCron(Call call) {
+    call.engine().serverCron().pause(isOn(call));
+    call.reply().simple(SharedReplies.OK);
+  }
+
+  private static void allowInScripts(Call call) {
+    Scripting.of(call.engine()).allowAllCommands(isOn(call));
+    call.reply().simple(SharedReplies.OK);
+  }
+
+  private static boolean isOn(Call call) {
+    Slice on = call.arg(2);
+    return on.isLong() && on.asLong() != 0;
   }
 
   /** Blocks this event loop with all shards locked, on purpose. */

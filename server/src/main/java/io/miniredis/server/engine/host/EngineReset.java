@@ -76,6 +76,7 @@ public final class EngineReset {
       log();
       engine.clientSideCaching().flushed();
       engine.serverCron().activeExpiry(true);
+      engine.serverCron().pause(false);
     } finally {
       dispatcher.serveAndUnlock(all);
     }

@@ -160,4 +160,27 @@ class DebugTest {
     assertThat(client.send("DEBUG", "REPLYBUFFER", "PEAK-RESET-TIME", "x"))
         .isEqualTo("-ERR value is not an integer or out of range");
   }
+
+  @Test
+  void anExpiredKeyStaysForObjectWhileTheCronIsPaused() {
+    TestClient client = server.client();
+    client.pipeline("DEBUG PAUSE-CRON 1", "SET k v PX 10");
+    server.tick(); // waits for a tick that has begun before
+    server.clock().advance(Duration.ofSeconds(1));
+    server.tick();
+    assertThat(client.send("DEBUG", "OBJECT", "k")).startsWith("+Value at:");
+    client.send("DEBUG", "PAUSE-CRON", "0");
+    server.tick();
+    assertThat(client.send("DEBUG", "OBJECT", "k")).isEqualTo("-ERR no such key");
+  }
+
+  @Test
+  void scriptsCanBeAllowedAllCommandsAndSeeNoAttributes() {
+    TestClient client = server.client();
+    String script = "redis.setresp(3) return redis.call('DEBUG', 'PROTOCOL', 'attrib')";
+    assertThat(client.send("EVAL", script, "0")).contains("not allowed from script");
+    client.send("DEBUG", "SET-DISABLE-DENY-SCRIPTS", "1");
+    assertThat(client.send("EVAL", script, "0"))
+        .isEqualTo("'Some real reply following the attribute'");
+  }
 }
