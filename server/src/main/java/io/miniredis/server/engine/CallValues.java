@@ -464,10 +464,16 @@ public abstract class CallValues extends CallKeys {
 
   /**
    * Announces that this command changed a key. Propagation, notifications and memory accounting
-   * depend on it. If the value is now empty, the key is deleted, which is announced too.
+   * depend on it. If the value is now empty, the key is deleted, which is announced too. All such
+   * events of a command count as one change for save points.
    */
   public void changed(int arg, KeyspaceEvent event) {
-    announce(arg, event);
+    changed(arg, event, changed ? 0 : 1);
+  }
+
+  /** Announces a change that counts so many times for save points: once for each element or key. */
+  public void changed(int arg, KeyspaceEvent event, long count) {
+    announce(arg, event, count);
     if (arg != packed) { // a string is accounted for when it is set
       accountOrDrop(arg);
     }
@@ -475,7 +481,12 @@ public abstract class CallValues extends CallKeys {
 
   /** Announces a change as {@link #changed(int, KeyspaceEvent)} does, and the changed fields. */
   public void changed(int arg, KeyspaceEvent event, Subkeys subkeys) {
-    announce(arg, event);
+    changed(arg, event, subkeys, changed ? 0 : 1);
+  }
+
+  /** Announces changed fields, which count so many times for save points. */
+  public void changed(int arg, KeyspaceEvent event, Subkeys subkeys, long count) {
+    announce(arg, event, count);
     if (subkeys != Subkeys.IGNORED) {
       engine.notifications().notifySubkeyEvent(arg(arg), database, event, subkeys);
     }
@@ -490,7 +501,7 @@ public abstract class CallValues extends CallKeys {
   private void accountOrDrop(int arg) {
     KeyEntry entry = account(arg);
     if (entry != null && entry.value.isEmpty() && dropIfEmpty(arg)) {
-      announce(arg, KeyspaceEvent.DEL);
+      announce(arg, KeyspaceEvent.DEL, 0);
     }
   }
 
@@ -526,14 +537,14 @@ public abstract class CallValues extends CallKeys {
         .notifyKeyspaceEvent(buffer(), offset(arg), length(arg), database, KeyspaceEvent.NEW);
   }
 
-  private void announce(int arg, KeyspaceEvent event) {
+  private void announce(int arg, KeyspaceEvent event, long count) {
     changed = true;
     if (fresh == arg && fresh != 0 && freshDatabase == database) {
       fresh = 0;
       notifyNewKey(arg);
     }
     Shard shard = keyspace(arg).shard;
-    shard.changes++;
+    shard.changes += count;
     if (shard.observed || conditions.has(ServerConditions.TRACKED | ServerConditions.NOTIFIED)) {
       engine
           .keyChanges()

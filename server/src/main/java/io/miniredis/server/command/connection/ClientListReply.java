@@ -16,7 +16,8 @@ final class ClientListReply {
 
   void add(Session session) {
     long arguments = session == call.session() ? argumentBytes() : 0;
-    text.append(new ClientInfoLine(session, call.now(), arguments)).append('\n');
+    long input = session == call.session() && !call.isNested() ? inputBytes() : 0;
+    text.append(new ClientInfoLine(session, call.now(), arguments, input)).append('\n');
   }
 
   /** Replies with all lines. */
@@ -31,5 +32,11 @@ final class ClientListReply {
       bytes += call.arg(i).length();
     }
     return bytes;
+  }
+
+  /** The bytes in the query buffer up to the CRLF that ends this command. */
+  private long inputBytes() {
+    int last = call.argc() - 1;
+    return call.offset(last) + call.length(last) + 2L;
   }
 }

@@ -4,6 +4,7 @@ import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.command.shared.ContainerErrors;
 import io.miniredis.server.command.shared.TimeoutArgument;
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.blocking.BlockedClient;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.client.TrackingState;
 import io.miniredis.server.engine.spec.CommandError;
@@ -222,7 +223,11 @@ final class ClientSubcommands {
       throw BAD_REASON;
     }
     Session session = call.engine().sessionRegistry().find(call.longArg(2));
+    Session.BlockingState waiter = session == null ? null : session.waiter;
     boolean ended = session != null && call.engine().blockedClients().unblock(session, error);
+    if (ended && error && waiter instanceof BlockedClient blocked) {
+      call.countFailure(blocked.command.id(), "UNBLOCKED");
+    }
     call.reply().integer(ended ? 1 : 0);
   }
 

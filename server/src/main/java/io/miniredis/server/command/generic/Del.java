@@ -32,12 +32,18 @@ final class Del implements Command {
               "O(N) for N keys",
               "Deletes keys, and frees their memory in the background.");
 
+  /** The size from which UNLINK counts a value in {@code lazyfreed_objects}. */
+  private static final long LARGE_BYTES = 4096;
+
   @Override
   public void execute(Call call) {
     long removed = 0;
     for (int i = 1; i < call.argc(); i++) {
+      if (call.spec() == UNLINK && call.heapBytes(i) >= LARGE_BYTES && call.peek(i) != null) {
+        call.engine().stats().lazyFreed.increment();
+      }
       if (call.delete(i)) {
-        call.changed(i, KeyspaceEvent.DEL);
+        call.changed(i, KeyspaceEvent.DEL, 1);
         removed++;
       }
     }

@@ -177,7 +177,7 @@ final class Migrate implements Command {
     changed.forEach(item -> moved.remove(item.arg()));
     for (int arg : moved) {
       if (call.delete(arg)) {
-        call.changed(arg, KeyspaceEvent.DEL);
+        call.changed(arg, KeyspaceEvent.DEL, 1);
         if (call.isFollowed()) {
           call.effect("DEL").add(call.arg(arg)).end();
         }

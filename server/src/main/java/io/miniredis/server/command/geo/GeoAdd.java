@@ -82,7 +82,7 @@ final class GeoAdd implements Command {
       }
     }
     if (added + moved > 0) {
-      call.changed(1, EVENT);
+      call.changed(1, EVENT, added + moved);
     }
     call.reply().integer(countMoves ? added + moved : added);
   }

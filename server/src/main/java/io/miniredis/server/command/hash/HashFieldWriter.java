@@ -51,7 +51,7 @@ record HashFieldWriter(boolean counts) implements Command {
         created++;
       }
     }
-    call.changed(1, EVENT, subkeys);
+    call.changed(1, EVENT, subkeys, argc / 2 - 1);
     if (counts) {
       call.reply().integer(created);
     } else {

@@ -94,7 +94,7 @@ record ListPop(ListEnd end) implements Command {
     }
     ListRange.reply(call, cursorFrom(list, end), n);
     list.drop(end, n);
-    call.changed(key, ListEnds.popEvent(end));
+    call.changed(key, ListEnds.popEvent(end), n);
     ListEnds.propagatePop(call, key, end, n);
   }
 

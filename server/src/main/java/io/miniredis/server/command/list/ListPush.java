@@ -55,6 +55,6 @@ record ListPush(ListEnd end, boolean onlyIfExists) implements Command {
       list.add(end, call.arg(i));
     }
     call.reply().integer(list.size());
-    call.changed(1, ListEnds.pushEvent(end));
+    call.changed(1, ListEnds.pushEvent(end), argc - FIRST_ELEMENT);
   }
 }

@@ -104,7 +104,7 @@ final class ListWrites {
     long removed = list.remove(begin, call.arg(3), max);
     call.reply().integer(removed);
     if (removed > 0) {
-      call.changed(1, LREM);
+      call.changed(1, LREM, removed);
     }
   }
 
@@ -143,7 +143,7 @@ final class ListWrites {
     if (list != null) {
       long size = list.size();
       list.trim(Math.max(0, ListRange.index(start, size)), ListRange.index(stop, size));
-      call.changed(1, LTRIM);
+      call.changed(1, LTRIM, size - list.size());
     }
   }
 }

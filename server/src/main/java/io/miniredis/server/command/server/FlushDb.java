@@ -41,7 +41,10 @@ record FlushDb(boolean all) implements Command {
     int from = all ? 0 : call.database();
     int to = all ? call.databases().count() : from + 1;
     for (int i = from; i < to; i++) {
-      call.databases().clear(i, call.now());
+      long keys = call.databases().clear(i, call.now());
+      if (!call.isNested() || (call.argc() == 2 && call.argIs(1, "ASYNC"))) {
+        call.engine().stats().lazyFreed.add(keys);
+      }
     }
     call.changedBeyondKeys();
     call.engine().clientSideCaching().flushed();

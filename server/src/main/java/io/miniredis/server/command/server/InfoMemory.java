@@ -79,8 +79,8 @@ final class InfoMemory {
         .zeros(
             "mem_overhead_db_hashtable_rehashing",
             "active_defrag_running",
-            "lazyfree_pending_objects",
-            "lazyfreed_objects");
+            "lazyfree_pending_objects")
+        .put("lazyfreed_objects", engine.stats().lazyFreed.sum());
   }
 
   private static void writeLimits(InfoText text, Config config) {

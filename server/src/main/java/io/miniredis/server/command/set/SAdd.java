@@ -30,7 +30,7 @@ final class SAdd implements Command {
       }
     }
     if (added > 0) {
-      call.changed(1, EVENT);
+      call.changed(1, EVENT, added);
     }
     call.reply().integer(added);
   }

@@ -75,7 +75,7 @@ final class SPop implements Command {
       call.reply().set(size);
       SetReply.writeAll(call, set);
       call.delete(1);
-      call.changed(1, EVENT);
+      call.changed(1, EVENT, size);
       call.changed(1, KeyspaceEvent.DEL);
       StatePropagation.ofExpiry(call, 1);
     } else {
@@ -85,7 +85,7 @@ final class SPop implements Command {
         popOne(call, set, effect);
       }
       end(effect);
-      call.changed(1, EVENT);
+      call.changed(1, EVENT, count);
     }
   }
 

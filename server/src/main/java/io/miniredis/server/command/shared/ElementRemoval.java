@@ -53,7 +53,7 @@ public record ElementRemoval<V extends Value>(
       }
     }
     if (removed > 0) {
-      call.changed(1, event, subkeys);
+      call.changed(1, event, subkeys, removed);
     }
     call.reply().integer(removed);
   }

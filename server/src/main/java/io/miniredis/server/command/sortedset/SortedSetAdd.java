@@ -47,7 +47,7 @@ final class SortedSetAdd {
       }
     }
     if (added + updated > 0) {
-      call.changed(1, ADDED);
+      call.changed(1, ADDED, added + updated);
     }
     call.reply().integer(countUpdates ? added + updated : added);
   }

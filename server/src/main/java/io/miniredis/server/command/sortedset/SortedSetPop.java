@@ -113,7 +113,7 @@ record SortedSetPop(boolean fromMax) implements Command {
       SortedSetPopUndo.addBack(call, key, select(set, fromMax, count));
     }
     set.removeRanks(fromMax ? size - n : 0, fromMax ? size : n);
-    call.changed(key, fromMax ? MAX : MIN);
+    call.changed(key, fromMax ? MAX : MIN, n);
     if (call.isFollowed()) {
       call.effect(fromMax ? "ZPOPMAX" : "ZPOPMIN").add(call.arg(key)).add(n).end();
     }

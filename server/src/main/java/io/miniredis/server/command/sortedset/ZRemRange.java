@@ -49,7 +49,7 @@ record ZRemRange(By by, KeyspaceEvent event) implements Command {
           case MEMBER -> removeMembers(call);
         };
     if (removed > 0) {
-      call.changed(1, event);
+      call.changed(1, event, removed);
     }
     call.reply().integer(removed);
   }

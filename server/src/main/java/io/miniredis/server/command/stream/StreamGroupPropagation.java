@@ -22,6 +22,7 @@ final class StreamGroupPropagation {
   private final StreamId stood;
   private final List<StreamId> first = new ArrayList<>(); // delivered for the first time
   private boolean changed;
+  private boolean reread;
 
   /**
    * Must be created before the first change.
@@ -57,6 +58,12 @@ final class StreamGroupPropagation {
     }
   }
 
+  /** Propagates that a consumer has read its own pending entry, which is no reason to save. */
+  void reread(PendingEntry p) {
+    reread = true;
+    delivered(p);
+  }
+
   /** Propagates the first delivery of an entry, now. */
   void deliveredFirst(long ms, long seq) {
     changed = true;
@@ -80,7 +87,7 @@ final class StreamGroupPropagation {
       call.resized(key); // the list of pending entries may have been reordered
       return;
     }
-    call.changed(key, KeyspaceEvent.UNPUBLISHED);
+    call.changed(key, KeyspaceEvent.UNPUBLISHED, reread ? 0 : 1);
     if (!first.isEmpty()) {
       claim(call.time(), 1, first);
     }

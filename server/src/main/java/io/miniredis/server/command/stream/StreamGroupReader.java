@@ -89,7 +89,7 @@ final class StreamGroupReader {
     while (p != null && (max == 0 || n < max) && !entries.isFull()) {
       if (entries.entry(stream, p.id())) {
         group.deliver(p, consumer, call.time(), p.nextDeliveries());
-        propagation.delivered(p);
+        propagation.reread(p);
       } else {
         entries.deleted(p.ms(), p.seq());
       }

@@ -47,7 +47,7 @@ final class XAck implements Command {
       }
     }
     if (acknowledged > 0) {
-      call.changed(1, KeyspaceEvent.UNPUBLISHED);
+      call.changed(1, KeyspaceEvent.UNPUBLISHED, acknowledged);
     }
     call.reply().integer(acknowledged);
   }

@@ -39,7 +39,7 @@ final class XDel implements Command {
       deleted += stream.delete(StreamIdParser.exact(call, i)) ? 1 : 0;
     }
     if (deleted > 0) {
-      call.changed(1, EVENT);
+      call.changed(1, EVENT, deleted);
     }
     call.reply().integer(deleted);
   }

@@ -48,7 +48,7 @@ record MSet(boolean onlyNew) implements Command {
     }
     for (int i = 1; i < argc; i += 2) {
       call.setString(i, call.arg(i + 1));
-      call.changed(i, Set.EVENT);
+      call.changed(i, Set.EVENT, 1);
     }
     if (onlyNew) {
       call.reply().integer(1);

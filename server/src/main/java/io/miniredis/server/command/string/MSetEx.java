@@ -75,9 +75,9 @@ final class MSetEx implements Command {
       long at = keepTtl ? call.expiry(i) : expiry;
       call.setString(i, value.array(), value.offset(), value.length(), at);
       if (expiry != PackedRecord.NO_EXPIRY) {
-        call.changed(i, KeyspaceEvent.EXPIRE);
+        call.changed(i, KeyspaceEvent.EXPIRE, 0);
       }
-      call.changed(i, Set.EVENT);
+      call.changed(i, Set.EVENT, 1);
       StatePropagation.ofString(call, i);
     }
     call.reply().integer(1);

@@ -13,15 +13,16 @@ public final class ClientInfoLine {
 
   /** The line of a client whose command is not running. */
   public ClientInfoLine(Session session, long now) {
-    this(session, now, 0);
+    this(session, now, 0, 0);
   }
 
   /**
    * The line of a client.
    *
    * @param arguments bytes of its running command
+   * @param sharedInput bytes of its input in the buffer of the event loop
    */
-  public ClientInfoLine(Session session, long now, long arguments) {
+  public ClientInfoLine(Session session, long now, long arguments, long sharedInput) {
     ClientConnection clientConnection = session.clientConnection();
     CommandSpec last = session.lastCommand();
     long unread = clientConnection.outputBytes();
@@ -42,7 +43,7 @@ public final class ClientInfoLine {
     put("ssub", session.subscriptions(ChannelKind.SHARD));
     put("multi", transaction != null && transaction.isOpen() ? transaction.size() : -1);
     put("watch", transaction == null ? 0 : transaction.watching());
-    put("qbuf", clientConnection.inputBytes());
+    put("qbuf", Math.max(sharedInput, clientConnection.inputBytes()));
     put("qbuf-free", clientConnection.inputCapacity() - clientConnection.inputBytes());
     put("argv-mem", arguments);
     put("multi-mem", queued);

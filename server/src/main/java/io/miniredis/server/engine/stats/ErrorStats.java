@@ -39,7 +39,7 @@ public final class ErrorStats {
   private void disable() {
     disabled = true;
     counts.clear();
-    LOG.warn("Errors are not counted by code any more: there are more than {} codes", MAX_CODES);
+    LOG.warn("Errorstats stopped adding new errors: there are more than {} codes", MAX_CODES);
   }
 
   /** All error replies. */

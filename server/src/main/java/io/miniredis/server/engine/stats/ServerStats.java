@@ -17,6 +17,9 @@ public final class ServerStats {
   public final LongAdder evictedClients = new LongAdder();
   public final LongAdder authenticationsFailed = new LongAdder();
 
+  /** Flushed keys and large unlinked values: the garbage collector frees them later. */
+  public final LongAdder lazyFreed = new LongAdder();
+
   /** Client certificates that name no user. */
   public final LongAdder certificatesDenied = new LongAdder();
 
@@ -133,6 +136,7 @@ public final class ServerStats {
     expiredKeys.reset();
     expiredElements.reset();
     evictedKeys.reset();
+    lazyFreed.reset();
     evictedClients.reset();
     exceededNanos.reset();
     exceededSince.set(WITHIN);
