@@ -1,10 +1,14 @@
 package io.miniredis.it.conformance;
 
 import io.miniredis.it.conformance.CompatibilityNote.Kind;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -73,7 +77,40 @@ final class CompatibilityDoc {
   String text() {
     return head()
         + SECTIONS.stream().map(this::overview).collect(Collectors.joining())
-        + SECTIONS.stream().map(this::section).collect(Collectors.joining());
+        + SECTIONS.stream().map(this::section).collect(Collectors.joining())
+        + suite();
+  }
+
+  /** The failing tests of {@code redis-suite.tsv}, by reason and unit. */
+  private static String suite() {
+    Map<String, Map<String, List<String>>> byReason = new LinkedHashMap<>();
+    for (String line : CommandCatalogue.rows("/redis-suite.tsv")) {
+      String[] c = line.split("\t", -1);
+      if (c.length != 3) {
+        throw new IllegalArgumentException("not three columns: " + line);
+      }
+      byReason
+          .computeIfAbsent(c[2], reason -> new TreeMap<>())
+          .computeIfAbsent(c[0], unit -> new ArrayList<>())
+          .add("`" + c[1] + "`");
+    }
+    StringBuilder text =
+        new StringBuilder(
+            """
+
+        ## Redis's test suite
+
+        The suite of October 2024 runs with this server in the place of `redis-server`, without the tests that need replicas or a cluster
+        and those tagged `slow`. These tests fail:
+
+        """);
+    byReason.forEach(
+        (reason, units) -> {
+          text.append("- " + reason + "\n");
+          units.forEach(
+              (unit, tests) -> text.append("  - " + unit + ": " + String.join(", ", tests) + "\n"));
+        });
+    return text.toString();
   }
 
   /** Command groups without a section in the page. */
