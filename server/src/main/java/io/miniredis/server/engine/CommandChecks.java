@@ -40,6 +40,22 @@ public final class CommandChecks {
     this.memory = memory;
   }
 
+  /**
+   * Evicts from the tracking table and, for a tracking client, from the keyspace. Returns whether
+   * there may be invalidation messages, which must precede the reply of the next command.
+   */
+  boolean evictTrackedKeys(Session session) {
+    boolean tableFull = engine.clientSideCaching().isOverLimit();
+    if (tableFull) {
+      engine.clientSideCaching().evict();
+    }
+    boolean tracks = session.tracking != null;
+    if (tracks) {
+      memory.isExhausted(); // evicts
+    }
+    return tableFull || tracks;
+  }
+
   /** Returns the error line for a command that is refused, or null if it may run. */
   @Nullable String refusal(Session session, CommandTable.Row row, Call call) {
     CommandSpec spec = row.spec();

@@ -267,8 +267,7 @@ public final class CommandDispatcher {
     if (session.closing()) {
       return Outcome.CLOSE; // killed by another client
     }
-    if (engine.clientSideCaching().isOverLimit()) {
-      engine.clientSideCaching().evict();
+    if (commandChecks.evictTrackedKeys(session)) {
       pushMessages.follow();
     }
     long mark = reply.mark();

@@ -95,6 +95,7 @@ public final class ServerCron {
     if (now - sampledMillis >= SAMPLE_MILLIS || now < sampledMillis) {
       sampledMillis = now;
       sample(now);
+      engine.clientSideCaching().evict();
     }
   }
 

@@ -246,7 +246,7 @@ public final class ClientSideCaching {
   }
 
   /** Evicts some of the keys beyond the limit; the caller holds no lock. */
-  public void evict() {
+  public synchronized void evict() {
     for (int i = 0; i < MOST_EVICTED && isOverLimit(); i++) {
       int random = ThreadLocalRandom.current().nextInt();
       for (int s = 0; s < shards.count(); s++) {

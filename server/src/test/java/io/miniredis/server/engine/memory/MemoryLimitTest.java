@@ -215,4 +215,16 @@ class MemoryLimitTest {
     assertThat(client.send("EVAL " + script + " 0")).isEqualTo("nil");
     local.close();
   }
+
+  @Test
+  void aReadEvictsAndItsReplyFollowsTheInvalidation() {
+    TestClient client = server.client();
+    client.send("CONFIG", "SET", "maxmemory-policy", "volatile-random");
+    limit(client, used(client) + 2_000_000);
+    server.tick(); // ends the eviction that a new limit schedules
+    client.resp3().pipeline("CLIENT TRACKING ON", "SETEX cached 100 v", "GET cached");
+    client.send("SETRANGE", "large", "3000000", "x");
+    assertThat(client.send("EXISTS", "cached")).contains("invalidate", "cached");
+    assertThat(client.read()).isEqualTo(":0");
+  }
 }

@@ -153,4 +153,19 @@ class ClientSideCachingTest {
       }
     }
   }
+
+  @Test
+  void aLowerLimitShrinksTheTableWithoutAnotherCommand() {
+    reader.send("CLIENT", "TRACKING", "ON");
+    reader.send("MGET", "a", "b");
+    writer.send("CONFIG", "SET", "tracking-table-max-keys", "1");
+    TestServer.await(
+        "a key is evicted",
+        () -> {
+          server.advance(Duration.ofSeconds(1));
+          server.tick();
+          return server.engine().clientSideCaching().keys() == 1;
+        });
+    assertThat(reader.read()).contains("invalidate");
+  }
 }
