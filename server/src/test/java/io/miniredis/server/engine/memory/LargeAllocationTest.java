@@ -20,6 +20,7 @@ class LargeAllocationTest {
   @BeforeEach
   void store() {
     client = server.client();
+    client.send("SET", "growing", "\0"); // only a string that has grown has spare room
     client.send("SETRANGE", "growing", Integer.toString(3 * MB), "x");
     client.send("SET", "packed", "v".repeat(3 * MB));
     client.send("SET", "small", "v");
