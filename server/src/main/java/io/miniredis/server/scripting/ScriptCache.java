@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,10 +28,11 @@ final class ScriptCache {
   private final Map<String, Script> bySha = new ConcurrentHashMap<>();
   private final LinkedHashMap<String, Script> evictable = new LinkedHashMap<>(16, 0.75f, true);
   private volatile long bytes;
-  private volatile long evicted;
+  private final LongAdder evicted;
   private @Nullable Script last; // last script of EVAL: a one-entry cache
 
-  ScriptCache(LuaState rt) {
+  ScriptCache(LuaState rt, LongAdder evicted) {
+    this.evicted = evicted;
     this.rt = rt;
   }
 
@@ -53,7 +55,7 @@ final class ScriptCache {
         Script oldest = evictable.values().iterator().next();
         evictable.remove(oldest.sha);
         remove(oldest);
-        evicted++;
+        evicted.increment();
       }
     } else if (!script.kept) {
       evictable.get(script.sha); // marks it as used
@@ -154,10 +156,5 @@ final class ScriptCache {
   /** The approximate heap size of all scripts. */
   long bytes() {
     return bytes;
-  }
-
-  /** The number of evicted scripts. */
-  long evicted() {
-    return evicted;
   }
 }

@@ -59,7 +59,7 @@ public final class Scripting {
     rt.globals().set(ARGV, args);
     ReadOnlyGlobals.protect(rt, new LuaTable(rt));
     scripts = rt.environment();
-    cache = new ScriptCache(rt);
+    cache = new ScriptCache(rt, engine.stats().evictedScripts);
     libraries = new FunctionLibraries(new LibraryLoader(rt, runner, functions, engine.clock()));
     engine.memory().include(() -> cache.bytes() + libraries.heapBytes());
   }
@@ -144,11 +144,6 @@ public final class Scripting {
   /** The approximate heap size of all cached scripts. */
   public long scriptBytes() {
     return cache.bytes();
-  }
-
-  /** The number of evicted scripts. */
-  public long evicted() {
-    return cache.evicted();
   }
 
   /**

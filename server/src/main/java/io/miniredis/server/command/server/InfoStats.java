@@ -6,7 +6,6 @@ import io.miniredis.server.engine.stats.ServerStats;
 import io.miniredis.server.outbound.RespConnectionCache;
 import io.miniredis.server.persistence.SnapshotProgress;
 import io.miniredis.server.pubsub.ChannelKind;
-import io.miniredis.server.scripting.Scripting;
 
 /**
  * INFO stats: counters since the start of the server or CONFIG RESETSTAT. A cycle of an event loop
@@ -43,7 +42,7 @@ final class InfoStats {
         .put("evicted_keys", stats.evictedKeys.sum())
         .put("blessed_keys", engine.dataset().protectedCount())
         .put("evicted_clients", stats.evictedClients.sum())
-        .put("evicted_scripts", Scripting.of(engine).evicted())
+        .put("evicted_scripts", stats.evictedScripts.sum())
         .put("total_eviction_exceeded_time", stats.exceededNanos(nanos) / NANOS_A_MILLI)
         .put("current_eviction_exceeded_time", stats.exceedingNanos(nanos) / NANOS_A_MILLI)
         .put("keyspace_hits", commands.keyspaceHits())

@@ -14,6 +14,7 @@ public final class ServerStats {
   public final LongAdder expiredKeys = new LongAdder();
   public final LongAdder expiredElements = new LongAdder();
   public final LongAdder evictedKeys = new LongAdder();
+  public final LongAdder evictedScripts = new LongAdder();
   public final LongAdder evictedClients = new LongAdder();
   public final LongAdder authenticationsFailed = new LongAdder();
 
@@ -137,6 +138,7 @@ public final class ServerStats {
     expiredElements.reset();
     evictedKeys.reset();
     lazyFreed.reset();
+    evictedScripts.reset();
     evictedClients.reset();
     exceededNanos.reset();
     exceededSince.set(WITHIN);
