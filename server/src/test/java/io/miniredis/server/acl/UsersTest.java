@@ -54,7 +54,7 @@ class UsersTest {
 
   @Test
   void rulesMayNameCommandsOfRedisThatTheServerLacks() {
-    String rules = "+json.get +@search -ft.config|set -backup";
+    String rules = "+json.get +@search -ft.config|set";
     assertThat(admin.send(("ACL SETUSER u " + rules).split(" "))).isEqualTo("+OK");
     assertThat(admin.send("ACL", "LIST")).contains("-@all " + rules);
     for (String unknown : new String[] {"+json.nosuch", "+get|a|b", "+config|nosuch|b"}) {

@@ -8,7 +8,6 @@ import io.miniredis.server.value.table.PackedRecord;
 import io.miniredis.server.value.table.RecordTable;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.ToIntBiFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -435,7 +434,7 @@ public final class DatabaseShard {
   private void expireFirst(long now) {
     long hash = expiries.firstHash();
     expiries.removeFirst();
-    long token = table.locate(hash, dueBy(now));
+    long token = table.locate(hash, StoredObjects.dueBy(now));
     if (token >= 0) {
       expire(token);
     }
@@ -533,19 +532,11 @@ public final class DatabaseShard {
    */
   public long locateEvictable(long hash, boolean expiringOnly) {
     return table.locate(
-        hash, expiringOnly ? DatabaseShard::isEvictableWithExpiry : DatabaseShard::isEvictable);
-  }
-
-  private static boolean isEvictable(Object o) {
-    return !QueueIndex.isQueue(o) && !ProtectedKeys.isProtected(o);
-  }
-
-  private static boolean isEvictableWithExpiry(Object o) {
-    return isEvictable(o) && hasExpiry(o);
+        hash, expiringOnly ? StoredObjects::isEvictableWithExpiry : StoredObjects::isEvictable);
   }
 
   private long locateExpiring(long hash) {
-    return table.locate(hash, DatabaseShard::hasExpiry);
+    return table.locate(hash, StoredObjects::hasExpiry);
   }
 
   /**
@@ -555,7 +546,7 @@ public final class DatabaseShard {
   public long randomToken(RandomGenerator random, boolean expiringOnly) {
     if (!expiringOnly) {
       int slot = table.randomSlot(random);
-      while (slot < 0 || !isEvictable(table.at(table.tokenOfSlot(slot)))) {
+      while (slot < 0 || !StoredObjects.isEvictable(table.at(table.tokenOfSlot(slot)))) {
         slot = table.nextSlot(slot); // -1 behind the last one, which begins anew
       }
       return table.tokenOfSlot(slot);
@@ -578,7 +569,8 @@ public final class DatabaseShard {
       long token = locateExpiring(hash);
       long expiry = token < 0 ? PackedRecord.NO_EXPIRY : expiryAt(token);
       if (expiry == time) {
-        nearest = isEvictable(table.at(token)) ? 0 : expiries.find(this::isEvictableAt);
+        nearest =
+            StoredObjects.isEvictable(table.at(token)) ? 0 : expiries.find(this::isEvictableAt);
         return nearest < 0 ? Long.MAX_VALUE : expiries.time(nearest);
       }
       expiries.removeFirst();
@@ -597,14 +589,6 @@ public final class DatabaseShard {
   /** The hash of the key that {@link #nearestExpiry} has found. */
   public long nearestHash() {
     return expiries.hash(nearest);
-  }
-
-  private static boolean hasExpiry(Object o) {
-    return (RecordTable.recordOf(o)[0] & PackedRecord.HAS_EXPIRY) != 0;
-  }
-
-  private static Predicate<Object> dueBy(long now) {
-    return o -> hasExpiry(o) && PackedRecord.expiry(RecordTable.recordOf(o)) <= now;
   }
 
   /** The value of a key, by its token; null for a packed string. */

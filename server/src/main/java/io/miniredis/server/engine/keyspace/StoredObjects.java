@@ -5,6 +5,7 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.string.StringValue;
 import io.miniredis.server.value.table.PackedRecord;
 import io.miniredis.server.value.table.RecordTable;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,5 +81,21 @@ public final class StoredObjects {
   private static byte[] rekeyed(Object element, Slice key) {
     return PackedRecord.withKey(
         RecordTable.recordOf(element), key.array(), key.offset(), key.length());
+  }
+
+  static boolean isEvictable(Object o) {
+    return !QueueIndex.isQueue(o) && !ProtectedKeys.isProtected(o);
+  }
+
+  static boolean isEvictableWithExpiry(Object o) {
+    return isEvictable(o) && hasExpiry(o);
+  }
+
+  static boolean hasExpiry(Object o) {
+    return (RecordTable.recordOf(o)[0] & PackedRecord.HAS_EXPIRY) != 0;
+  }
+
+  static Predicate<Object> dueBy(long now) {
+    return o -> hasExpiry(o) && PackedRecord.expiry(RecordTable.recordOf(o)) <= now;
   }
 }
