@@ -59,7 +59,7 @@ public final class Scripting {
     rt.globals().set(ARGV, args);
     ReadOnlyGlobals.protect(rt, new LuaTable(rt));
     scripts = rt.environment();
-    cache = new ScriptCache(rt);
+    cache = new ScriptCache(rt, engine.stats().evictedScripts);
     libraries = new FunctionLibraries(new LibraryLoader(rt, runner, functions, engine.clock()));
     engine.memory().include(() -> cache.bytes() + libraries.heapBytes());
   }
@@ -89,7 +89,13 @@ public final class Scripting {
     if (scripting != null) {
       scripting.libraries.clear();
       scripting.flush();
+      scripting.allowAllCommands(false);
     }
+  }
+
+  /** Lets scripts call the commands with the flag {@code noscript}, or forbids it again. */
+  public void allowAllCommands(boolean on) {
+    runner.allowsAllCommands = on;
   }
 
   public FunctionLibraries libraries() {
@@ -138,11 +144,6 @@ public final class Scripting {
   /** The approximate heap size of all cached scripts. */
   public long scriptBytes() {
     return cache.bytes();
-  }
-
-  /** The number of evicted scripts. */
-  public long evicted() {
-    return cache.evicted();
   }
 
   /**

@@ -14,8 +14,12 @@ public final class ServerStats {
   public final LongAdder expiredKeys = new LongAdder();
   public final LongAdder expiredElements = new LongAdder();
   public final LongAdder evictedKeys = new LongAdder();
+  public final LongAdder evictedScripts = new LongAdder();
   public final LongAdder evictedClients = new LongAdder();
   public final LongAdder authenticationsFailed = new LongAdder();
+
+  /** Flushed keys and large unlinked values: the garbage collector frees them later. */
+  public final LongAdder lazyFreed = new LongAdder();
 
   /** Client certificates that name no user. */
   public final LongAdder certificatesDenied = new LongAdder();
@@ -133,6 +137,8 @@ public final class ServerStats {
     expiredKeys.reset();
     expiredElements.reset();
     evictedKeys.reset();
+    lazyFreed.reset();
+    evictedScripts.reset();
     evictedClients.reset();
     exceededNanos.reset();
     exceededSince.set(WITHIN);
