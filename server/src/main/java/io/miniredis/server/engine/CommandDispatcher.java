@@ -379,7 +379,8 @@ public final class CommandDispatcher {
         block(session, row, own);
       }
       if (observed && observedKeys.hasReady(locked)) {
-        readClock(); // a long transaction may have outlived its keys
+        millis = clock.millis(); // a long transaction may have outlived its keys
+        millisAt = clock.nanos();
         locked = blockedClientRunner.serve(locked, millis);
       }
     } finally {

@@ -2,6 +2,7 @@ package io.miniredis.server.command.slowlog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.MiniRedis;
 import io.miniredis.server.testing.TestClient;
 import io.miniredis.server.testing.TestServer;
 import java.util.stream.IntStream;
@@ -34,6 +35,24 @@ class SlowLogCommandsTest {
         .isEqualTo(
             "[[:2 :%d :0 [SET k v] 127.0.0.1:%d me :3 :0]]"
                 .formatted(TestServer.START / 1000, client.localPort()));
+  }
+
+  @Test
+  void aSlowCommandIsLoggedThoughItServesABlockedClient() {
+    try (MiniRedis real =
+            MiniRedis.builder().port(0).config("slowlog-log-slower-than", "1000").build();
+        TestClient waiting = new TestClient("127.0.0.1", real.port());
+        TestClient slow = new TestClient("127.0.0.1", real.port())) {
+      for (int round = 0; round < 3; round++) { // at first, serving is slow by itself
+        waiting.write("BLPOP", "list", "0");
+        TestServer.await(
+            "it blocks", () -> slow.send("INFO", "clients").contains("blocked_clients:1"));
+        slow.send("SLOWLOG", "RESET");
+        slow.send("EVAL", "for i = 1, 3e6 do end redis.call('rpush', KEYS[1], 'a')", "1", "list");
+        assertThat(waiting.read()).isEqualTo("[list a]");
+        assertThat(slow.send("SLOWLOG", "GET")).contains("EVAL");
+      }
+    }
   }
 
   @Test
