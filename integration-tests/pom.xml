@@ -85,6 +85,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <forkCount>2</forkCount>
           <systemPropertyVariables>
             <mini-redis.jar>${project.basedir}/../server/target/mini-redis.jar</mini-redis.jar>
             <mini-redis.root>${project.basedir}/..</mini-redis.root>

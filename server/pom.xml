@@ -13,6 +13,10 @@
   <name>Mini-Redis server</name>
   <description>The store: an embeddable library, and the launcher of the standalone jar.</description>
 
+  <properties>
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.miniredis</groupId>
