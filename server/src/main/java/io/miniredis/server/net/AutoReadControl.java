@@ -76,6 +76,14 @@ final class AutoReadControl {
     }
   }
 
+  /** Stops reading from a stalled peer whose buffered input is too much for the heap. */
+  void limitStalledInput(int bytes) {
+    if (stalled && (bytes > engine.memory().heapLimit() / 32 || engine.memory().isTight())) {
+      stalled = false;
+      update();
+    }
+  }
+
   /** Whether input is buffered for a peer that reads no replies. */
   boolean isStalled() {
     return stalled;

@@ -131,6 +131,7 @@ final class Connection extends AbstractConnection {
       if (held.isHolding() && input.size() > WRITE_OUT) {
         stopReading();
       }
+      autoReadControl.limitStalledInput(input.size());
       if (input.size() > WRITE_OUT && !running) {
         account.update(); // maxmemory-clients applies before a large command runs
       }

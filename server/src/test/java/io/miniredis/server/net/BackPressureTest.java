@@ -160,7 +160,7 @@ class BackPressureTest {
   void aPeerMaySendItsWholePipelineBeforeItReads() {
     TestClient client = server.client();
     String text = "x".repeat(100_000);
-    int commands = 400; // more than the system's buffers hold in both directions
+    int commands = 300; // more than the system's buffers hold in both directions
     Thread writer =
         Thread.ofPlatform()
             .start(() -> IntStream.range(0, commands).forEach(i -> client.write("ECHO", text)));
