@@ -79,8 +79,9 @@ class HostileClientsTest {
         client.close();
       }
     }
+    TestServer.await(
+        "all are accepted", () -> engine().stats().connectionsReceived.sum() == SOME + 1L);
     assertOnlyTheBystanderIsLeft();
-    assertThat(engine().stats().connectionsReceived.sum()).isEqualTo(SOME + 1L);
   }
 
   @Test
