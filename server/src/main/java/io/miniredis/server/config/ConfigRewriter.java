@@ -84,6 +84,9 @@ final class ConfigRewriter {
   }
 
   private boolean mustChange(Setting<?> setting) {
+    if (setting == Settings.PRELOAD_FILE) {
+      return false; // every later start would replace the data by that backup
+    }
     return forced.contains(setting) || !now.same(setting, fileValues);
   }
 

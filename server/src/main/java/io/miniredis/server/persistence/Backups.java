@@ -181,10 +181,13 @@ public final class Backups {
       throw new DataException(file, "No such file, but preload-file names it");
     }
     LOG.info("Loading {} instead of the data files, because of preload-file", file);
-    if (AofImport.isManifest(source)) {
-      new AofImport(engine, bases).loadManifest(file);
-    } else {
-      new AofImport(engine, bases).load(file, true);
+    AofImport files = new AofImport(engine, bases);
+    if (!AofImport.isManifest(source)) {
+      files.load(file, true);
+    } else if (!files.loadManifest(file)) {
+      throw new DataException(
+          file,
+          "the backup is incomplete or not sealed. To load it anyway, use it as appenddirname");
     }
     return true;
   }

@@ -54,6 +54,12 @@ class ConfigRewriterTest {
   }
 
   @Test
+  void aRestoreOfTheCommandLineIsNotRepeatedAtTheNextStart() throws IOException {
+    started("port 7000\n", "--preload-file", "rdb:backup.rdb").rewrite();
+    assertThat(restarted().get(Settings.PRELOAD_FILE)).isEmpty();
+  }
+
+  @Test
   void withoutAFileThereIsNothingToRewrite() {
     assertThatExceptionOfType(ConfigException.class)
         .isThrownBy(() -> new Config().rewrite())

@@ -163,6 +163,16 @@ class BackupTest {
   }
 
   @Test
+  void aPartlyCopiedBackupEndsTheStart() throws IOException {
+    startBackup();
+    client.send("INCR n");
+    backup("SEAL");
+    Files.writeString(directory.resolve("backupdir/appendonly.aof.1.incr.aof"), "");
+    assertThatThrownBy(() -> restart("preload-file aof:backupdir/appendonly.aof.manifest"))
+        .hasMessageContaining("the backup is incomplete");
+  }
+
+  @Test
   void aMissingPreloadFileEndsTheStart() {
     assertThatThrownBy(() -> restart("preload-file rdb:gone.rdb")).hasMessageContaining("gone.rdb");
   }

@@ -30,10 +30,11 @@ public final class AofImport {
   /**
    * Loads the files of a manifest in order.
    *
+   * @return false if the last file is one of this server and lacks its end mark
    * @throws IOException if a file is invalid; the one-line message contains the file, and the
    *     offset if known
    */
-  public void loadManifest(Path file) throws IOException {
+  public boolean loadManifest(Path file) throws IOException {
     String name = file.getFileName().toString();
     Path directory = file.toAbsolutePath().resolveSibling("");
     AofFiles files =
@@ -42,7 +43,10 @@ public final class AofImport {
     if (manifest == null) {
       throw new DataException(file, "missing");
     }
-    new AofFilesLoader(engine, disk, bases, false).load(files, manifest);
+    return new AofFilesLoader(engine, disk, bases, false)
+        .load(files, manifest)
+        .unmarked()
+        .isEmpty();
   }
 
   /**
