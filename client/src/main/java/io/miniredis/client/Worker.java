@@ -165,10 +165,15 @@ public final class Worker implements AutoCloseable {
   /** Starts a thread if a job waits for one. That starts the next, so quick handlers need few. */
   private void startThread() {
     if (starting == null && !fetched.isEmpty() && threads.size() < options.concurrency()) {
-      Thread thread = options.threads().newThread(this::runJobs);
-      thread.start();
-      threads.add(thread);
-      starting = thread;
+      try {
+        Thread thread = options.threads().newThread(this::runJobs);
+        thread.start();
+        threads.add(thread);
+        starting = thread;
+      } catch (RuntimeException | OutOfMemoryError e) {
+        // the jobs wait for a running thread, or are released
+        options.warnings().warn("A thread for a handler cannot be started", e);
+      }
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
@@ -62,6 +63,22 @@ class WorkerTest {
       assertThat(queue.join(LONG)).isTrue();
     }
     assertThat(handled).containsExactlyInAnyOrderElementsOf(jobs(1000));
+  }
+
+  @Test
+  void noJobIsStuckWhenAThreadCannotBeStarted() throws Exception {
+    queue.putAll(jobs(20));
+    AtomicInteger asked = new AtomicInteger();
+    ThreadFactory scarce =
+        task -> asked.incrementAndGet() == 2 ? null : Thread.ofVirtual().unstarted(task);
+    try (Worker worker =
+        Worker.builder(queue, job -> handled.add(job.payload()))
+            .concurrency(4)
+            .threads(scarce)
+            .start()) {
+      assertThat(queue.join(LONG)).isTrue();
+    }
+    assertThat(handled).containsExactlyInAnyOrderElementsOf(jobs(20));
   }
 
   @Test
