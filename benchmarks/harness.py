@@ -92,9 +92,9 @@ def command(*words):
 
 @contextlib.contextmanager
 def both_servers(redis, *settings):
-    """Runs bin/mini-redis (one event loop, and MINI_REDIS_ARGS) and a redis-server, without persistence."""
+    """Runs bin/mini-redis (one event loop, and SERVER_ARGS) and a redis-server, without persistence."""
     subprocess.run([ROOT / "bin/mini-redis", "--prepare"], check=True)
-    ours = [ROOT / "bin/mini-redis", "--io-threads", "1", *shlex.split(os.environ.get("MINI_REDIS_ARGS", ""))]
+    ours = [ROOT / "bin/mini-redis", "--io-threads", "1", *shlex.split(os.environ.get("SERVER_ARGS", ""))]
     with tempfile.TemporaryDirectory() as scratch, contextlib.ExitStack() as stops:
         servers = []
         for name, program in (("ours", ours), ("redis", [redis])):
