@@ -116,14 +116,27 @@ class ExitStatusTest {
   }
 
   @Test
-  void aSecondSignalEndsItAtOnce() {
+  void aSecondSigtermDoesNotAbortTheLastSave() {
+    try (MiniRedisProcess server =
+            MiniRedisProcess.start("--dbfilename", "dump.rdb", "--rdb-key-save-delay", "1500000");
+        Jedis jedis = connect(server)) {
+      jedis.set("a", "1");
+      server.signal("TERM");
+      await(() -> server.log().contains("Received SIGTERM"));
+      assertThat(server.terminate()).isZero();
+      assertThat(server.directory().resolve("dump.rdb")).isNotEmptyFile();
+    }
+  }
+
+  @Test
+  void sigintDuringAShutdownEndsItAtOnce() {
     try (MiniRedisProcess server =
         MiniRedisProcess.start("--shutdown-timeout", "600", "--busy-reply-threshold", "10")) {
       CompletableFuture<Void> script =
           spin(server, "redis.call('set', 'half', '1') while true do end");
       server.signal("TERM");
       await(() -> server.log().contains("Received SIGTERM"));
-      server.signal("TERM");
+      server.signal("INT");
       assertThat(server.awaitExit()).isEqualTo(1);
       assertThat(server.log()).contains("You insist");
       script.join();

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
  * A server as a process: handles signals, and sets the exit status.
  *
  * <p>SIGTERM and SIGINT shut the server down as {@code shutdown-on-sigterm} and {@code
- * shutdown-on-sigint} demand; a second signal exits at once. As with Redis, the server continues if
- * its data cannot be saved. The status is 0 after a requested shutdown, else 1.
+ * shutdown-on-sigint} demand; SIGINT during a shutdown exits at once. As with Redis, the server
+ * continues if its data cannot be saved. The status is 0 after a requested shutdown, else 1.
  */
 final class ServerProcess {
   private static final int FAILURE = 1;
@@ -104,11 +104,13 @@ final class ServerProcess {
   }
 
   private void signalled(String name) {
-    if (!ending.compareAndSet(false, true)) {
+    // A second SIGTERM must not abort the last save: wrappers such as timeout send two.
+    if (ending.compareAndSet(false, true)) {
+      Thread.ofPlatform().name("mini-redis-ending").start(() -> end("SIG" + name));
+    } else if (name.equals("INT")) {
       log.warn("You insist... exiting now.");
       exit(FAILURE);
     }
-    Thread.ofPlatform().name("mini-redis-ending").start(() -> end("SIG" + name));
   }
 
   private void end(String reason) {
@@ -133,7 +135,7 @@ final class ServerProcess {
       ending.set(false);
       log.error(
           "Errors trying to shut down the server. Fix the cause, or shut down without saving:"
-              + " SHUTDOWN NOSAVE, or a signal twice");
+              + " SHUTDOWN NOSAVE");
     }
   }
 }
