@@ -79,6 +79,7 @@ final class Connection extends AbstractConnection {
     try {
       int n = in.readableBytes();
       input.count(n);
+      session.readEvents++;
       if (stopped) {
         return;
       }
@@ -223,6 +224,8 @@ final class Connection extends AbstractConnection {
       at = dispatcher.decode(session, d, buffer, at, to);
       int n = dispatcher.decoded();
       more = n > 0;
+      session.batches += more ? 1 : 0;
+      session.batchedCommands += n;
       for (int i = 0; more && i < n; i++) {
         CommandDispatcher.Outcome outcome = dispatcher.execute(session, i);
         if (outcome != CommandDispatcher.Outcome.HELD) { // done, or replied to later

@@ -37,7 +37,11 @@ public final class Mailbox {
   private final Backpressure backpressure;
   private volatile Executor loop = task -> {};
 
-  Mailbox(Backpressure backpressure) {
+  /** The number of its event loop, from 0. */
+  public final int eventLoop;
+
+  Mailbox(int eventLoop, Backpressure backpressure) {
+    this.eventLoop = eventLoop;
     this.backpressure = backpressure;
   }
 

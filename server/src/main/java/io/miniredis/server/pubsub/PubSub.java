@@ -27,7 +27,7 @@ public final class PubSub {
   private final ThreadLocal<Search> searches = ThreadLocal.withInitial(Search::new);
 
   public PubSub(int eventLoops) {
-    mailboxes = IntStream.range(0, eventLoops).mapToObj(i -> new Mailbox(backpressure)).toList();
+    mailboxes = IntStream.range(0, eventLoops).mapToObj(i -> new Mailbox(i, backpressure)).toList();
   }
 
   /** The mailbox of an event loop, by its index. */

@@ -2,6 +2,7 @@ package io.miniredis.server.engine.client;
 
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.pubsub.ChannelKind;
+import io.miniredis.server.pubsub.Mailbox;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,9 +69,14 @@ public final class ClientInfoLine {
     put("resp", session.protocol());
     put("lib-name", session.libraryName());
     put("lib-ver", session.libraryVersion());
+    Mailbox mailbox = session.mailbox;
+    put("io-thread", mailbox == null ? 0 : mailbox.eventLoop);
     put("tot-net-in", clientConnection.bytesReceived());
     put("tot-net-out", clientConnection.bytesSent());
     put("tot-cmds", session.commands);
+    put("read-events", session.readEvents);
+    put("avg-pipeline-len-sum", session.batchedCommands);
+    put("avg-pipeline-len-cnt", session.batches);
     text.setLength(text.length() - 1);
   }
 

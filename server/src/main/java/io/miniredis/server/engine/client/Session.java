@@ -66,6 +66,9 @@ public final class Session implements Subscriber {
   public volatile @Nullable Mailbox mailbox; // of its event loop, from its first command on
   public volatile @Nullable TrackingState tracking; // its CLIENT TRACKING state, if on
   public long commands;
+  public long readEvents;
+  public long batches; // of commands that were decoded together
+  public long batchedCommands;
 
   public Session(long id, ClientConnection clientConnection, Users users, long now) {
     this.id = id;

@@ -31,8 +31,17 @@ class ClientListTest {
         .isEqualTo(
             "id addr laddr fd name age idle flags db sub psub ssub multi watch qbuf qbuf-free"
                 + " argv-mem multi-mem rbs rbp obl oll omem omem-shared omem-unshared tot-mem"
-                + " events cmd user redir resp lib-name lib-ver tot-net-in tot-net-out tot-cmds");
+                + " events cmd user redir resp lib-name lib-ver io-thread tot-net-in tot-net-out"
+                + " tot-cmds read-events avg-pipeline-len-sum avg-pipeline-len-cnt");
     assertThat(info).endsWith("\n'");
+  }
+
+  @Test
+  void countsReadsAndTheLengthsOfPipelines() {
+    client.writeRaw(TestClient.encode("PING").repeat(3));
+    client.readMany(3);
+    assertThat(client.send("CLIENT", "INFO"))
+        .contains("read-events=2 avg-pipeline-len-sum=4 avg-pipeline-len-cnt=2");
   }
 
   @Test
@@ -45,7 +54,7 @@ class ClientListTest {
     assertThat(field(info, "laddr")).isEqualTo("127.0.0.1:" + server.port());
     assertThat(info)
         .contains(" name=joe age=75 idle=0 flags=eT db=3 ", " cmd=client|info user=default ")
-        .contains(" lib-name=jedis lib-ver=1.2 tot-net-in=");
+        .contains(" lib-name=jedis lib-ver=1.2 io-thread=0 tot-net-in=");
   }
 
   @Test
