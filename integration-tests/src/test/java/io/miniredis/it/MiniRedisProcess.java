@@ -1,14 +1,9 @@
 package io.miniredis.it;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -178,8 +173,13 @@ public final class MiniRedisProcess implements AutoCloseable {
 
   /** Waits until the server answers and has loaded its data. */
   public MiniRedisProcess answering() {
+    return answering(directory.resolve("log"));
+  }
+
+  /** Waits for the line of readiness in this file. A server replies to PING before it logs that. */
+  public MiniRedisProcess answering(Path logFile) {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (!answers()) {
+    while (!isReady(logFile)) {
       if (!process.isAlive() || System.nanoTime() > deadline) {
         String log = log();
         close();
@@ -189,24 +189,15 @@ public final class MiniRedisProcess implements AutoCloseable {
     return this;
   }
 
-  /** Whether the server replies; NOAUTH counts as well. Pauses briefly if it does not. */
-  private boolean answers() {
-    try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1000);
-      socket.setSoTimeout(1000);
-      socket.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.US_ASCII));
-      String reply =
-          new BufferedReader(
-                  new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII))
-              .readLine();
-      return reply != null && !reply.startsWith("-LOADING");
+  /** Pauses briefly, and returns whether the log has the line of readiness. */
+  private boolean isReady(Path logFile) {
+    try {
+      process.waitFor(10, TimeUnit.MILLISECONDS);
+      return Files.readString(logFile).contains("Ready to accept connections");
     } catch (IOException notYet) {
-      try {
-        process.waitFor(10, TimeUnit.MILLISECONDS);
-      } catch (InterruptedException e) {
-        throw interrupted(e);
-      }
       return false;
+    } catch (InterruptedException e) {
+      throw interrupted(e);
     }
   }
 

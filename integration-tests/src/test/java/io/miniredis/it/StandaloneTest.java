@@ -28,7 +28,8 @@ class StandaloneTest {
   void theLogMayBeJsonInAFileOfItsOwn(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("server.log");
     try (MiniRedisProcess server =
-        MiniRedisProcess.start("--logfile", file.toString(), "--log-format", "json")) {
+        MiniRedisProcess.launch("--logfile", file.toString(), "--log-format", "json")
+            .answering(file)) {
       assertThat(server.terminate()).isZero();
       assertThat(server.log()).isEmpty();
       assertThat(Files.readAllLines(file))
