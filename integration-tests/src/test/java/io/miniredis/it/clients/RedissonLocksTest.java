@@ -131,7 +131,8 @@ class RedissonLocksTest {
     }
 
     assertThat(counter[0]).isEqualTo(200);
-    assertThat(redisson.getKeys().count()).isZero();
+    // Redisson deletes its unlock latch, another key, only after unlock() has returned.
+    assertThat(redisson.getKeys().countExists("lock")).isZero();
   }
 
   @Test
