@@ -1,0 +1,26 @@
+package io.miniredis.server.cluster.spi;
+
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Requests between the nodes of all groups. Only nodes of the cluster can send them. */
+public interface ClusterBus extends AutoCloseable {
+  /**
+   * Begins to accept requests.
+   *
+   * @param handler does not block; any thread may call it
+   * @throws IOException if the port cannot be used; the message is one line for the operator
+   */
+  void start(Function<byte[], CompletableFuture<byte[]>> handler) throws IOException;
+
+  /**
+   * Sends a request at most once, without blocking. Requests may overtake each other. The result
+   * fails if the node is unreachable, its handler fails, or no response comes within some seconds.
+   * Messages have about 1 MB at most, unless a client publishes a larger one.
+   */
+  CompletableFuture<byte[]> request(NodeAddress node, byte[] message);
+
+  @Override
+  void close();
+}

@@ -1,0 +1,25 @@
+package io.miniredis.server.cluster.spi;
+
+import io.miniredis.server.config.Config;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Makes the log and the bus of a node. With {@code cluster-enabled yes} the server finds its
+ * provider by {@link java.util.ServiceLoader}.
+ */
+public interface ClusterProvider {
+  /**
+   * The node starts the bus before the log, and closes both in reverse, also after a failed start.
+   */
+  record Services(GroupLog log, ClusterBus bus) {}
+
+  /**
+   * Makes the services, without starting them.
+   *
+   * @param members of this node's group according to the settings, {@code self} included; the
+   *     members in an existing log take precedence
+   * @throws IOException with one line for the operator
+   */
+  Services open(Config config, NodeAddress self, List<NodeAddress> members) throws IOException;
+}

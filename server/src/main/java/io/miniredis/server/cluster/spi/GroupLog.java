@@ -1,0 +1,51 @@
+package io.miniredis.server.cluster.spi;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * The replicated log of a group, as one member sees it. Any thread may call any method, also with
+ * locks held: only {@link #start} and {@link #close} may block. Callbacks may run in any thread,
+ * the caller's included.
+ */
+public interface GroupLog extends AutoCloseable {
+  /** The size of the largest entry, in bytes. */
+  int MAX_ENTRY_BYTES = 1 << 20;
+
+  /**
+   * Joins the group. The state machine gets the last snapshot, then the committed entries behind
+   * it.
+   *
+   * @throws IOException if the files cannot be used; the message is one line for the operator
+   */
+  void start(StateMachine machine) throws IOException;
+
+  /**
+   * Appends an entry if this member leads in {@code term}. Entries keep the order of the calls.
+   *
+   * @param failed runs if the entry was refused or its fate is unknown; it may still be committed
+   */
+  void propose(long term, byte[] entry, Runnable failed);
+
+  /**
+   * The read barrier: reports, exactly once, whether this member led in {@code term} at a moment
+   * after this call.
+   */
+  void confirmLeadership(long term, Consumer<Boolean> result);
+
+  /** Begins to hand leadership to another member; fails if that cannot begin. For the leader. */
+  CompletableFuture<Void> transferLeadership(NodeAddress member);
+
+  /** Replaces the members; completes when the change is committed. For the leader. */
+  CompletableFuture<Void> changeMembers(List<NodeAddress> members);
+
+  /** Further fields of CLUSTER INFO, by their names. */
+  Map<String, Long> statistics();
+
+  /** Leaves the group. The state machine is not called afterwards. */
+  @Override
+  void close();
+}

@@ -1,0 +1,69 @@
+package io.miniredis.server.cluster.spi;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/**
+ * The address of a node, which is also its identity.
+ *
+ * @param port for clients
+ * @param busPort for other nodes
+ */
+public record NodeAddress(String host, int port, int busPort) {
+  private static final int BUS_OFFSET = 10_000;
+  private static final int MAX_PORT = 65_535;
+
+  public NodeAddress {
+    if (host.isEmpty() || port < 1 || port > MAX_PORT || busPort < 0 || busPort > MAX_PORT) {
+      throw new IllegalArgumentException(
+          "Invalid node address specified: " + host + ":" + port + "@" + busPort);
+    }
+  }
+
+  /** An address with the default bus port: {@code port + 10000}. */
+  public NodeAddress(String host, int port) {
+    this(host, port, port + BUS_OFFSET);
+  }
+
+  /**
+   * Parses {@code host:port} or {@code host:port@busport}.
+   *
+   * @throws IllegalArgumentException if the text is neither
+   */
+  public static NodeAddress parse(String text) {
+    int colon = text.lastIndexOf(':');
+    String host = text.substring(0, Math.max(0, colon));
+    String[] ports = text.substring(colon + 1).split("@", 2);
+    try {
+      int port = Integer.parseInt(ports[0]);
+      return ports.length == 1
+          ? new NodeAddress(host, port)
+          : new NodeAddress(host, port, Integer.parseInt(ports[1]));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("Invalid node address specified: " + text, e);
+    }
+  }
+
+  /** The node id of CLUSTER MYID: 40 hexadecimal digits, derived from host and port. */
+  public String id() {
+    try {
+      return HexFormat.of()
+          .formatHex(MessageDigest.getInstance("SHA-1").digest(endpoint().getBytes(UTF_8)));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JVM has SHA-1", e);
+    }
+  }
+
+  /** {@code host:port}. */
+  public String endpoint() {
+    return host + ":" + port;
+  }
+
+  @Override
+  public String toString() {
+    return endpoint() + "@" + busPort;
+  }
+}

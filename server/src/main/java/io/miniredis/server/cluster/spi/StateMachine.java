@@ -1,0 +1,35 @@
+package io.miniredis.server.cluster.spi;
+
+import java.io.IOException;
+import java.nio.channels.SeekableByteChannel;
+import java.util.List;
+
+/**
+ * Receives the events of a {@link GroupLog}, one at a time and in the order of the log. An
+ * exception is fatal: the log reports it to {@link #failed} and applies nothing more.
+ */
+public interface StateMachine {
+  /** Applies the next committed entry. */
+  void apply(CommittedEntry entry) throws IOException;
+
+  /** Replaces the whole state by a snapshot, which fills the channel. The caller closes it. */
+  void restore(SeekableByteChannel snapshot) throws IOException;
+
+  /**
+   * This member leads, and has applied all entries of older terms. The same term may begin again
+   * after a failed transfer.
+   */
+  void leads(long term);
+
+  /** Another member leads. */
+  void follows(NodeAddress leader, long term);
+
+  /** This member has stopped leading, or has lost its leader. */
+  void leaderLost();
+
+  /** Reports the committed members: after each change, and after a snapshot was restored. */
+  void membersChanged(List<NodeAddress> members);
+
+  /** The log cannot go on, as with a full disk. The node logs the reason and ends. Any thread. */
+  void failed(String reason);
+}

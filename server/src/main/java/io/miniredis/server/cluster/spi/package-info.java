@@ -1,0 +1,9 @@
+/**
+ * The services that a cluster node needs: the replicated log of its group, and messages to other
+ * nodes. The module {@code mini-redis-cluster} provides them with Raft, {@code cluster.local} in
+ * memory.
+ */
+@NullMarked
+package io.miniredis.server.cluster.spi;
+
+import org.jspecify.annotations.NullMarked;
