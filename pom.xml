@@ -42,6 +42,7 @@
     <module>protocol</module>
     <module>monitoring</module>
     <module>server</module>
+    <module>search</module>
     <module>embedded</module>
     <module>junit</module>
     <module>spring-boot-3</module>
@@ -64,6 +65,9 @@
     <micrometer.version>1.17.2</micrometer.version>
     <!-- The one that this Micrometer is built with. -->
     <prometheus.version>1.7.0</prometheus.version>
+    <lucene.version>10.6.0</lucene.version>
+    <commons-codec.version>1.23.0</commons-codec.version>
+    <jts.version>1.20.0</jts.version>
     <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.50.0</errorprone.version>
@@ -170,6 +174,31 @@
         <groupId>io.miniredis</groupId>
         <artifactId>mini-redis-monitoring</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.miniredis</groupId>
+        <artifactId>mini-redis-search</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.lucene</groupId>
+        <artifactId>lucene-core</artifactId>
+        <version>${lucene.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.lucene</groupId>
+        <artifactId>lucene-analysis-common</artifactId>
+        <version>${lucene.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>${commons-codec.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.locationtech.jts</groupId>
+        <artifactId>jts-core</artifactId>
+        <version>${jts.version}</version>
       </dependency>
       <dependency>
         <groupId>io.miniredis</groupId>

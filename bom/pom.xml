@@ -28,6 +28,11 @@
       </dependency>
       <dependency>
         <groupId>io.miniredis</groupId>
+        <artifactId>mini-redis-search</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.miniredis</groupId>
         <artifactId>mini-redis-server</artifactId>
         <version>${project.version}</version>
       </dependency>
