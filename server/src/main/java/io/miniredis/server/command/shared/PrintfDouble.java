@@ -11,12 +11,16 @@ import java.math.RoundingMode;
  */
 public final class PrintfDouble {
   private static final int DIGITS = 17;
-  private static final MathContext ROUNDING = new MathContext(DIGITS, RoundingMode.HALF_EVEN);
   private static final double EXACT = 1L << 53;
 
   private PrintfDouble() {}
 
   public static String of(double value) {
+    return of(value, DIGITS);
+  }
+
+  /** Prints another number of significant digits. Integers below 2^53 are printed in full. */
+  public static String of(double value, int precision) {
     if (Double.isInfinite(value)) {
       return value > 0 ? "inf" : "-inf";
     }
@@ -26,9 +30,12 @@ public final class PrintfDouble {
     if (value == Math.rint(value) && Math.abs(value) < EXACT) {
       return Long.toString((long) value);
     }
-    BigDecimal rounded = new BigDecimal(value).round(ROUNDING).stripTrailingZeros();
+    BigDecimal rounded =
+        new BigDecimal(value)
+            .round(new MathContext(precision, RoundingMode.HALF_EVEN))
+            .stripTrailingZeros();
     int exponent = rounded.precision() - rounded.scale() - 1;
-    if (exponent >= -4 && exponent < DIGITS) {
+    if (exponent >= -4 && exponent < precision) {
       return rounded.toPlainString();
     }
     String digits = rounded.unscaledValue().abs().toString();

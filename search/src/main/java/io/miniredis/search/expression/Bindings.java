@@ -1,0 +1,23 @@
+package io.miniredis.search.expression;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The properties of the row or document for which an expression is evaluated. */
+@FunctionalInterface
+public interface Bindings {
+  /**
+   * Returns the {@linkplain Values value} of a property, named without {@code @}; null if missing.
+   */
+  @Nullable Object get(String property);
+
+  /** The terms of the query that the document contains. */
+  default List<String> matchedTerms() {
+    return List.of();
+  }
+
+  /** Whether a missing property in a condition is an error. Otherwise the condition is false. */
+  default boolean isStrict() {
+    return false;
+  }
+}

@@ -1,0 +1,93 @@
+package io.miniredis.search.expression;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.miniredis.server.engine.spec.CommandError;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+
+/** The bodies of {@code contains}, {@code substr}, {@code format} and {@code split}. */
+final class StringFunctions {
+  /** A chain of APPLY steps can double a string in each step. */
+  private static final int MAX_FORMATTED_LENGTH = 16 << 20;
+
+  private StringFunctions() {}
+
+  /** Counts occurrences, including those that overlap. */
+  static double occurrences(String text, String part) {
+    if (part.isEmpty()) {
+      return text.getBytes(UTF_8).length + 1;
+    }
+    int count = 0;
+    for (int at = text.indexOf(part); at >= 0; at = text.indexOf(part, at + 1)) {
+      count++;
+    }
+    return count;
+  }
+
+  /**
+   * Offset and count are in bytes. Negative ones count from the end: a count of -1 takes the rest.
+   */
+  static Object substring(byte[] text, long offset, long count) {
+    int from = Math.clamp(offset < 0 ? text.length + offset : offset, 0, text.length);
+    int to = Math.clamp(count < 0 ? text.length + count + 1 : from + count, from, text.length);
+    return Values.of(Arrays.copyOfRange(text, from, to));
+  }
+
+  static String format(String format, Iterator<Object> values) {
+    StringBuilder result = new StringBuilder();
+    int position = 0;
+    for (int at = format.indexOf('%'); at >= 0; at = format.indexOf('%', position)) {
+      if (at == format.length() - 1) {
+        throw CommandError.of("SEARCH_PARSE_ARGS Bad format string!");
+      }
+      result.append(format, position, at).append(conversion(format.charAt(at + 1), values));
+      if (result.length() > MAX_FORMATTED_LENGTH) {
+        throw CommandError.of(
+            "SEARCH_LIMIT_OVER Result of format exceeds maximum of " + MAX_FORMATTED_LENGTH);
+      }
+      position = at + 2;
+    }
+    return result.append(format, position, format.length()).toString();
+  }
+
+  private static String conversion(char specifier, Iterator<Object> values) {
+    if (specifier == '%') {
+      return "%";
+    }
+    if (!values.hasNext()) {
+      throw CommandError.of("SEARCH_PARSE_ARGS Not enough arguments for format");
+    }
+    if (specifier != 's') {
+      throw CommandError.of("SEARCH_PARSE_ARGS Unknown format specifier passed");
+    }
+    Object value = values.next();
+    return value == Values.NULL ? "(null)" : Values.text(value);
+  }
+
+  /** Splits at any of the separators, strips the parts, and drops the empty ones. */
+  static List<String> split(String text, String separators, String stripped) {
+    List<String> parts = new ArrayList<>();
+    int start = 0;
+    for (int end = 0; end <= text.length(); end++) {
+      if (end == text.length() || separators.indexOf(text.charAt(end)) >= 0) {
+        parts.add(strip(text, start, end, stripped));
+        start = end + 1;
+      }
+    }
+    parts.removeIf(String::isEmpty);
+    return parts;
+  }
+
+  private static String strip(String text, int start, int end, String stripped) {
+    while (start < end && stripped.indexOf(text.charAt(start)) >= 0) {
+      start++;
+    }
+    while (start < end && stripped.indexOf(text.charAt(end - 1)) >= 0) {
+      end--;
+    }
+    return text.substring(start, end);
+  }
+}
