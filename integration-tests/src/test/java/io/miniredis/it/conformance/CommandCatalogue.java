@@ -41,6 +41,16 @@ final class CommandCatalogue {
     return Stream.of(redis74(), newer(), own()).flatMap(List::stream).toList();
   }
 
+  /** Name, group, version, arity, flags and categories of the commands of Redis 8.10's modules. */
+  static List<String> modules() {
+    return rows("/commands-modules.tsv");
+  }
+
+  /** The rows of all tables. They begin with name, group and version. */
+  static Stream<String> all() {
+    return Stream.of(rows(), modules(), missing()).flatMap(List::stream);
+  }
+
   /** Name, group and version of the commands of Redis 8.12 that our server does not know. */
   static List<String> missing() {
     return rows("/commands-missing.tsv");

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -19,20 +20,26 @@ import org.junit.jupiter.api.TestInstance;
 
 /**
  * Compares the commands of our server with {@code commands.tsv}, {@code commands-newer.tsv} (newer
- * than Redis 7.4), {@code commands-own.tsv} (in no Redis), and with the case files.
+ * than Redis 7.4), {@code commands-own.tsv} (in no Redis), and with the case files. Commands of
+ * modules are compared with {@code commands-modules.tsv}. They need no case, since the real Redis
+ * of the tests lacks most of them.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CommandCatalogueTest {
   private TestServer server;
   private final Map<String, CommandMetadata> registered = new TreeMap<>();
+  private final Map<String, CommandMetadata> ofModules = new TreeMap<>();
   private final Map<String, String> since = new TreeMap<>();
 
   @BeforeAll
   void askTheServer() throws IOException {
     server = ServerPair.startOurs();
     try (RawConnection rawConnection = new RawConnection(server.port())) {
-      registered.putAll(CommandCatalogue.of(rawConnection));
-      for (Map.Entry<String, CommandMetadata> command : registered.entrySet()) {
+
+      for (Map.Entry<String, CommandMetadata> command :
+          CommandCatalogue.of(rawConnection).entrySet()) {
+        boolean isOfModule = command.getValue().flags().contains("module");
+        (isOfModule ? ofModules : registered).put(command.getKey(), command.getValue());
         since.put(command.getKey(), since(rawConnection, command.getKey()));
       }
     }
@@ -87,12 +94,30 @@ class CommandCatalogueTest {
   }
 
   @Test
+  void everyCommandOfAModuleHasTheMetadataOfTheTable() {
+    SoftAssertions softly = new SoftAssertions();
+    for (String row : CommandCatalogue.modules()) {
+      String[] c = row.split("\t", -1);
+      CommandMetadata ours = ofModules.get(CompatibilityDoc.Row.of(row).fullName());
+      if (ours != null) {
+        softly.assertThat(ours.arity()).as(c[0]).isEqualTo(c[3]);
+        // a command locks all its keys, also those that Redis does not declare
+        softly
+            .assertThat(ours.flags().replace(" movablekeys", ""))
+            .as(c[0])
+            .isEqualTo(c[4].replace(" movablekeys", ""));
+        softly.assertThat(ours.acl()).as(c[0]).contains(c[5].split(" ", -1));
+      }
+    }
+    softly.assertAll();
+  }
+
+  @Test
   void everyCommandHasTheVersionOfTheTable() {
     Map<String, String> table =
-        CommandCatalogue.rows().stream()
-            .collect(
-                Collectors.toMap(
-                    row -> CommandMetadata.ofRow(row).name(), row -> row.split("\t")[2]));
+        CommandCatalogue.all()
+            .map(CompatibilityDoc.Row::of)
+            .collect(Collectors.toMap(CompatibilityDoc.Row::fullName, CompatibilityDoc.Row::since));
     List<String> wrong = new ArrayList<>();
     since.forEach(
         (name, version) -> {

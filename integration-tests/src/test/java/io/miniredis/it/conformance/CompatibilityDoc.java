@@ -78,7 +78,33 @@ final class CompatibilityDoc {
     return head()
         + SECTIONS.stream().map(this::overview).collect(Collectors.joining())
         + SECTIONS.stream().map(this::section).collect(Collectors.joining())
-        + suite();
+        + suite()
+        + examples();
+  }
+
+  /** The pages of {@code doc-examples.tsv}, by reason. */
+  private static String examples() {
+    Map<String, List<String>> byReason = new TreeMap<>();
+    for (String line : CommandCatalogue.rows("/doc-examples.tsv")) {
+      String[] c = line.split("\t", -1);
+      byReason
+          .computeIfAbsent(c[2], reason -> new ArrayList<>())
+          .add("`%s` (%s)".formatted(c[0], c[1]));
+    }
+    StringBuilder text =
+        new StringBuilder(
+            """
+
+            ## Examples of Redis's documentation
+
+            The example sessions for JSON, search, time series and the probabilistic types were run against this server. These replies differ:
+
+            | page (examples) | reason |
+            | --- | --- |
+            """);
+    byReason.forEach(
+        (reason, pages) -> text.append("| " + String.join(", ", pages) + " | " + reason + " |\n"));
+    return text.toString();
   }
 
   /** The failing tests of {@code redis-suite.tsv}, by reason and unit. */
@@ -221,8 +247,6 @@ final class CompatibilityDoc {
 
   /** All commands, by name. */
   private static Stream<Row> rows() {
-    return Stream.concat(CommandCatalogue.rows().stream(), CommandCatalogue.missing().stream())
-        .map(Row::of)
-        .sorted(Comparator.comparing(Row::name));
+    return CommandCatalogue.all().map(Row::of).sorted(Comparator.comparing(Row::name));
   }
 }

@@ -56,7 +56,7 @@ class CompatibilityDocTest {
   @Test
   void notesAreAboutCommandsThatThereAre() {
     Set<String> known =
-        Stream.concat(CommandCatalogue.rows().stream(), CommandCatalogue.missing().stream())
+        CommandCatalogue.all()
             .map(line -> line.split("\t"))
             .flatMap(row -> Stream.of(row[0], "@" + row[1]))
             .collect(Collectors.toSet());

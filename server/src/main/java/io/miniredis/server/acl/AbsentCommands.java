@@ -10,7 +10,7 @@ final class AbsentCommands {
   private static final Set<String> NAMES =
       Set.of(
           """
-          @bloom @cms @cuckoo @json @search @tdigest @timeseries @topk bf.add bf.card bf.debug
+          bf.add bf.card bf.debug
           bf.exists bf.info bf.insert bf.loadchunk bf.madd bf.mexists bf.reserve bf.scandump cf.add
           cf.addnx cf.count cf.debug cf.del cf.exists cf.info cf.insert cf.insertnx cf.loadchunk
           cf.mexists cf.reserve cf.scandump cms.incrby cms.info cms.initbydim cms.initbyprob

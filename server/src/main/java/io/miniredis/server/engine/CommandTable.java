@@ -4,14 +4,17 @@ import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.engine.spec.RedisModule;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -236,6 +239,18 @@ public final class CommandTable {
       }
     }
     return all;
+  }
+
+  /** The modules that have commands in the table. */
+  public Set<RedisModule> modules() {
+    Set<RedisModule> modules = EnumSet.noneOf(RedisModule.class);
+    for (Row row : all) {
+      RedisModule module = row.spec.group().module();
+      if (module != null) {
+        modules.add(module);
+      }
+    }
+    return modules;
   }
 
   public int size() {

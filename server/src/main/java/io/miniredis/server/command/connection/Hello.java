@@ -1,6 +1,7 @@
 package io.miniredis.server.command.connection;
 
 import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.server.command.shared.ModuleListReply;
 import io.miniredis.server.command.shared.ReplyMap;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
@@ -11,7 +12,6 @@ import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.stats.RedisVersion;
 import io.miniredis.server.value.bytes.Slice;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,7 +93,8 @@ final class Hello implements Command {
     map.put("id", session.id());
     map.put("mode", "standalone");
     map.put("role", "master");
-    map.put("modules", List.of());
+    map.key("modules");
+    ModuleListReply.write(call);
     map.end();
   }
 

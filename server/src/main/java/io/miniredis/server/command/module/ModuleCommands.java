@@ -9,7 +9,7 @@ import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.engine.spec.CommandSpec;
 import java.util.List;
 
-/** MODULE: there are no modules; the replies equal those of a Redis without any. */
+/** MODULE: the modules of Redis 8 are built in, and no other can be loaded. */
 public final class ModuleCommands {
   private ModuleCommands() {}
 
@@ -19,7 +19,7 @@ public final class ModuleCommands {
             CommandGroup.SERVER,
             "MODULE",
             "4.0.0",
-            "Commands about modules, which this server does not support.",
+            "Commands about modules.",
             help(CommandSpec.server("MODULE HELP", 2, ""), "5.0.0"),
             command(ModuleList.SPEC, new ModuleList()),
             command(ModuleRefusal.LOAD, new ModuleRefusal(false)),

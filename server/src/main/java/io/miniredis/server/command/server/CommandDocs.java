@@ -7,6 +7,7 @@ import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.spec.AclCategory;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.engine.spec.RedisModule;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -60,6 +61,10 @@ final class CommandDocs implements Command {
     map.put("since", spec.since());
     map.put("group", spec.group().label());
     map.put("complexity", spec.complexity());
+    RedisModule module = spec.group().module();
+    if (module != null) {
+      map.put("module", module.label());
+    }
     if (!spec.deprecatedSince().isEmpty()) {
       map.key("doc_flags").set(1);
       reply.simple("deprecated");

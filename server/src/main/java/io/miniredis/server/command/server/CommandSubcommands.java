@@ -6,6 +6,7 @@ import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.spec.AclCategory;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.engine.spec.RedisModule;
 import io.miniredis.server.value.bytes.GlobPattern;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.List;
@@ -86,7 +87,7 @@ final class CommandSubcommands {
     if (call.argc() == 5 && call.argIs(2, "FILTERBY")) {
       Slice wanted = call.arg(4);
       if (call.argIs(3, "MODULE")) {
-        return spec -> false;
+        return spec -> isOfModule(spec, wanted.toString());
       }
       if (call.argIs(3, "ACLCAT")) {
         return spec -> spec.categories().stream().anyMatch(c -> wanted.is(c.name()));
@@ -96,6 +97,11 @@ final class CommandSubcommands {
       }
     }
     throw CommandError.SYNTAX;
+  }
+
+  private static boolean isOfModule(CommandSpec spec, String name) {
+    RedisModule module = spec.group().module();
+    return module != null && module.label().equalsIgnoreCase(name);
   }
 
   private static boolean matches(Slice pattern, Slice name) {

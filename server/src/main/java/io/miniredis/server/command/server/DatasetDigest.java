@@ -2,6 +2,8 @@ package io.miniredis.server.command.server;
 
 import io.miniredis.protocol.Numbers;
 import io.miniredis.server.engine.keyspace.Databases;
+import io.miniredis.server.persistence.rdb.ModuleEncoder;
+import io.miniredis.server.persistence.rdb.RdbOutput;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.array.ArrayCursor;
 import io.miniredis.server.value.array.ArrayValue;
@@ -10,6 +12,7 @@ import io.miniredis.server.value.hash.HashValue;
 import io.miniredis.server.value.list.ListCursor;
 import io.miniredis.server.value.list.ListEnd;
 import io.miniredis.server.value.list.ListValue;
+import io.miniredis.server.value.module.ModuleValue;
 import io.miniredis.server.value.queue.JobState;
 import io.miniredis.server.value.queue.QueueValue;
 import io.miniredis.server.value.set.SetValue;
@@ -40,6 +43,7 @@ final class DatasetDigest {
   private static final int SET = 2;
   private static final int SORTED_SET = 3;
   private static final int HASH = 4;
+  private static final int MODULE = 5;
   private static final int STREAM = 6;
   private static final int ARRAY = 7;
   private static final int QUEUE = 100;
@@ -111,6 +115,7 @@ final class DatasetDigest {
       case StreamValue stream -> addStream(sum, stream);
       case ArrayValue array -> addArray(sum, array);
       case QueueValue queue -> addQueue(sum, queue);
+      case ModuleValue module -> addModule(sum, module);
       default -> throw new IllegalStateException("no digest of a " + value.type().name());
     }
     if (expiry != PackedRecord.NO_EXPIRY) {
@@ -208,6 +213,15 @@ final class DatasetDigest {
             }
           });
     }
+  }
+
+  /** Adds a module value. Its digest differs from that of Redis. */
+  private void addModule(Sum sum, ModuleValue value) {
+    sum.mix(number(MODULE));
+    RdbOutput out = new RdbOutput(false);
+    out.overflow((bytes, length) -> sha1.update(bytes, 0, length));
+    value.digest(new ModuleEncoder(out, value.type().name(), 0));
+    sum.mix(Slice.of(sha1.digest(out.toBytes())));
   }
 
   private void addStream(Sum sum, StreamValue stream) {

@@ -17,7 +17,7 @@ enum InfoSection {
   STATS((text, call) -> InfoStats.write(text, call.engine())),
   REPLICATION(InfoReplication::write),
   CPU(InfoCpu::write),
-  MODULES((text, call) -> text.section("Modules")),
+  MODULES(InfoModules::write),
   COMMANDSTATS((text, call) -> InfoCommandStats.writeCommands(text, call.engine())),
   ERRORSTATS((text, call) -> InfoCommandStats.writeErrors(text, call.engine())),
   LATENCYSTATS((text, call) -> InfoCommandStats.writeLatencies(text, call.engine())),

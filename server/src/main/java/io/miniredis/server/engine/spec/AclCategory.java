@@ -24,6 +24,14 @@ public enum AclCategory {
   CONNECTION,
   TRANSACTION,
   SCRIPTING,
+  BLOOM,
+  CUCKOO,
+  CMS,
+  TOPK,
+  TDIGEST,
+  SEARCH,
+  TIMESERIES,
+  JSON,
   /** Not one of Redis. */
   QUEUE;
 

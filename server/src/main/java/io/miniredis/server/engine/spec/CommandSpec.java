@@ -355,7 +355,8 @@ public final class CommandSpec {
     if (b.flags.contains(CommandFlag.BLOCKING)) {
       set.add(AclCategory.BLOCKING);
     }
-    set.add(b.flags.contains(CommandFlag.FAST) ? AclCategory.FAST : AclCategory.SLOW);
+    boolean isFast = b.flags.contains(CommandFlag.FAST) || set.contains(AclCategory.FAST);
+    set.add(isFast ? AclCategory.FAST : AclCategory.SLOW);
     return set;
   }
 
@@ -363,8 +364,8 @@ public final class CommandSpec {
   public static final class Builder {
     private final String name;
     private final CommandGroup group;
-    private final EnumSet<CommandFlag> flags = EnumSet.noneOf(CommandFlag.class);
-    private final EnumSet<AclCategory> categories = EnumSet.noneOf(AclCategory.class);
+    private final EnumSet<CommandFlag> flags;
+    private final EnumSet<AclCategory> categories;
     private final List<KeySpec> keys = new ArrayList<>();
     private List<String> tips = List.of();
     private final int arity;
@@ -393,10 +394,8 @@ public final class CommandSpec {
       this.name = name;
       this.arity = arity;
       this.usage = usage;
-      AclCategory category = group.category();
-      if (category != null) {
-        categories.add(category);
-      }
+      flags = group.flags();
+      categories = group.categories();
     }
 
     public Builder flags(CommandFlag... flags) {

@@ -4,21 +4,36 @@ import io.miniredis.server.value.bytes.Slice;
 import java.io.IOException;
 
 /**
- * Data of a module, which this server cannot use. Every number and string in it has an opcode in
- * front, so that it can be skipped.
+ * Data of a module, behind its id. Every number and string in it has an opcode in front, so that it
+ * can be skipped.
  */
 final class ModuleData {
-  private static final int END = 0;
+  static final int END = 0;
   private static final int SIGNED = 1;
-  private static final int UNSIGNED = 2;
-  private static final int FLOAT = 3;
-  private static final int DOUBLE = 4;
-  private static final int STRING = 5;
+  static final int UNSIGNED = 2;
+  static final int FLOAT = 3;
+  static final int DOUBLE = 4;
+  static final int STRING = 5;
   private static final int NAME_LETTERS = 9;
   private static final int BITS_A_LETTER = 6;
-  static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+  private static final int VERSION_BITS = 10;
+  private static final String LETTERS =
+      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
   private ModuleData() {}
+
+  /** The module id: nine characters of six bits, and the encoding version in the last ten bits. */
+  static long id(String name, int version) {
+    long id = 0;
+    for (int i = 0; i < NAME_LETTERS; i++) {
+      id = id << BITS_A_LETTER | LETTERS.indexOf(name.charAt(i));
+    }
+    return id << VERSION_BITS | version;
+  }
+
+  static int version(long id) {
+    return (int) id & (1 << VERSION_BITS) - 1;
+  }
 
   /** Decodes the name in a module id. */
   static String name(long id) {

@@ -6,11 +6,10 @@ package io.miniredis.server.persistence.rdb;
  * front; here each item of a queue begins with a number that identifies its kind.
  */
 final class QueueFormat {
-  /** The module id: nine characters of six bits, and the encoding version in the last ten bits. */
-  static final long ID = id("miniqueue", 2);
+  static final long ID = ModuleData.id("miniqueue", 2);
 
   /** The encoding version before deliveries had numbers. */
-  static final long FIRST_ID = id("miniqueue", 1);
+  static final long FIRST_ID = ModuleData.id("miniqueue", 1);
 
   static final int UNSIGNED = 2;
   static final int STRING = 5;
@@ -43,12 +42,4 @@ final class QueueFormat {
   static final int TOTALS = 6;
 
   private QueueFormat() {}
-
-  private static long id(String name, int version) {
-    long id = 0;
-    for (int i = 0; i < name.length(); i++) {
-      id = id << 6 | ModuleData.LETTERS.indexOf(name.charAt(i));
-    }
-    return id << 10 | version;
-  }
 }

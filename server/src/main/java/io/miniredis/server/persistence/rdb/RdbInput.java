@@ -98,6 +98,12 @@ public final class RdbInput {
     return buffer[at++] & 0xff;
   }
 
+  /** Returns the next byte without consuming it. */
+  int peekByte() throws IOException {
+    need(1);
+    return buffer[at] & 0xff;
+  }
+
   /** Reads a little-endian int. */
   public int readIntLe() throws IOException {
     need(Integer.BYTES);

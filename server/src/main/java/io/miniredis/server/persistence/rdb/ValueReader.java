@@ -109,13 +109,13 @@ public final class ValueReader {
   }
 
   private static Value readModule(RdbInput in) throws IOException {
-    long offset = in.offset();
     long id = in.readLength();
     if (id == QueueFormat.ID || id == QueueFormat.FIRST_ID) {
       return QueueDecoder.read(in, id == QueueFormat.ID);
     }
-    String module = ModuleData.name(id);
-    ModuleData.skip(in, module);
-    throw new UnsupportedValueException(offset, "a value of the module type " + module);
+    ModuleDecoder decoder = new ModuleDecoder(in, id);
+    Value value = ModuleTypes.read(decoder);
+    decoder.end();
+    return value;
   }
 }

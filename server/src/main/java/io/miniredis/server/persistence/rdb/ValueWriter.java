@@ -7,6 +7,7 @@ import io.miniredis.server.value.array.ArrayValue;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.hash.HashValue;
 import io.miniredis.server.value.list.ListValue;
+import io.miniredis.server.value.module.ModuleValue;
 import io.miniredis.server.value.queue.QueueValue;
 import io.miniredis.server.value.set.SetValue;
 import io.miniredis.server.value.sortedset.SortedSetCursor;
@@ -59,6 +60,7 @@ public final class ValueWriter {
       case StreamValue stream -> RdbType.STREAM_2;
       case ArrayValue array -> RdbType.ARRAY;
       case QueueValue queue -> RdbType.MODULE;
+      case ModuleValue module -> RdbType.MODULE;
       default -> throw new IllegalArgumentException("no encoding for a " + value.type().name());
     };
   }
@@ -90,6 +92,7 @@ public final class ValueWriter {
       case StreamValue stream -> streams.write(stream, out);
       case ArrayValue array -> ArrayCodec.write(array, a, out);
       case QueueValue queue -> QueueEncoder.write(queue, out);
+      case ModuleValue module -> ModuleEncoder.write(module, out);
       default -> throw new IllegalArgumentException("no encoding for a " + value.type().name());
     }
   }

@@ -24,12 +24,16 @@ class HelloTest {
         .isEqualTo(
             "[server redis version 8.8.0 proto :2 id "
                 + id
-                + " mode standalone role master modules []]");
+                + " mode standalone role master modules "
+                + client.send("MODULE", "LIST")
+                + "]");
     assertThat(client.send("HELLO", "3"))
         .isEqualTo(
             "{server redis version 8.8.0 proto :3 id "
                 + id
-                + " mode standalone role master modules []}");
+                + " mode standalone role master modules "
+                + client.send("MODULE", "LIST")
+                + "}");
     assertThat(client.send("HELLO")).contains("proto :3");
   }
 

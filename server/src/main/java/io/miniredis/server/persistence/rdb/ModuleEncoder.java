@@ -1,0 +1,51 @@
+package io.miniredis.server.persistence.rdb;
+
+import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.module.ModuleOutput;
+import io.miniredis.server.value.module.ModuleValue;
+
+/** Encodes {@linkplain ModuleData data of a module}. */
+public final class ModuleEncoder implements ModuleOutput {
+  private final RdbOutput out;
+
+  /** Writes the module id: a name of nine characters, and an encoding version below 1024. */
+  public ModuleEncoder(RdbOutput out, String name, int version) {
+    this.out = out;
+    out.writeLength(ModuleData.id(name, version));
+  }
+
+  static void write(ModuleValue value, RdbOutput out) {
+    ModuleEncoder encoder = new ModuleEncoder(out, value.type().name(), value.encodingVersion());
+    value.write(encoder);
+    encoder.end();
+  }
+
+  @Override
+  public void writeUnsigned(long number) {
+    out.writeLength(ModuleData.UNSIGNED);
+    out.writeLength(number);
+  }
+
+  @Override
+  public void writeFloat(float number) {
+    out.writeLength(ModuleData.FLOAT);
+    out.writeIntLe(Float.floatToRawIntBits(number));
+  }
+
+  @Override
+  public void writeDouble(double number) {
+    out.writeLength(ModuleData.DOUBLE);
+    out.writeLongLe(Double.doubleToRawLongBits(number));
+  }
+
+  @Override
+  public void writeString(Slice bytes) {
+    out.writeLength(ModuleData.STRING);
+    out.writeString(bytes);
+  }
+
+  /** Writes the end opcode. */
+  public void end() {
+    out.writeLength(ModuleData.END);
+  }
+}

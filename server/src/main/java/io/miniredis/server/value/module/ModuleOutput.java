@@ -1,0 +1,28 @@
+package io.miniredis.server.value.module;
+
+import io.miniredis.server.value.bytes.Slice;
+
+/** Takes the fields of a module value, as the RedisModule_Save functions do. */
+public interface ModuleOutput {
+  void writeUnsigned(long number);
+
+  /** Writes the two's complement as an unsigned number, as Redis does. */
+  default void writeSigned(long number) {
+    writeUnsigned(number);
+  }
+
+  void writeFloat(float number);
+
+  void writeDouble(double number);
+
+  void writeString(Slice bytes);
+
+  default void writeString(byte[] bytes) {
+    writeString(Slice.of(bytes));
+  }
+
+  /** Writes the text in UTF-8. */
+  default void writeString(String text) {
+    writeString(Slice.of(text));
+  }
+}

@@ -1,0 +1,30 @@
+package io.miniredis.server.value.module;
+
+import io.miniredis.server.value.Value;
+
+/**
+ * A value of a module type. The name of its {@linkplain #type type} identifies it in RDB data: nine
+ * letters, digits, hyphens or underscores, such as {@code ReJSON-RL}.
+ */
+public abstract class ModuleValue extends Value {
+  /** The version of the layout that {@link #write} uses, from 0 to 1023. */
+  public abstract int encodingVersion();
+
+  /** Serializes the value, without changing it. */
+  public abstract void write(ModuleOutput out);
+
+  /** Writes the content for DEBUG DIGEST. Values with equal content must write the same. */
+  public void digest(ModuleOutput out) {
+    write(out);
+  }
+
+  @Override
+  public String encoding() {
+    return "raw";
+  }
+
+  @Override
+  public boolean isEmpty() {
+    return false;
+  }
+}
