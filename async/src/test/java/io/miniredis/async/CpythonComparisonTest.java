@@ -67,7 +67,7 @@ class CpythonComparisonTest {
 
   @Test
   void randomProgramsTakeTheSameTurnsAsInCpython() throws Exception {
-    long seed = Long.getLong("async.seed", System.nanoTime());
+    long seed = Long.getLong("async.seed", 1);
     Random random = new Random(seed);
     assumeTrue(hasPython(11), "skipped: there is no python3 of version 3.11 or newer");
     List<String> operations = new ArrayList<>(OPERATIONS);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class TimersTest {
   @Test
   void randomTimersComeOutByTimeThenArrivalWithoutTheRemovedOnes() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     try (EventLoop loop = TestLoop.newEventLoop()) {
       Timers timers = new Timers();

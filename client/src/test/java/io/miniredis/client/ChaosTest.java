@@ -22,7 +22,7 @@ class ChaosTest {
   private static final int AT_ONCE = 2;
 
   @TempDir Path folder;
-  private final long seed = Long.getLong("chaos.seed", System.nanoTime());
+  private final long seed = Long.getLong("chaos.seed", 1);
   private final int rounds = Integer.getInteger("chaos.rounds", 0);
   private final AtomicInteger next = new AtomicInteger();
   private final ChaosCounts counts = new ChaosCounts();

@@ -118,7 +118,8 @@ class ReconnectTest {
 
   @Test
   void connectingToAnUnresponsiveServerTimesOut() {
-    String impatient = network.uri() + "?timeout=300ms";
+    String impatient = network.uri() + "?timeout=2s"; // also limits the handshake
+
     try (MiniRedisQueues other = MiniRedisQueues.connect(impatient)) {
       network.hold();
       assertThatThrownBy(() -> other.queue("q", Codec.string()).putNowait("a"))

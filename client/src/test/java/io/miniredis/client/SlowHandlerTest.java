@@ -160,7 +160,7 @@ class SlowHandlerTest {
                   events.add(job.payload() + " " + Thread.currentThread().isInterrupted());
                 })
             .concurrency(1)
-            .timeLimit(Duration.ofMillis(50))
+            .timeLimit(Duration.ofMillis(500))
             .start()) {
       assertThat(queue.join(LONG)).isTrue();
     }

@@ -27,10 +27,10 @@ class MetricsTest {
 
   @Test
   void showsHealthAndMetrics() throws Exception {
-    int port = MiniRedisProcess.freePort();
+    int port = FreePorts.next();
     try (MiniRedisProcess server =
             MiniRedisProcess.start("--metrics-port", Integer.toString(port));
-        Jedis jedis = new Jedis("127.0.0.1", server.port())) {
+        Jedis jedis = new Jedis("127.0.0.1", server.port(), 30_000)) {
       jedis.set("greeting", "hello");
       jedis.get("greeting");
 
@@ -49,7 +49,7 @@ class MetricsTest {
 
   @Test
   void silentConnectionsAreFew() throws Exception {
-    int port = MiniRedisProcess.freePort();
+    int port = FreePorts.next();
     List<Socket> silent = new ArrayList<>();
     try (MiniRedisProcess server =
         MiniRedisProcess.start("--metrics-port", Integer.toString(port))) {

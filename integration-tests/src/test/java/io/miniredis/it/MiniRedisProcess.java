@@ -2,8 +2,6 @@ package io.miniredis.it;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +17,7 @@ import java.util.stream.Stream;
  * directory. {@code -Dmini-redis.jar=FILE} names the jar; the build sets it.
  */
 public final class MiniRedisProcess implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private final Process process;
   private final int port;
@@ -67,7 +65,7 @@ public final class MiniRedisProcess implements AutoCloseable {
       List<String> first,
       String... arguments) {
     try {
-      int port = freePort();
+      int port = FreePorts.next();
       Path directory = Files.createTempDirectory("mini-redis-it");
       List<String> command = new ArrayList<>(java());
       command.addAll(command.indexOf("-jar"), flags);
@@ -92,6 +90,7 @@ public final class MiniRedisProcess implements AutoCloseable {
         "-XX:+UseSerialGC",
         "-XX:TieredStopAtLevel=1",
         "-Dio.netty.leakDetection.level=paranoid",
+        "-Dio.netty.leakDetection.targetRecords=0",
         "-jar",
         jar().toString());
   }
@@ -198,13 +197,6 @@ public final class MiniRedisProcess implements AutoCloseable {
       return false;
     } catch (InterruptedException e) {
       throw interrupted(e);
-    }
-  }
-
-  /** Returns a port of the loopback address that is currently free. */
-  static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 

@@ -51,23 +51,26 @@ class MovingInTest {
             + "moved 6380\n"
             + blocks.get(3)
             + "moved 6379\n";
-    assertThat(run(onFreePorts(script))).isZero();
+    Path log = directory.resolve("log");
+    int status = run(onFreePorts(script), log);
+    assertThat(status).as("%s", Files.readString(log)).isZero();
   }
 
   private static String jar() {
     return MiniRedisProcess.jar().toAbsolutePath().toString();
   }
 
-  private static String onFreePorts(String script) throws IOException {
+  private static String onFreePorts(String script) {
     return script
-        .replace("6379", Integer.toString(MiniRedisProcess.freePort()))
-        .replace("6380", Integer.toString(MiniRedisProcess.freePort()));
+        .replace("6379", Integer.toString(FreePorts.next()))
+        .replace("6380", Integer.toString(FreePorts.next()));
   }
 
-  private int run(String script) throws IOException, InterruptedException {
+  private int run(String script, Path log) throws IOException, InterruptedException {
     return new ProcessBuilder("bash", "-c", script)
         .directory(directory.toFile())
-        .inheritIO()
+        .redirectErrorStream(true)
+        .redirectOutput(log.toFile())
         .start()
         .waitFor();
   }

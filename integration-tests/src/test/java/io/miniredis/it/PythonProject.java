@@ -2,6 +2,7 @@ package io.miniredis.it;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,9 +41,14 @@ public final class PythonProject {
     command.addAll(List.of("--target", packages.toString(), "--requirement", "requirements.txt"));
     try {
       Process process =
-          new ProcessBuilder(command).directory(directory.toFile()).inheritIO().start();
+          new ProcessBuilder(command)
+              .directory(directory.toFile())
+              .redirectErrorStream(true)
+              .start();
+      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       TestRequirements.that(
-          process.waitFor() == 0, "`" + String.join(" ", command) + "` needs pip and its index");
+          process.waitFor() == 0,
+          "`" + String.join(" ", command) + "` needs pip and its index:\n" + output);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {

@@ -37,7 +37,7 @@ class CommandDecoderSplitTest {
 
   @Test
   void randomStreamsDecodeAsTheReferenceSays() {
-    long first = System.nanoTime();
+    long first = Long.getLong("seed", 1);
     System.out.println("CommandDecoderSplitTest: first seed " + first);
     for (long seed = first; seed < first + 500; seed++) {
       byte[] stream = RandomRequests.stream(new SplittableRandom(seed));

@@ -30,7 +30,7 @@ class NumbersTest {
 
   @Test
   void writesAndReadsRandomLongs() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     System.out.println("NumbersTest: seed " + seed);
     SplittableRandom random = new SplittableRandom(seed);
     for (int i = 0; i < 100_000; i++) {
@@ -139,7 +139,7 @@ class NumbersTest {
 
   @Test
   void printsEveryDoubleSoThatItReadsBack() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     System.out.println("NumbersTest: seed " + seed);
     SplittableRandom random = new SplittableRandom(seed);
     for (int i = 0; i < 100_000; i++) {

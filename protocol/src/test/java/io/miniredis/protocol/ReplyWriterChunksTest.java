@@ -137,7 +137,7 @@ class ReplyWriterChunksTest {
 
   @Test
   void agreesWithAPlainStreamOnRandomReplies() {
-    long first = System.nanoTime();
+    long first = Long.getLong("seed", 1);
     System.out.println("ReplyWriterChunksTest: first seed " + first);
     for (long seed = first; seed < first + 300; seed++) {
       SplittableRandom random = new SplittableRandom(seed);

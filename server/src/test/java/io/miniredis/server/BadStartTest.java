@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.config.type.ConfigException;
+import io.miniredis.server.testing.FreePorts;
 import io.miniredis.server.testing.TestCertificates;
 import io.miniredis.server.testing.TestCertificates.Issued;
 import io.miniredis.server.testing.TestServer;
@@ -78,10 +79,7 @@ class BadStartTest {
 
   @Test
   void thePlainPortIsReleasedIfTheTlsPortIsTaken() throws IOException {
-    int free;
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      free = socket.getLocalPort();
-    }
+    int free = FreePorts.next();
     Path missing = directory.resolve("missing");
     refused(
         builder().port(free).config("unixsocket", missing.resolve("x.sock").toString()),

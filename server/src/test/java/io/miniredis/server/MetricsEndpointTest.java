@@ -3,6 +3,7 @@ package io.miniredis.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.EngineInvariants;
+import io.miniredis.server.testing.FreePorts;
 import io.miniredis.server.testing.TestClient;
 import io.miniredis.server.testing.TestServer;
 import java.io.IOException;
@@ -32,7 +33,7 @@ class MetricsEndpointTest {
               + "|[a-z0-9_]+(\\{[a-z_]+=\"[^\"\\n]*\"(,[a-z_]+=\"[^\"\\n]*\")*})? [-+0-9.EINaNf]+");
 
   private final HttpClient http = HttpClient.newHttpClient();
-  private final int port = freePort();
+  private final int port = FreePorts.next();
   private MiniRedis server;
   private TestClient client;
 
@@ -54,14 +55,6 @@ class MetricsEndpointTest {
   void stop() {
     client.close();
     server.close();
-  }
-
-  private static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private HttpResponse<String> get(String path) {

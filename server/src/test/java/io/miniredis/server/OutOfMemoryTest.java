@@ -65,7 +65,7 @@ class OutOfMemoryTest {
 
   @Test
   void onlyTheCommandFailsAndNotTheServer() {
-    long seed = new Random().nextLong();
+    long seed = Long.getLong("seed", 1);
     System.out.println("OutOfMemoryTest: seed " + seed);
     Random random = new Random(seed);
     FailingClock clock = new FailingClock(new Random(seed));

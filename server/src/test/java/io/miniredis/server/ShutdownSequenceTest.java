@@ -46,7 +46,8 @@ class ShutdownSequenceTest {
     MiniRedis server = server();
     try (TestClient client = client(server)) {
       client.write("EVAL", script, "0");
-      awaitScript(server);
+      TestServer.await(
+          "it has begun", () -> server.engine().busy().isRunning() || client.hasInput());
       server.close();
 
       assertThat(client.read()).isEqualTo("+OK");

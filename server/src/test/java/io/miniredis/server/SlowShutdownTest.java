@@ -3,11 +3,9 @@ package io.miniredis.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.testing.FreePorts;
 import io.miniredis.server.testing.TestClient;
 import io.miniredis.server.testing.TestServer;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -89,7 +87,7 @@ class SlowShutdownTest {
 
   @Test
   void theServerIsNotReadyDuringShutdown() throws Exception {
-    int port = freePort();
+    int port = FreePorts.next();
     MiniRedis server = builder().config("metrics-port", Integer.toString(port)).build();
     HttpRequest ready =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/ready")).build();
@@ -103,12 +101,6 @@ class SlowShutdownTest {
       assertThat(http.send(ready, BodyHandlers.ofString()).statusCode()).isEqualTo(503);
       released.countDown();
       await(ended);
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 

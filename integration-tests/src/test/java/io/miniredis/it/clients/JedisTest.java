@@ -57,7 +57,11 @@ class JedisTest {
   private static Jedis connect(RedisProtocol protocol) {
     return new Jedis(
         new HostAndPort("127.0.0.1", server.port()),
-        DefaultJedisClientConfig.builder().protocol(protocol).clientName("jedis-test").build());
+        DefaultJedisClientConfig.builder()
+            .timeoutMillis(30_000)
+            .protocol(protocol)
+            .clientName("jedis-test")
+            .build());
   }
 
   @ParameterizedTest
@@ -189,7 +193,12 @@ class JedisTest {
     try (MiniRedisProcess locked = MiniRedisProcess.start("--requirepass", "secret")) {
       HostAndPort address = new HostAndPort("127.0.0.1", locked.port());
       try (Jedis jedis =
-          new Jedis(address, DefaultJedisClientConfig.builder().password("secret").build())) {
+          new Jedis(
+              address,
+              DefaultJedisClientConfig.builder()
+                  .timeoutMillis(30_000)
+                  .password("secret")
+                  .build())) {
         assertThat(jedis.set("key", "value")).isEqualTo("OK");
       }
       try (Jedis jedis = new Jedis(address)) {
@@ -199,7 +208,11 @@ class JedisTest {
               () -> {
                 try (Jedis jedis =
                     new Jedis(
-                        address, DefaultJedisClientConfig.builder().password("wrong").build())) {
+                        address,
+                        DefaultJedisClientConfig.builder()
+                            .timeoutMillis(30_000)
+                            .password("wrong")
+                            .build())) {
                   jedis.ping();
                 }
               })

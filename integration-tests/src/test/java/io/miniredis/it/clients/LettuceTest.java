@@ -7,8 +7,10 @@ import io.lettuce.core.ClientOptions;
 import io.lettuce.core.KeyScanCursor;
 import io.lettuce.core.KeyValue;
 import io.lettuce.core.LettuceFutures;
+import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCommandExecutionException;
+import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.RedisFuture;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.ScanArgs;
@@ -25,6 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -192,13 +195,23 @@ class LettuceTest {
   }
 
   @Test
-  void aKilledConnectionIsReopened() {
+  void aKilledConnectionIsReopened() throws InterruptedException {
     try (StatefulRedisConnection<String, String> victim = connect(ProtocolVersion.RESP3);
         StatefulRedisConnection<String, String> killer = connect(ProtocolVersion.RESP3)) {
       victim.sync().set("key", "value");
       long id = victim.sync().clientId();
 
+      CountDownLatch lost = new CountDownLatch(1);
+      victim.addListener(
+          new RedisConnectionStateListener() {
+            @Override
+            public void onRedisDisconnected(RedisChannelHandler<?, ?> connection) {
+              lost.countDown();
+            }
+          });
       assertThat(killer.sync().clientKill(io.lettuce.core.KillArgs.Builder.id(id))).isEqualTo(1);
+      // Lettuce fails a command that meets the reset of its connection.
+      assertThat(lost.await(20, TimeUnit.SECONDS)).isTrue();
 
       assertThat(victim.sync().get("key")).isEqualTo("value");
       assertThat(victim.sync().clientId()).isGreaterThan(id);

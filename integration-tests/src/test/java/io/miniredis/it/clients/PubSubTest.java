@@ -141,7 +141,7 @@ class PubSubTest {
   private static Jedis jedis(RedisProtocol protocol) {
     return new Jedis(
         new HostAndPort("127.0.0.1", server.port()),
-        DefaultJedisClientConfig.builder().protocol(protocol).build());
+        DefaultJedisClientConfig.builder().timeoutMillis(30_000).protocol(protocol).build());
   }
 
   private final class JedisListener extends JedisPubSub {

@@ -49,7 +49,7 @@ class QueueConsumersTest {
   @BeforeAll
   static void start() {
     server = MiniRedisProcess.start("--save", "");
-    client = new Jedis("127.0.0.1", server.port());
+    client = new Jedis("127.0.0.1", server.port(), 30_000);
   }
 
   @AfterAll
@@ -61,7 +61,11 @@ class QueueConsumersTest {
   @AfterEach
   void stopConsumer() {
     if (consumer != null) { // null if the test was skipped
-      consumer.destroyForcibly();
+      consumer.destroyForcibly().onExit().join();
+    }
+    // A connection that is still blocked would take the job of the next test.
+    while (!client.info("clients").contains("connected_clients:1\r")) {
+      Thread.yield();
     }
     client.flushAll();
   }
@@ -94,8 +98,8 @@ class QueueConsumersTest {
   @ParameterizedTest
   @EnumSource
   void itFinishesALongJobAfterSigterm(Consumer example) throws Exception {
-    call("Q.PUT", "jobs", "1", "ID", "long");
-    start(example, "300");
+    call("Q.PUT", "jobs", "2", "ID", "long");
+    start(example, "1500");
     awaitDelivery();
     consumer.toHandle().destroy(); // keeps the output open
     assertThat(output.readLine()).isEqualTo("Q.DONE long");
@@ -106,7 +110,7 @@ class QueueConsumersTest {
   @EnumSource
   void itEndsTheHandlerOfACancelledJob(Consumer example) throws IOException {
     call("Q.PUT", "jobs", "100", "ID", "unwanted");
-    start(example, "300");
+    start(example, "1500");
     awaitDelivery();
     call("Q.DONE", "jobs", "unwanted");
     assertThat(output.readLine()).startsWith("job unwanted: NOTLEASED");

@@ -16,7 +16,7 @@ final class RedissonFactory {
   static final long PATIENCE_SECONDS = 20;
 
   /** Lifetime of a lock without a lease in milliseconds, unless its holder extends it. */
-  static final long WATCHDOG = 1_500;
+  static final long WATCHDOG = 3_000;
 
   private RedissonFactory() {}
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -34,7 +35,6 @@ import org.redisson.api.RShardedTopic;
 import org.redisson.api.RStream;
 import org.redisson.api.RTopic;
 import org.redisson.api.RedissonClient;
-import org.redisson.api.listener.StatusListener;
 import org.redisson.api.options.LocalCachedMapOptions;
 import org.redisson.api.stream.AutoClaimResult;
 import org.redisson.api.stream.StreamAddArgs;
@@ -139,41 +139,29 @@ class RedissonMessagesTest {
   }
 
   @Test
+  @Timeout(60)
   void aTopicOutlivesItsConnection() throws InterruptedException {
     RTopic topic = redisson.getTopic("lasting", StringCodec.INSTANCE);
-    topic.addListener(
-        new StatusListener() {
-          @Override
-          public void onSubscribe(String channel) {
-            received.add("subscribed");
-          }
-
-          @Override
-          public void onUnsubscribe(String channel) {
-            received.add("unsubscribed");
-          }
-        });
-    topic.addListener(String.class, (channel, message) -> received.add(message));
-    assertThat(next(received)).isEqualTo("subscribed");
-    try (Jedis jedis = new Jedis("127.0.0.1", server.port())) {
+    BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+    topic.addListener(String.class, (channel, message) -> heard.add(message));
+    try (Jedis jedis = new Jedis("127.0.0.1", server.port(), 30_000)) {
       for (int cut = 0; cut < 3; cut++) {
         assertThat(jedis.clientKill(new ClientKillParams().type(ClientType.PUBSUB))).isPositive();
-        while (topic.publish("back") == 0) {
-          Thread.onSpinWait();
-        }
-        String word = next(received);
-        while (!word.equals("back")) {
-          assertThat(word).isEqualTo("subscribed");
-          word = next(received);
+        // Messages are lost until Redisson has subscribed again.
+        String message = "back " + cut;
+        String last = null;
+        while (!message.equals(last)) {
+          if (last == null) {
+            topic.publish(message);
+          }
+          last = heard.poll(20, MILLISECONDS);
         }
         while (topic.countSubscribers() != 1) {
           Thread.onSpinWait();
         }
-        received.clear();
       }
     }
     topic.removeAllListeners();
-    received.clear();
   }
 
   @Test

@@ -183,7 +183,9 @@ class RedissonQueuesTest {
     deque.addAll(List.of("x", "y"));
     assertThat(Set.of(RedissonFactory.next(received), RedissonFactory.next(received)))
         .isEqualTo(Set.of("x", "y"));
+    untilBlocked(1);
     deque.unsubscribe(listener);
+    untilBlocked(0); // the next test counts blocked clients
   }
 
   @Test
@@ -243,9 +245,10 @@ class RedissonQueuesTest {
     RDelayedQueue<String> delayed = redisson.getDelayedQueue(target);
     long start = System.nanoTime();
     delayed.offer("much later", 1, MINUTES);
-    delayed.offer("third", 90, MILLISECONDS);
+    // A delay counts from its call, so only this order of calls fixes the order of arrival.
     delayed.offer("first", 20, MILLISECONDS);
     delayed.offer("second", 50, MILLISECONDS);
+    delayed.offer("third", 90, MILLISECONDS);
     assertThat(delayed.readAll()).contains("much later");
     assertThat(target.poll(PATIENCE_SECONDS, SECONDS)).isEqualTo("first");
     assertThat(target.poll(PATIENCE_SECONDS, SECONDS)).isEqualTo("second");

@@ -38,6 +38,8 @@ import org.redisson.api.RTransaction;
 import org.redisson.api.RedissonClient;
 import org.redisson.api.TransactionOptions;
 import org.redisson.api.WorkerOptions;
+import org.redisson.api.redisnode.RedisNode;
+import org.redisson.api.redisnode.RedisNodes;
 import org.redisson.client.RedisException;
 import org.redisson.client.codec.StringCodec;
 import org.redisson.config.Protocol;
@@ -81,7 +83,7 @@ class RedissonServicesTest {
   }
 
   @Test
-  void aBatchIsOneMessage() {
+  void aBatchIsOneMessage() throws InterruptedException {
     for (ExecutionMode mode : List.of(ExecutionMode.IN_MEMORY, ExecutionMode.IN_MEMORY_ATOMIC)) {
       RBatch batch = redisson.createBatch(BatchOptions.defaults().executionMode(mode));
       List<RFuture<Long>> counts = new ArrayList<>();
@@ -98,9 +100,9 @@ class RedissonServicesTest {
     RBatch silent =
         redisson.createBatch(
             BatchOptions.defaults().executionMode(ExecutionMode.IN_MEMORY).skipResult());
-    silent.getBucket("silent").setAsync("v");
+    silent.getQueue("silent").addAsync("v");
     silent.execute();
-    assertThat(redisson.getBucket("silent").get()).isEqualTo("v");
+    assertThat(redisson.getBlockingQueue("silent").poll(PATIENCE_SECONDS, SECONDS)).isEqualTo("v");
   }
 
   @Test
@@ -117,7 +119,11 @@ class RedissonServicesTest {
 
   @Test
   void aTransactionIsVisibleAfterItsCommit() {
-    RTransaction transaction = redisson.createTransaction(TransactionOptions.defaults());
+    TransactionOptions options =
+        TransactionOptions.defaults()
+            .timeout(PATIENCE_SECONDS, SECONDS)
+            .responseTimeout(PATIENCE_SECONDS, SECONDS);
+    RTransaction transaction = redisson.createTransaction(options);
     transaction.getBucket("bucket").set("in");
     transaction.getMap("map").put("k", "v");
     transaction.getSet("set").add("member");
@@ -128,7 +134,7 @@ class RedissonServicesTest {
     assertThat(redisson.getMap("map").get("k")).isEqualTo("v");
     assertThat(redisson.getSet("set").contains("member")).isTrue();
 
-    RTransaction undone = redisson.createTransaction(TransactionOptions.defaults());
+    RTransaction undone = redisson.createTransaction(options);
     undone.getBucket("bucket").set("never");
     undone.rollback();
     assertThat(redisson.getBucket("bucket").get()).isEqualTo("in");
@@ -224,6 +230,8 @@ class RedissonServicesTest {
 
   @Test
   void aScriptThatSpinsIsKilled() throws Exception {
+    RedisNode node = redisson.getRedisNodes(RedisNodes.SINGLE).getInstance();
+    node.setConfig("busy-reply-threshold", "10");
     RScript scripts = redisson.getScript();
     redisson.getBucket("seen").set("before");
     Future<Object> spinning =
@@ -240,6 +248,7 @@ class RedissonServicesTest {
       }
     }
     assertThatThrownBy(spinning::get).hasMessageContaining("Script killed by user");
+    node.setConfig("busy-reply-threshold", "5000");
     assertThat(redisson.getBucket("seen").get()).isEqualTo("before");
   }
 

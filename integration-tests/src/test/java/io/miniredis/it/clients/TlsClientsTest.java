@@ -191,6 +191,9 @@ class TlsClientsTest {
   private static Jedis connect(SslOptions.Builder options) {
     return new Jedis(
         new HostAndPort("127.0.0.1", server.tlsPort()),
-        DefaultJedisClientConfig.builder().sslOptions(options.build()).build());
+        DefaultJedisClientConfig.builder()
+            .timeoutMillis(30_000)
+            .sslOptions(options.build())
+            .build());
   }
 }

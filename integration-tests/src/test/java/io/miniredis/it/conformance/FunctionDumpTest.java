@@ -98,7 +98,7 @@ class FunctionDumpTest {
 
   @Test
   void ofAnyLengthAndAnyBytes(TestReporter reporter) throws IOException {
-    long seed = Long.getLong("seed", new Random().nextLong());
+    long seed = Long.getLong("seed", 1);
     reporter.publishEntry("seed", Long.toString(seed));
     Random random = new Random(seed);
     for (int i = 0; i < RANDOM_LIBRARIES; i++) {

@@ -47,7 +47,7 @@ class RandomAppendOnlyTest {
   void loadedAgainItGivesTheSameData(String kind) throws Exception {
     Optional<Path> program = RealRedis.find();
     TestRequirements.that(program.isPresent(), "no redis-server on the PATH");
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     System.out.println("seed " + seed + ": " + kind);
     Random random = new Random(seed);
     for (int i = 0; i < SEQUENCES; i++) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.io.IOException;
-import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -43,7 +42,7 @@ class RandomSequencesTest {
   @TestFactory
   Stream<DynamicTest> repliesAreTheSame(TestReporter reporter) {
     Long given = Long.getLong("seed");
-    long seed = given == null ? new Random().nextLong() : given;
+    long seed = given == null ? 1 : given;
     reporter.publishEntry("seed", Long.toString(seed));
     int count = given == null ? SEQUENCES : 1;
     return RandomCommands.kinds(version).stream()

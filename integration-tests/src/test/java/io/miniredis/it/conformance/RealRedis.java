@@ -1,10 +1,9 @@
 package io.miniredis.it.conformance;
 
+import io.miniredis.it.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -72,7 +71,7 @@ final class RealRedis implements TestServer {
   }
 
   private static RealRedis launch(Path program, List<String> settings) throws IOException {
-    int port = freePort();
+    int port = FreePorts.next();
     Path directory = Files.createTempDirectory("conformance-redis");
     List<String> words = new ArrayList<>(List.of(program.toString()));
     words.addAll(List.of("--port", Integer.toString(port), "--bind", "127.0.0.1", "--save", ""));
@@ -85,12 +84,6 @@ final class RealRedis implements TestServer {
             .redirectOutput(directory.resolve("log").toFile())
             .start();
     return new RealRedis(process, port, directory);
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   private boolean answers() {

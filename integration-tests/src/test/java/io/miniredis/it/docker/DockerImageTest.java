@@ -72,7 +72,7 @@ class DockerImageTest {
   }
 
   private static Jedis connect(GenericContainer<?> container) {
-    return new Jedis(container.getHost(), container.getMappedPort(6379));
+    return new Jedis(container.getHost(), container.getMappedPort(6379), 30_000);
   }
 
   @Test

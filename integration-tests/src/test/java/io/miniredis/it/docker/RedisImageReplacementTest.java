@@ -64,7 +64,7 @@ class RedisImageReplacementTest {
   }
 
   private static Jedis connect(GenericContainer<?> container) {
-    return new Jedis(container.getHost(), container.getMappedPort(6379));
+    return new Jedis(container.getHost(), container.getMappedPort(6379), 30_000);
   }
 
   /** A server is healthy while it still loads. */

@@ -41,7 +41,11 @@ class EmbeddedJedisTest {
   private Jedis connect(RedisProtocol protocol) {
     return new Jedis(
         new HostAndPort(server.host(), server.port()),
-        DefaultJedisClientConfig.builder().protocol(protocol).clientName("near").build());
+        DefaultJedisClientConfig.builder()
+            .timeoutMillis(30_000)
+            .protocol(protocol)
+            .clientName("near")
+            .build());
   }
 
   private static void await(java.util.function.BooleanSupplier happened) {

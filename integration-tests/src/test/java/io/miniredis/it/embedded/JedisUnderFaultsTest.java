@@ -35,7 +35,7 @@ class JedisUnderFaultsTest {
   private final MiniRedis server = MiniRedis.start();
   private final Faults faults = server.faults();
   private final JedisClientConfig config =
-      DefaultJedisClientConfig.builder().socketTimeoutMillis(TIMEOUT_MILLIS).build();
+      DefaultJedisClientConfig.builder().timeoutMillis(30_000).build();
   private final Jedis jedis = connect();
   private final PooledConnectionProvider pool =
       new PooledConnectionProvider(new ConnectionFactory(address(), config));
@@ -84,6 +84,7 @@ class JedisUnderFaultsTest {
 
   @Test
   void aLostReplyIsATimeoutAndBreaksTheConnection() {
+    jedis.getConnection().setSoTimeout(TIMEOUT_MILLIS);
     faults.on("INCR").once().dropReply();
     assertThatThrownBy(() -> jedis.incr("n"))
         .isInstanceOf(JedisConnectionException.class)
@@ -96,6 +97,7 @@ class JedisUnderFaultsTest {
 
   @Test
   void aDelayBeyondTheTimeoutIsATimeoutAndTheCommandRunsLater() {
+    jedis.getConnection().setSoTimeout(TIMEOUT_MILLIS);
     try (Fault fault = faults.on("SET").once().delay(Duration.ofHours(1))) {
       assertThatThrownBy(() -> jedis.set("k", "v")).isInstanceOf(JedisConnectionException.class);
       assertThat(fault.hits()).isEqualTo(1);

@@ -65,9 +65,10 @@ class LettuceUnderFaultsTest {
   }
 
   private StatefulRedisConnection<String, String> impatient() {
-    client.setOptions(
-        ClientOptions.builder().timeoutOptions(TimeoutOptions.enabled(TIMEOUT)).build());
-    return client.connect();
+    client.setOptions(ClientOptions.builder().timeoutOptions(TimeoutOptions.enabled()).build());
+    StatefulRedisConnection<String, String> connection = client.connect();
+    connection.setTimeout(TIMEOUT);
+    return connection;
   }
 
   @Test
@@ -139,22 +140,26 @@ class LettuceUnderFaultsTest {
 
   @Test
   void aLostReplyIsATimeoutUntilTheFaultEnds() {
-    RedisCommands<String, String> redis = impatient().sync();
+    StatefulRedisConnection<String, String> connection = impatient();
+    RedisCommands<String, String> redis = connection.sync();
     try (Fault fault = faults.on("SET").once().dropReply()) {
       assertThatThrownBy(() -> redis.set("k", "v"))
           .isInstanceOf(RedisCommandTimeoutException.class);
       assertThatThrownBy(() -> redis.get("k")).isInstanceOf(RedisCommandTimeoutException.class);
       assertThat(fault.hits()).isEqualTo(1);
+      connection.setTimeout(Duration.ofSeconds(20));
     }
     assertThat(redis.get("k")).isEqualTo("v");
   }
 
   @Test
   void aDelayBeyondTheTimeoutIsATimeoutAndTheNextCommandGetsItsOwnReply() {
-    RedisCommands<String, String> redis = impatient().sync();
+    StatefulRedisConnection<String, String> connection = impatient();
+    RedisCommands<String, String> redis = connection.sync();
     try (Fault fault = faults.on("INCR").once().delay(Duration.ofHours(1))) {
       assertThatThrownBy(() -> redis.incr("n")).isInstanceOf(RedisCommandTimeoutException.class);
       assertThat(fault.hits()).isEqualTo(1);
+      connection.setTimeout(Duration.ofSeconds(20));
       server.clock().advance(Duration.ofHours(1));
       assertThat(redis.get("n")).isEqualTo("1");
     }

@@ -2,11 +2,10 @@ package io.miniredis.it.persistence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.it.FreePorts;
 import io.miniredis.it.MiniRedisProcess;
 import io.miniredis.it.TestRequirements;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +43,7 @@ class CorruptFilesTest {
     List<String> arguments = new ArrayList<>(List.of("--dir", directory.toString()));
     arguments.addAll(List.of(settings));
     try (MiniRedisProcess server = MiniRedisProcess.start(arguments.toArray(String[]::new));
-        Jedis redis = new Jedis("127.0.0.1", server.port())) {
+        Jedis redis = new Jedis("127.0.0.1", server.port(), 30_000)) {
       redis.set("key", "some value that is not very short");
       redis.rpush("list", "a", "b", "c");
       redis.save();
@@ -71,7 +70,7 @@ class CorruptFilesTest {
     final Map<String, String> files = content();
     List<String> command = new ArrayList<>(before);
     command.addAll(MiniRedisProcess.java());
-    command.addAll(List.of("--port", freePort(), "--loglevel", "warning"));
+    command.addAll(List.of("--port", Integer.toString(FreePorts.next()), "--loglevel", "warning"));
     command.addAll(List.of("--dir", directory.toString()));
     command.addAll(List.of(settings));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -86,12 +85,6 @@ class CorruptFilesTest {
     assertThat(printed).doesNotContain("Exception", "\tat ");
     assertThat(content()).as("the files").isEqualTo(files);
     return lines.getLast().substring("mini-redis: ".length());
-  }
-
-  private static String freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return Integer.toString(socket.getLocalPort());
-    }
   }
 
   private String refusal(String... settings) throws Exception {

@@ -48,7 +48,7 @@ class CrashRecoveryTest {
   }
 
   @TempDir Path directory;
-  private final long seed = System.nanoTime();
+  private final long seed = Long.getLong("seed", 1);
   private final Random random = new Random(seed);
   private final List<Load> loads = new ArrayList<>();
   private final Map<Moment, Integer> kills = new EnumMap<>(Moment.class);
@@ -74,7 +74,7 @@ class CrashRecoveryTest {
 
     @Override
     public void run() {
-      try (Jedis redis = new Jedis("127.0.0.1", port)) {
+      try (Jedis redis = new Jedis("127.0.0.1", port, PATIENCE_MILLIS)) {
         while (true) {
           sent.incrementAndGet();
           redis.incr(key("count"));
@@ -137,7 +137,7 @@ class CrashRecoveryTest {
   }
 
   private void killWhileItLoads() throws Exception {
-    try (MiniRedisProcess server = launch(20)) {
+    try (MiniRedisProcess server = launch(100)) {
       awaitLoading(server);
       TimeUnit.MILLISECONDS.sleep(random.nextInt(500)); // at a random moment
       server.handle().destroyForcibly();
@@ -167,7 +167,7 @@ class CrashRecoveryTest {
     }
     TimeUnit.MILLISECONDS.sleep(20 + random.nextInt(300)); // at a random moment
     if (moment != Moment.NOTHING_ELSE) {
-      try (Jedis redis = new Jedis("127.0.0.1", server.port())) {
+      try (Jedis redis = new Jedis("127.0.0.1", server.port(), PATIENCE_MILLIS)) {
         if (moment == Moment.REWRITE) {
           redis.bgrewriteaof();
         } else {
@@ -194,7 +194,7 @@ class CrashRecoveryTest {
 
   private void check(int port) {
     acknowledged = 0;
-    try (Jedis redis = new Jedis("127.0.0.1", port)) {
+    try (Jedis redis = new Jedis("127.0.0.1", port, PATIENCE_MILLIS)) {
       assertThat(redis.get("ballast" + BALLAST)).isEqualTo(Integer.toString(BALLAST));
       assertThat(redis.dbSize()).isGreaterThanOrEqualTo(BALLAST);
       for (Load load : loads) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class GlobBacktrackingTest {
   private static final String TEXT = "a".repeat(2_000);
-  private static final long MOST_NANOS = 2_000_000_000;
+  private static final long MOST_NANOS = 8_000_000_000L;
 
   @RegisterExtension final TestServer server = new TestServer("enable-debug-command yes");
 

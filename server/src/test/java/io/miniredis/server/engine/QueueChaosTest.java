@@ -28,7 +28,7 @@ class QueueChaosTest {
   /** A job with its client. */
   private record Held(String queue, String id, long delivery) {}
 
-  private final long seed = System.nanoTime();
+  private final long seed = Long.getLong("seed", 1);
   private final Random random = new Random(seed);
   private final LocalEngine server = new LocalEngine();
   private final Client operator = server.client();

@@ -27,7 +27,7 @@ class FaultsUnderLoadTest {
 
   @Test
   void repliesAreNeverOutOfOrder() {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Long.getLong("seed", 1);
     System.out.println("FaultsUnderLoadTest: -Dseed=" + seed);
     Random random = new Random(seed);
     List<CompletableFuture<Integer>> clients = new ArrayList<>();

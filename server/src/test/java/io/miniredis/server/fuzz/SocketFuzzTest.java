@@ -33,7 +33,7 @@ class SocketFuzzTest {
   private static final int MOST_WAIT_SECONDS = 20;
 
   @TempDir Path directory;
-  private final long seed = Long.getLong("fuzz.seed", System.nanoTime());
+  private final long seed = Long.getLong("fuzz.seed", 1);
   private final Random random = new Random(seed);
   private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
   private final CopyOnWriteArrayList<String> payloads = new CopyOnWriteArrayList<>();

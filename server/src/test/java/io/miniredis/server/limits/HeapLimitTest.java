@@ -38,7 +38,8 @@ class HeapLimitTest {
 
   private int port;
 
-  private void start(int megabytesOfTheHost) throws IOException {
+  /** Returns the thread that collects the output. */
+  private Thread start(int megabytesOfTheHost) throws IOException {
     process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -61,7 +62,7 @@ class HeapLimitTest {
         break;
       }
     }
-    Thread.ofVirtual().start(() -> lines.lines().forEach(output::add));
+    return Thread.ofVirtual().start(() -> lines.lines().forEach(output::add));
   }
 
   @AfterEach
@@ -121,7 +122,7 @@ class HeapLimitTest {
   @ValueSource(ints = {0, 20})
   void clientsGetErrorsAndNothingBreaks(int megabytesOfTheHost)
       throws IOException, InterruptedException {
-    start(megabytesOfTheHost);
+    Thread reader = start(megabytesOfTheHost);
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
     List<Thread> threads = new ArrayList<>();
     for (IntFunction<String[]> writer : writers()) {
@@ -144,6 +145,7 @@ class HeapLimitTest {
     }
     process.getOutputStream().close();
     assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
+    reader.join();
     assertThat(String.join("\n", List.copyOf(output)))
         .contains("work goes on: true")
         .doesNotContain("OutOfMemoryError")

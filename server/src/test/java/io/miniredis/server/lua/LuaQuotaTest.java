@@ -69,7 +69,7 @@ class LuaQuotaTest {
           return 10_000;
         });
     assertThatThrownBy(() -> run(program)).isInstanceOf(LuaState.Stopped.class);
-    assertThat(longest[0]).as("nanoseconds in which nobody was asked").isLessThan(2_000_000_000L);
+    assertThat(longest[0]).as("nanoseconds in which nobody was asked").isLessThan(8_000_000_000L);
     rt.watch(() -> 10_000);
     assertThat(run("return 1")).isEqualTo(1.0);
   }

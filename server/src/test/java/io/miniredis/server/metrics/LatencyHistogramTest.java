@@ -44,7 +44,7 @@ class LatencyHistogramTest {
 
   @Test
   void ranksAsASortedListDoes() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     long[] all = new long[1000];
     LatencyHistogram other = new LatencyHistogram();

@@ -107,7 +107,7 @@ class BackPressureTest {
         assertThat(new String(reply.array(), 0, reply.position(), StandardCharsets.US_ASCII))
             .isEqualTo("+OK\r\n");
       }
-      assertThat(halves()).isZero();
+      TestServer.await("no half is left", () -> halves() == 0);
     } finally {
       for (SocketChannel channel : channels) {
         channel.close();

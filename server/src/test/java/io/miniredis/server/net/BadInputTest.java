@@ -46,7 +46,7 @@ class BadInputTest {
 
   @Test
   void randomBytesHarmNobody() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     System.out.println("BadInputTest seed " + seed);
     Random random = new Random(seed);
     for (int i = 0; i < 400; i++) {

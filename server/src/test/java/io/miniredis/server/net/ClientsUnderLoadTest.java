@@ -81,7 +81,7 @@ class ClientsUnderLoadTest {
   /** Kills a counting connection from time to time. */
   private void killSome(TestClient client, Random random) {
     for (Session session : server.engine().sessionRegistry().all()) {
-      if (session.name().equals("worker") && random.nextInt(300) == 0) {
+      if (session.name().equals("worker") && (killed.get() == 0 || random.nextInt(300) == 0)) {
         String reply = client.send("CLIENT", "KILL", "ID", Long.toString(session.id()));
         assertThat(reply).isIn(":0", ":1");
         killed.addAndGet(reply.equals(":1") ? 1 : 0);

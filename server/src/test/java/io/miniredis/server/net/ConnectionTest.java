@@ -159,7 +159,7 @@ class ConnectionTest {
     assertThat(server.engine().sessionRegistry().count()).isEqualTo(2);
     server.advance(Duration.ofMillis(1));
     server.tick();
-    assertThat(server.engine().sessionRegistry().count()).isEqualTo(1);
+    TestServer.await("it is gone", () -> server.engine().sessionRegistry().count() == 1);
     assertThat(slow.readToEnd()).isNotEmpty();
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.miniredis.server.MiniRedis;
+import io.miniredis.server.testing.FreePorts;
 import io.miniredis.server.testing.TestClient;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.testing.TestServer;
@@ -38,7 +39,7 @@ class TcpListenerTest {
   void movesToAnotherPortAndKeepsItsClients() throws IOException {
     TestClient client = server.client();
     int before = server.port();
-    int free = freePort();
+    int free = FreePorts.next();
     assertThat(client.send("CONFIG", "SET", "port", Integer.toString(free))).isEqualTo("+OK");
     assertThat(client.send("PING")).isEqualTo("+PONG");
     assertThat(server.port()).isEqualTo(free);
@@ -80,7 +81,8 @@ class TcpListenerTest {
 
   @Test
   void anOptionalAddressMayBeMissingButNotTaken() throws IOException {
-    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.2"))) {
+    try (ServerSocket taken =
+        new ServerSocket(FreePorts.next(), 1, InetAddress.getByName("127.0.0.2"))) {
       int port = taken.getLocalPort();
       MiniRedis.Builder builder = MiniRedis.builder().port(port);
       assertThatThrownBy(() -> builder.config("bind", "127.0.0.1", "-127.0.0.2").build())
@@ -149,7 +151,7 @@ class TcpListenerTest {
   @Test
   void changesBothAtOnce() throws IOException {
     TestClient client = server.client();
-    String free = Integer.toString(freePort());
+    String free = Integer.toString(FreePorts.next());
     assertThat(client.send("CONFIG", "SET", "bind", "127.0.0.2", "port", free)).isEqualTo("+OK");
     try (TestClient other = new TestClient("127.0.0.2", Integer.parseInt(free))) {
       assertThat(other.send("PING")).isEqualTo("+PONG");
@@ -182,11 +184,5 @@ class TcpListenerTest {
   private static void assertIsClosed(int port) {
     assertThatThrownBy(() -> new TestClient("127.0.0.1", port))
         .isInstanceOf(UncheckedIOException.class);
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return socket.getLocalPort();
-    }
   }
 }

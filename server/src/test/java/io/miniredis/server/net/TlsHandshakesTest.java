@@ -8,6 +8,7 @@ import io.miniredis.server.testing.TestClient;
 import io.miniredis.server.testing.TestServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
@@ -90,6 +91,11 @@ class TlsHandshakesTest {
   @Test
   void stalledHandshakesAreEvictedForNewClients() throws IOException {
     try (TestServer server = server("maxclients 5")) {
+      // The first handshake of a JVM can take longer than the grace period.
+      try (TestClient first = server.client(authority.clientContext())) {
+        first.send("PING");
+      }
+      TestServer.await("it is gone", () -> server.engine().sessionRegistry().count() == 0);
       leaveHalfOpen(server, 2, false);
       leaveHalfOpen(server, 3, true);
       TestServer.await("all count", () -> server.engine().sessionRegistry().count() == 5);
@@ -141,8 +147,12 @@ class TlsHandshakesTest {
     server.close();
     for (SocketChannel channel : halfOpen) {
       ByteBuffer in = ByteBuffer.allocate(8192);
-      while (channel.read(in.clear()) > 0) {
-        // the client's part of the handshake
+      try {
+        while (channel.read(in.clear()) > 0) {
+          // the client's part of the handshake
+        }
+      } catch (SocketException e) {
+        assertThat(e).hasMessageContaining("reset"); // the server had not read the hello
       }
     }
   }

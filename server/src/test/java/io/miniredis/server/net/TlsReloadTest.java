@@ -3,6 +3,7 @@ package io.miniredis.server.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.MiniRedis;
+import io.miniredis.server.testing.FreePorts;
 import io.miniredis.server.testing.TestCertificates;
 import io.miniredis.server.testing.TestCertificates.Issued;
 import io.miniredis.server.testing.TestClient;
@@ -152,24 +153,18 @@ class TlsReloadTest {
   void theTlsPortCanBeTurnedOffAndOnAgain() throws IOException {
     TestClient client = server.client();
     int before = server.tlsPort();
-    client.send("CONFIG", "SET", "tls-port", Integer.toString(free()));
+    client.send("CONFIG", "SET", "tls-port", Integer.toString(FreePorts.next()));
     assertThat(server.tlsPort()).isNotEqualTo(before);
     assertThat(nameOfServer()).contains("CN=first");
     assertThat(client.send("CONFIG", "SET", "tls-port", "0")).isEqualTo("+OK");
     assertThat(server.tlsPort()).isZero();
     assertThat(client.send("CONFIG", "SET", "tls-cert-file", "")).isEqualTo("+OK");
-    assertThat(client.send("CONFIG", "SET", "tls-port", Integer.toString(free())))
+    assertThat(client.send("CONFIG", "SET", "tls-port", Integer.toString(FreePorts.next())))
         .isEqualTo(REFUSED, "tls-port");
     assertThat(TestLogs.takeWarnings())
         .singleElement()
         .asString()
         .contains("No tls-cert-file configured!");
-  }
-
-  private static int free() throws IOException {
-    try (var socket = new java.net.ServerSocket(0)) {
-      return socket.getLocalPort();
-    }
   }
 
   @Test
@@ -191,7 +186,7 @@ class TlsReloadTest {
             "tls-key-file",
             second.key().toString(),
             "tls-port",
-            Integer.toString(free()));
+            Integer.toString(FreePorts.next()));
       }
       assertThat(nameOfServer(authority.clientContext(), embedded.tlsPort())).contains("CN=second");
       embedded.reset();

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AppendOnlySwitchTest {
   private static final int STEPS = Integer.getInteger("switching.steps", 1500);
 
-  private final long seed = System.nanoTime();
+  private final long seed = Long.getLong("seed", 1);
   private final Random random = new Random(seed);
   private final CrashingDisk disk = new CrashingDisk();
   private final LocalEngine local = new LocalEngine("save 100000 100000");

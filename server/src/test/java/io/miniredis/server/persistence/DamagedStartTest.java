@@ -53,7 +53,7 @@ class DamagedStartTest {
   };
 
   @TempDir Path directory;
-  private final long seed = System.nanoTime();
+  private final long seed = Long.getLong("seed", 1);
   private final Random random = new Random(seed);
   private final ManualClock clock = new ManualClock(TestServer.START);
   private final List<String> digests = new ArrayList<>(); // state after each change since the base

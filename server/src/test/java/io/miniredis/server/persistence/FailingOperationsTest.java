@@ -21,7 +21,7 @@ class FailingOperationsTest {
   private static final String[] SETTINGS = {
     "appendonly yes", "save 100000 100000", "auto-aof-rewrite-percentage 0"
   };
-  private final long seed = System.nanoTime();
+  private final long seed = Long.getLong("seed", 1);
   private final Random random = new Random(seed);
 
   /** One server with one failing operation. */

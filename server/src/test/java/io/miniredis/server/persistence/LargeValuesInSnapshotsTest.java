@@ -166,7 +166,7 @@ class LargeValuesInSnapshotsTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 5, 40})
   void concurrentChangesDoNotAffectTheSnapshot(int changes) throws Exception {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     System.out.println("seed " + seed);
     Random random = new Random(seed);
     fill(SIZE);

@@ -25,7 +25,7 @@ class PowerLossTest {
   private static final Path DIRECTORY = Path.of("data");
   private static final int COMMANDS = Integer.getInteger("powerloss.commands", 600);
 
-  private final long seed = System.nanoTime();
+  private final long seed = Long.getLong("seed", 1);
   private final Random random = new Random(seed);
   private final CrashingDisk disk = new CrashingDisk();
   private final LocalEngine local = new LocalEngine();

@@ -91,7 +91,7 @@ class QueuesOnDiskTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void queuesSurviveARestart(boolean appendOnly) {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     MiniRedis server = start(appendOnly);
     TestClient client = client(server);

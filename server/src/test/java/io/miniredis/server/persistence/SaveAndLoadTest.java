@@ -6,13 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.miniredis.server.EngineAccess;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.engine.clock.ManualClock;
+import io.miniredis.server.testing.FreePorts;
 import io.miniredis.server.testing.TestClient;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.testing.TestServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -189,7 +188,7 @@ class SaveAndLoadTest {
       filler.send("SET", "key" + i, "v");
     }
     before.close();
-    int port = freePort();
+    int port = FreePorts.next();
     Thread loading =
         Thread.ofPlatform()
             .start(() -> start("port", Integer.toString(port), "key-load-delay", "2000"));
@@ -201,12 +200,6 @@ class SaveAndLoadTest {
       loading.join();
       assertThat(client.send("GET", "key1")).isEqualTo("v");
       assertThat(client.send("INFO", "persistence")).contains("loading:0");
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 

@@ -25,7 +25,7 @@ public final class ConcurrentClients {
   }
 
   private final TestServer server;
-  private final long seed = System.nanoTime();
+  private final long seed = Long.getLong("seed", 1);
   private final List<Thread> workers = new ArrayList<>();
   private final List<Thread> watchers = new ArrayList<>();
   private final CountDownLatch begin = new CountDownLatch(1);

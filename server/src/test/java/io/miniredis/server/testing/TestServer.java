@@ -130,13 +130,13 @@ public final class TestServer implements BeforeEachCallback, AfterEachCallback, 
   /**
    * Waits, without sleeping, for a result of other threads.
    *
-   * @throws AssertionError after ten seconds
+   * @throws AssertionError after thirty seconds
    */
   public static void await(String what, BooleanSupplier happened) {
-    long deadline = System.nanoTime() + 10_000_000_000L;
+    long deadline = System.nanoTime() + 30_000_000_000L;
     while (!happened.getAsBoolean()) {
       if (System.nanoTime() - deadline > 0) {
-        throw new AssertionError("waited ten seconds until " + what);
+        throw new AssertionError("waited thirty seconds until " + what);
       }
       Thread.yield();
     }

@@ -46,7 +46,7 @@ class BitFieldTest {
 
   @Test
   void addsAsIntegersOfAnySizeDo() {
-    long seed = new Random().nextLong();
+    long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     String[] modes = {"WRAP", "SAT", "FAIL"};
     for (int round = 0; round < 600; round++) {

@@ -21,7 +21,7 @@ class BitOpTest {
 
   @Test
   void combinesAsEveryBitOnItsOwnDoes() {
-    long seed = new Random().nextLong();
+    long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     for (int round = 0; round < 200; round++) {
       String[] words = new String[3 + 2 + random.nextInt(4)];

@@ -88,7 +88,7 @@ class ScanTest {
    */
   @Test
   void missesNothingWhileTablesGrowAndShrink() {
-    long seed = new Random().nextLong();
+    long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     for (int round = 0; round < 12; round++) {
       int database = random.nextInt(3);

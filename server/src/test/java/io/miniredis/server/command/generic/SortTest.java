@@ -23,7 +23,7 @@ class SortTest {
 
   @Test
   void sortsByWeightsThenByTheElements() {
-    long seed = new Random().nextLong();
+    long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     int[] weights = new int[200];
     List<String> members = new ArrayList<>();

@@ -83,17 +83,11 @@ class BgSaveTest {
 
   @Test
   void aRunningJobIsNotStartedAgain() {
-    for (int i = 0; i < 20_000; i++) {
-      client.write("SET", "k" + i, "x".repeat(100));
-    }
-    client.readMany(20_000);
+    client.pipeline("SET k v", "CONFIG SET rdb-key-save-delay 100000000");
     assertThat(client.pipeline("BGSAVE", "BGSAVE", "BGSAVE SCHEDULE").subList(1, 3))
         .containsOnly("-ERR Background save already in progress");
     assertThat(client.send("BGREWRITEAOF"))
-        .isIn(
-            "+Background append only file rewriting scheduled",
-            "+Background append only file rewriting started");
-    awaitQuiet();
+        .isEqualTo("+Background append only file rewriting scheduled");
   }
 
   @Test

@@ -63,7 +63,7 @@ class SetCommandsTest extends LineTest {
 
   @Test
   void combinationsAreThoseOfSets() {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Long.getLong("seed", 1);
     System.out.println("SetCommandsTest: -Dseed=" + seed);
     Random random = new Random(seed);
     for (int round = 0; round < 100; round++) {

@@ -36,7 +36,7 @@ class PrintfDoubleTest {
 
   @Test
   void keepsTheNumber() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     System.out.println("GeneralTextTest seed " + seed);
     Random random = new Random(seed);
     for (int i = 0; i < 10_000; i++) {

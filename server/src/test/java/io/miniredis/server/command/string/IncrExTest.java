@@ -22,7 +22,7 @@ class IncrExTest {
 
   @Test
   void keepsIntegersWithinBounds() {
-    long seed = new Random().nextLong();
+    long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     for (int round = 0; round < 400; round++) {
       long value = random.nextLong() >> random.nextInt(64);

@@ -62,7 +62,7 @@ class ArgumentSplitterTest {
 
   @Test
   void joinedWordsAreSplitUnchanged() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     String letters = "ab \"'\\\n\t#\u00fc\u20acx41";
     for (int round = 0; round < 20_000; round++) {

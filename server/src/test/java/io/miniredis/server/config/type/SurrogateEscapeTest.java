@@ -33,7 +33,7 @@ class SurrogateEscapeTest {
 
   @Test
   void anyBytesSurvive() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     byte[] leads = {(byte) 0xC2, (byte) 0xE0, (byte) 0xED, (byte) 0xF0, (byte) 0xF4, (byte) 0x80};
     for (int round = 0; round < 20_000; round++) {

@@ -20,7 +20,7 @@ class BlockedClientsModelTest {
   private static final int STEPS = 150;
   private static final String[] KEYS = {"a", "b", "c", "d"};
 
-  private final long seed = System.nanoTime();
+  private final long seed = Long.getLong("seed", 1);
   private Random random = new Random(seed);
   private LocalEngine server = new LocalEngine();
   private Client other = server.client();

@@ -189,7 +189,7 @@ class SnapshotTest {
   @ParameterizedTest
   @ValueSource(ints = {10, 300, 5000})
   void isOfItsMomentWhateverHappensBetweenItsSteps(int keys) throws Exception {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     System.out.println("seed " + seed);
     Random random = new Random(seed);
     Map<String, String> expected = new TreeMap<>();

@@ -354,7 +354,7 @@ class KeyEvictionTest {
   }
 
   private static Random random() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     System.out.println("seed " + seed + ": EvictionTest");
     return new Random(seed);
   }

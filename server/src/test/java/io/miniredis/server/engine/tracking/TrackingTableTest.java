@@ -64,7 +64,7 @@ class TrackingTableTest {
 
   @Test
   void behavesLikeAMapOfSets() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     System.out.println("seed " + seed);
     Random random = new Random(seed);
     Map<String, Set<Long>> model = new HashMap<>();

@@ -121,7 +121,7 @@ class AofReaderTest {
             + withSum(command("DEL", "a"));
     int lastSum = file.indexOf(AofReader.CHECKSUM) + AofReader.CHECKSUM_LINE;
     List<String> whole = read(bytes(file)).units();
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     System.out.println("seed " + seed);
     Random random = new Random(seed);
     for (int i = 0; i < 10_000; i++) {

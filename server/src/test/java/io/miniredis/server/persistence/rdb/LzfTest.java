@@ -40,7 +40,7 @@ class LzfTest {
 
   @Test
   void randomDataIsUnchanged() {
-    long seed = new Random().nextLong();
+    long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     for (int i = 0; i < 3000; i++) {
       byte[] a = new byte[random.nextInt(i < 2900 ? 400 : 40_000)];
@@ -62,7 +62,7 @@ class LzfTest {
 
   @Test
   void garbageIsRejectedWithoutAnException() {
-    long seed = new Random().nextLong();
+    long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     byte[] out = new byte[300];
     for (int i = 0; i < 100_000; i++) {

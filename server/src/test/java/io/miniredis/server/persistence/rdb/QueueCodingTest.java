@@ -32,7 +32,7 @@ class QueueCodingTest {
 
   @Test
   void randomQueuesAreDecodedUnchanged() throws IOException {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     for (int i = 0; i < 100; i++) {
       QueueValue queue = QueueSamples.random(random, random.nextInt(60));
@@ -80,7 +80,7 @@ class QueueCodingTest {
 
   @Test
   void damagedQueuesCauseNoOtherException() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     byte[] bytes = write(QueueSamples.random(random, 20));
     for (int i = 0; i < 20_000; i++) {

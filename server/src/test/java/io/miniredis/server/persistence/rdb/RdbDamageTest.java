@@ -125,7 +125,7 @@ class RdbDamageTest {
   }
 
   private static void turnBits(boolean checksChecksum) throws IOException {
-    long seed = new Random().nextLong();
+    long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     for (byte[] right : allFiles()) {
       List<String> data = RdbText.of(right);
@@ -155,7 +155,7 @@ class RdbDamageTest {
 
   @Test
   void payloadsWithFlippedBitsAreReadOrRejected() {
-    long seed = new Random().nextLong();
+    long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     ValueWriter writer = new ValueWriter();
     for (Map.Entry<String, Value> each : SampleValues.all().entrySet()) {

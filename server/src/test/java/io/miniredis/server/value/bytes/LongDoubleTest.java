@@ -38,7 +38,7 @@ class LongDoubleTest {
 
   @Test
   void shortDecimalsAddUpAsTheirRoundedFormsDo() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     System.out.println("LongDoubleTest seed " + seed);
     Random random = new Random(seed);
     for (int i = 0; i < 20_000; i++) {

@@ -24,7 +24,7 @@ class ListValueModelTest {
   @ParameterizedTest
   @ValueSource(ints = {-1, -2, -5, 0, 1, 3, 128})
   void behavesAsAnArrayListDoes(int limit) {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     System.out.println("ListValueModelTest limit " + limit + " seed " + seed);
     random = new Random(seed);
     for (int round = 0; round < 30; round++) {

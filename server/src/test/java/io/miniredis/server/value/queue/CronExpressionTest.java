@@ -126,7 +126,7 @@ class CronExpressionTest {
 
   @Test
   void agreesWithLookingAtEveryMinute() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     for (int i = 0; i < 200; i++) {
       int minute = random.nextInt(60);

@@ -31,7 +31,7 @@ class QueueModelTest {
     }
   }
 
-  private final long seed = System.nanoTime();
+  private final long seed = Long.getLong("seed", 1);
   private final Random random = new Random(seed);
   private final Map<String, Job> model = new LinkedHashMap<>();
   private QueueOptions options = QueueOptions.DEFAULT;

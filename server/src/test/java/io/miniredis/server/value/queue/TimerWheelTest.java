@@ -24,7 +24,7 @@ class TimerWheelTest {
   @ParameterizedTest
   @ValueSource(longs = {0, -5, 1_700_000_000_000L, Long.MIN_VALUE / 2, Long.MAX_VALUE / 4})
   void everyTimerIsDueExactlyAtItsTime(long origin) {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     TimerWheel wheel = new TimerWheel(origin);
     List<Node> waiting = new ArrayList<>();

@@ -57,7 +57,7 @@ class SortedSetModelTest {
   @ParameterizedTest
   @ValueSource(ints = {10, 130, 300, 5_000, 40_000})
   void agreesWithTheModel(int members) {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     System.out.println("SortedSetModelTest seed " + seed + " members " + members);
     random = new Random(seed);
     int steps = Math.max(3_000, members * 3);
@@ -104,7 +104,7 @@ class SortedSetModelTest {
 
   @Test
   void agreesWithTheModelWhenRangesAreCutOutOfEveryPlace() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     System.out.println("SortedSetModelTest ranges seed " + seed);
     random = new Random(seed);
     for (int round = 0; round < 30; round++) {

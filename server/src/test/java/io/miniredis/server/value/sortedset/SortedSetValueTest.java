@@ -286,7 +286,7 @@ class SortedSetValueTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 128, 129, 5_000})
     void theBuilderSortsItsElements(int size) {
-      long seed = System.nanoTime();
+      long seed = Long.getLong("seed", 1);
       System.out.println("SortedSetValueTest builder seed " + seed);
       Random random = new Random(seed);
       SortedSetBuilder builder = new SortedSetBuilder();
@@ -333,7 +333,7 @@ class SortedSetValueTest {
   @ValueSource(ints = {3, 15})
   void samplesFavourNoRank(int count) {
     fill(20, 0);
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", 1);
     System.out.println("SortedSetValueTest sampling seed " + seed);
     Random random = new Random(seed);
     int[] times = new int[20];
