@@ -2,6 +2,8 @@ package io.miniredis.server.engine;
 
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.keyspace.DatabaseShard;
+import io.miniredis.server.engine.keyspace.KeyRecords;
+import io.miniredis.server.engine.keyspace.KeyTable;
 import io.miniredis.server.engine.keyspace.LruLfuClock;
 import io.miniredis.server.engine.keyspace.Prefetcher;
 import io.miniredis.server.engine.keyspace.ServerConditions;
@@ -14,15 +16,13 @@ import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
-import io.miniredis.server.value.table.PackedRecord;
-import io.miniredis.server.value.table.RecordTable;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The declared keys of a command: their hashes, and the lookup of their slots in the keyspace. An
- * argument that is not a declared key throws.
+ * The declared keys of a command: their hashes, and the lookup of their addresses in the keyspace.
+ * An argument that is not a declared key throws.
  */
 public abstract class CallKeys extends Arguments {
   private static final long[] NO_ELEMENTS = new long[Prefetcher.MAX];
@@ -46,9 +46,9 @@ public abstract class CallKeys extends Arguments {
   private int generation;
   private final long[] prefetched = new long[Prefetcher.MAX];
 
-  // slot of the last key that was looked up, valid until an insertion or removal
+  // the last key that was looked up, until a key changes
   private int located;
-  private long locatedToken;
+  private int locatedAddress;
 
   @SuppressWarnings("NullAway.Init") // session and spec come with begin()
   CallKeys(Engine engine, CommandDispatcher dispatcher) {
@@ -130,19 +130,17 @@ public abstract class CallKeys extends Arguments {
 
   /**
    * Looks a key up and updates its LRU or LFU bits. Commands that read keys also count a hit or
-   * miss. Null if the key does not exist.
+   * miss. Negative if the key does not exist.
    */
-  final @Nullable Object read(int arg) {
-    long token = locate(arg);
+  final int read(int arg) {
+    int address = locate(arg);
     if (spec.countsLookups) {
-      count(arg, token >= 0);
+      count(arg, address >= 0);
     }
-    if (token < 0) {
-      return null;
+    if (address >= 0) {
+      touchRecord(arg, address);
     }
-    Object element = keyspace(arg).table.at(token);
-    touchRecord(element);
-    return element;
+    return address;
   }
 
   /** Counts a hit or miss. */
@@ -166,22 +164,22 @@ public abstract class CallKeys extends Arguments {
   }
 
   /** Updates the LRU or LFU bits, unless the client has set CLIENT NO-TOUCH. */
-  final void touchRecord(Object element) {
+  final void touchRecord(int arg, int address) {
     if (!session.noTouch()) {
-      use(element);
+      use(arg, address);
     }
   }
 
   /** Updates the LRU or LFU bits, even under CLIENT NO-TOUCH. */
-  final void use(Object element) {
+  final void use(int arg, int address) {
     if (dispatcher.access.ignoresReads() && !spec.is(CommandFlag.WRITE)) {
       return;
     }
-    byte[] r = RecordTable.recordOf(element);
-    int before = PackedRecord.access(r);
+    KeyRecords records = records(arg);
+    int before = records.access(address);
     int bits = dispatcher.access.used(before);
     if (bits != before) {
-      PackedRecord.access(r, bits);
+      records.setAccess(address, bits);
     }
   }
 
@@ -190,31 +188,30 @@ public abstract class CallKeys extends Arguments {
    */
   final int accessBits(int arg) {
     LruLfuClock access = dispatcher.access;
-    Object old = access.frequencies() ? element(arg) : null;
-    return old == null
-        ? access.fresh()
-        : access.used(PackedRecord.access(RecordTable.recordOf(old)));
+    int old = access.frequencies() ? locate(arg) : KeyTable.ABSENT;
+    return old < 0 ? access.fresh() : access.used(records(arg).access(old));
   }
 
-  /** The content of a key's slot, or null if the key does not exist. Does not touch it. */
-  final @Nullable Object element(int arg) {
-    long token = locate(arg);
-    return token < 0 ? null : keyspace(arg).table.at(token);
+  /** The records among which a key is. */
+  final KeyRecords records(int arg) {
+    return keyspace(arg).records;
   }
 
-  /** The slot of a key, or a negative number if the key does not exist. */
-  final long locate(int arg) {
+  /** The address of a key, or a negative number if the key does not exist. */
+  final int locate(int arg) {
     if (located == arg) {
-      return locatedToken;
+      return locatedAddress;
     }
     boolean reads = spec.is(CommandFlag.READONLY);
-    long token = keyspace(arg).locate(buffer(), offset(arg), length(arg), hash(arg), now, reads);
-    if (!reads && conditions.has(ServerConditions.LOGGED | ServerConditions.SNAPSHOT)) {
-      token = beforeWrite(arg, token);
+    int address = keyspace(arg).locate(buffer(), offset(arg), length(arg), hash(arg), now, reads);
+    if (address >= 0
+        && !reads
+        && conditions.has(ServerConditions.LOGGED | ServerConditions.SNAPSHOT)) {
+      address = beforeWrite(arg, address);
     }
     located = arg;
-    locatedToken = token;
-    return token;
+    locatedAddress = address;
+    return address;
   }
 
   /**
@@ -222,11 +219,9 @@ public abstract class CallKeys extends Arguments {
    * command uses them: a replay, in which nothing expires, would still find them. Unless the
    * command uses all elements, only those that are arguments are removed, as there may be millions.
    */
-  private long beforeWrite(int arg, long token) {
-    keyspace(arg).beforeChange(buffer(), offset(arg), length(arg), hash(arg), token);
-    return token < 0 || !engine.changeLog().isOn()
-        ? token
-        : expireElements(arg, token, spec.gathers);
+  private int beforeWrite(int arg, int address) {
+    keyspace(arg).beforeChange(address);
+    return engine.changeLog().isOn() ? expireElements(arg, address, spec.gathers) : address;
   }
 
   /**
@@ -236,20 +231,20 @@ public abstract class CallKeys extends Arguments {
    * @param all false for those only that are arguments
    */
   public final void expireElements(int arg, boolean all) {
-    long token = locate(arg);
-    if (token >= 0 && !conditions.has(ServerConditions.PAUSED)) {
-      locatedAt(arg, expireElements(arg, token, all));
+    int address = locate(arg);
+    if (address >= 0 && !conditions.has(ServerConditions.PAUSED)) {
+      locatedAt(arg, expireElements(arg, address, all));
     }
   }
 
-  private long expireElements(int arg, long token, boolean all) {
+  private int expireElements(int arg, int address, boolean all) {
     DatabaseShard keys = keyspace(arg);
-    Value value = keys.valueAt(token);
+    Value value = keys.records.value(address);
     if (value == null || value.nextExpiry() > now) {
-      return token;
+      return address;
     }
-    int n = keys.expireElements(token, hash(arg), all ? this::expireAll : this::expireNamed);
-    return n > 0 && value.isEmpty() ? RecordTable.ABSENT : token;
+    int n = keys.expireElements(address, hash(arg), all ? this::expireAll : this::expireNamed);
+    return n > 0 && value.isEmpty() ? KeyTable.ABSENT : address;
   }
 
   private int expireAll(Value value, Consumer<Slice> gone) {
@@ -301,13 +296,13 @@ public abstract class CallKeys extends Arguments {
     return keyView.wrap(buffer(), offset(arg), length(arg));
   }
 
-  /** Remembers the slot of a key after an insertion. */
-  final void locatedAt(int arg, long token) {
+  /** Remembers the address of a key after an insertion. */
+  final void locatedAt(int arg, int address) {
     located = arg;
-    locatedToken = token;
+    locatedAddress = address;
   }
 
-  /** Forgets the remembered slot. Call it after an insertion or removal, which may move slots. */
+  /** Forgets the remembered address. Call it after a change, which may move records. */
   final void relocate() {
     located = 0;
   }

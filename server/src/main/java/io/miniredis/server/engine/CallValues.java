@@ -2,11 +2,11 @@ package io.miniredis.server.engine;
 
 import io.miniredis.protocol.Numbers;
 import io.miniredis.server.engine.client.Session;
-import io.miniredis.server.engine.keyspace.DatabaseShard;
+import io.miniredis.server.engine.keyspace.DetachedKey;
 import io.miniredis.server.engine.keyspace.KeyEntry;
+import io.miniredis.server.engine.keyspace.KeyRecords;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shard;
-import io.miniredis.server.engine.keyspace.StoredObjects;
 import io.miniredis.server.engine.keyspace.Subkeys;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -16,7 +16,6 @@ import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.string.StringValue;
 import io.miniredis.server.value.table.PackedRecord;
-import io.miniredis.server.value.table.RecordTable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -147,38 +146,32 @@ public abstract class CallValues extends CallKeys {
 
   /** The type's name as in TYPE, or null if the key does not exist. Does not touch it. */
   public @Nullable String type(int arg) {
-    return exists(arg) ? StoredObjects.type(keyspace(arg).table.at(locate(arg))) : null;
+    return exists(arg) ? records(arg).type(locate(arg)) : null;
   }
 
   /** The value, or null if the key does not exist or holds a packed string. Does not touch it. */
   public @Nullable Value peek(int arg) {
-    Object element = element(arg);
-    return element == null ? null : StoredObjects.value(element);
+    return records(arg).value(locate(arg));
   }
 
   /** The bytes of a packed string, or null for anything else. Does not touch it. */
   public @Nullable Slice peekString(int arg) {
-    return element(arg) instanceof byte[] r ? PackedRecord.value(r, view()) : null;
+    return has(arg) && peek(arg) == null ? records(arg).packedString(locate(arg), view()) : null;
   }
 
   /** The encoding as in OBJECT ENCODING, or null if the key does not exist. */
   public @Nullable String encoding(int arg) {
-    Object element = element(arg);
-    return element == null ? null : StoredObjects.encoding(element);
+    return has(arg) ? records(arg).encoding(locate(arg)) : null;
   }
 
   /** The heap memory of the key and its value in bytes, or -1 if the key does not exist. */
   public long heapBytes(int arg) {
-    Object element = element(arg);
-    return element == null ? -1 : StoredObjects.heapBytes(element);
+    return has(arg) ? records(arg).heapBytes(locate(arg)) : -1;
   }
 
   /** Seconds since the key was last used, or -1 if it does not exist. */
   public long idleSeconds(int arg) {
-    Object element = element(arg);
-    return element == null
-        ? -1
-        : dispatcher.access().idleSeconds(PackedRecord.access(RecordTable.recordOf(element)));
+    return has(arg) ? dispatcher.access().idleSeconds(records(arg).access(locate(arg))) : -1;
   }
 
   /**
@@ -186,20 +179,17 @@ public abstract class CallValues extends CallKeys {
    * maxmemory-policy.
    */
   public int frequency(int arg) {
-    Object element = element(arg);
-    return element == null
-        ? -1
-        : dispatcher.access().frequency(PackedRecord.access(RecordTable.recordOf(element)));
+    return has(arg) ? dispatcher.access().frequency(records(arg).access(locate(arg))) : -1;
   }
 
   /** Updates the LRU or LFU bits of the key; false if it does not exist. */
   public boolean touch(int arg) {
-    Object element = element(arg);
-    count(arg, element != null);
-    if (element != null) {
-      use(element);
+    boolean found = has(arg);
+    count(arg, found);
+    if (found) {
+      use(arg, locate(arg));
     }
-    return element != null;
+    return found;
   }
 
   /**
@@ -207,17 +197,18 @@ public abstract class CallValues extends CallKeys {
    * must exist; a negative number means not given.
    */
   public void access(int arg, long idleSeconds, int frequency) {
-    byte[] r = RecordTable.recordOf(keyspace(arg).table.at(locate(arg)));
-    PackedRecord.access(r, dispatcher.access().bitsFor(idleSeconds, frequency));
+    records(arg).setAccess(locate(arg), dispatcher.access().bitsFor(idleSeconds, frequency));
   }
 
   /** Deletes the key. The caller announces the change. */
   public boolean delete(int arg) {
-    long token = locate(arg);
-    if (token < 0) {
+    int address = locate(arg);
+    if (address < 0) {
       return false;
     }
-    remove(arg, token);
+    lastEntry = null;
+    relocate();
+    keyspace(arg).remove(address);
     return true;
   }
 
@@ -226,17 +217,12 @@ public abstract class CallValues extends CallKeys {
    * exist; the two must differ.
    */
   public void rename(int from, int to) {
-    Object element = StoredObjects.rekey(take(from), key(to));
-    adopt(to, element);
+    adopt(to, database, take(from));
   }
 
   /** Moves a key with its expiry to another database. It must exist here and not there. */
   public void move(int arg, int toDatabase) {
-    Object element = take(arg);
-    int here = database;
-    useDatabase(toDatabase);
-    adopt(arg, element);
-    useDatabase(here);
+    adopt(arg, toDatabase, take(arg));
   }
 
   /**
@@ -244,26 +230,23 @@ public abstract class CallValues extends CallKeys {
    * first key must exist; the two must differ.
    */
   public void copy(int from, int to, int toDatabase) {
-    Object element = StoredObjects.copy(keyspace(from).table.at(locate(from)), key(to));
-    PackedRecord.access(RecordTable.recordOf(element), dispatcher.access().fresh());
+    adopt(to, toDatabase, records(from).detach(locate(from)).copy(dispatcher.access().fresh()));
+  }
+
+  private DetachedKey take(int arg) {
+    DetachedKey contents = records(arg).detach(locate(arg));
+    reserve(contents.text().length()); // a packed string is copied
+    delete(arg);
+    return contents;
+  }
+
+  private void adopt(int arg, int toDatabase, DetachedKey contents) {
     int here = database;
     useDatabase(toDatabase);
-    adopt(to, element);
-    useDatabase(here);
-  }
-
-  private Object take(int arg) {
-    lastEntry = null;
-    long token = locate(arg);
-    relocate();
-    return keyspace(arg).remove(token);
-  }
-
-  private void adopt(int arg, Object element) {
     lastEntry = null;
     notifyNewKey(arg); // also for a replaced key: it counts as new
-    keyspace(arg).adopt(locate(arg), element, hash(arg));
-    relocate();
+    keyspace(arg).adopt(locate(arg), key(arg), hash(arg), contents);
+    useDatabase(here);
   }
 
   /**
@@ -271,10 +254,8 @@ public abstract class CallValues extends CallKeys {
    * or no key.
    */
   public long expiry(int arg) {
-    long token = locate(arg);
-    return token < 0
-        ? PackedRecord.NO_EXPIRY
-        : PackedRecord.expiry(RecordTable.recordOf(keyspace(arg).table.at(token)));
+    int address = locate(arg);
+    return address < 0 ? PackedRecord.NO_EXPIRY : records(arg).expiry(address);
   }
 
   /**
@@ -282,7 +263,9 @@ public abstract class CallValues extends CallKeys {
    * must exist. For a time in the past the caller must delete the key instead.
    */
   public void expireAt(int arg, long millis) {
-    keyspace(arg).expireAt(locate(arg), hash(arg), millis);
+    keyspace(arg).expireAt(locate(arg), key(arg), hash(arg), millis);
+    lastEntry = null;
+    relocate();
   }
 
   /** Whether the key, which must exist, is protected from eviction. */
@@ -298,17 +281,17 @@ public abstract class CallValues extends CallKeys {
   // ---- strings
 
   /**
-   * The bytes of a string, or null if the key does not exist. Valid until the value changes or four
+   * The bytes of a string, or null if the key does not exist. Valid until the key changes or four
    * more views are taken.
    *
    * @throws CommandError {@link CommandError#WRONGTYPE}
    */
   public @Nullable Slice findString(int arg) {
-    Object element = read(arg);
-    if (element == null) {
+    int address = read(arg);
+    if (address < 0) {
       return null;
     }
-    Slice text = text(element);
+    Slice text = records(arg).string(address, view());
     if (text == null) {
       throw CommandError.WRONGTYPE;
     }
@@ -317,15 +300,8 @@ public abstract class CallValues extends CallKeys {
 
   /** As {@link #findString}, but also null for other types. */
   public @Nullable Slice findStringOrNull(int arg) {
-    Object element = read(arg);
-    return element == null ? null : text(element);
-  }
-
-  private @Nullable Slice text(Object element) {
-    if (element instanceof byte[] r) {
-      return PackedRecord.value(r, view());
-    }
-    return ((KeyEntry) element).value instanceof StringValue s ? s.view(view()) : null;
+    int address = read(arg);
+    return address < 0 ? null : records(arg).string(address, view());
   }
 
   /** A reusable view for the command to wrap bytes with: one of four, in turn. */
@@ -357,20 +333,20 @@ public abstract class CallValues extends CallKeys {
 
   /** As {@link #setString}, but the encoding is never {@code int}. */
   public void setText(int arg, byte[] value, int offset, int length, long expiry) {
-    setString(arg, value, offset, length, expiry, DatabaseShard.NOT_AN_INTEGER);
+    setString(arg, value, offset, length, expiry, KeyRecords.NOT_AN_INTEGER);
   }
 
   private void setString(int arg, byte[] value, int offset, int length, long expiry, int flags) {
     lastEntry = null;
-    long before = locate(arg);
+    int before = locate(arg);
     if (before < 0) {
       made(arg);
     }
-    long token =
+    int address =
         keyspace(arg)
             .putString(
                 before, key(arg), hash(arg), value, offset, length, expiry, flags, accessBits(arg));
-    locatedAt(arg, token);
+    locatedAt(arg, address);
     packed = arg;
   }
 
@@ -381,11 +357,15 @@ public abstract class CallValues extends CallKeys {
    *     heap has no room for this length
    */
   public StringValue findOrCreateGrowing(int arg, long length) {
-    long token = locate(arg);
-    Object element = token < 0 ? null : keyspace(arg).table.at(token);
-    reserve(StoredObjects.growth(element, length));
-    if (element instanceof byte[]) {
-      keyspace(arg).unpack(token);
+    Slice text = peekString(arg);
+    if (text != null) {
+      reserve(text.length() + (length > text.length() ? StringValue.roomy(length) : 0));
+      keyspace(arg).unpack(locate(arg), key(arg), hash(arg));
+      relocate();
+    } else if (peek(arg) instanceof StringValue growing) {
+      reserve(growing.growth(length));
+    } else if (!has(arg)) {
+      reserve(StringValue.roomy(length));
     }
     return findOrCreate(arg, StringValue.TYPE);
   }
@@ -398,8 +378,8 @@ public abstract class CallValues extends CallKeys {
    * @throws CommandError {@link CommandError#WRONGTYPE}
    */
   public <T extends Value> @Nullable T find(int arg, ValueType<T> type) {
-    Object element = read(arg);
-    return element == null ? null : entry(arg, element, type);
+    int address = read(arg);
+    return address < 0 ? null : entry(arg, address, type);
   }
 
   /**
@@ -409,11 +389,10 @@ public abstract class CallValues extends CallKeys {
    * @throws CommandError {@link CommandError#WRONGTYPE}
    */
   public <T extends Value> T findOrCreate(int arg, ValueType<T> type) {
-    long token = locate(arg);
-    if (token >= 0) {
-      Object element = keyspace(arg).table.at(token);
-      touchRecord(element);
-      return entry(arg, element, type);
+    int address = locate(arg);
+    if (address >= 0) {
+      touchRecord(arg, address);
+      return entry(arg, address, type);
     }
     T value = type.factory().apply(engine.limits());
     put(arg, value);
@@ -429,7 +408,7 @@ public abstract class CallValues extends CallKeys {
   /** Stores a value with an expiry, or none. Replaces any value. */
   public void put(int arg, Value value, long expiry) {
     String typeBefore = typeToNotify(arg);
-    long before = locate(arg);
+    int before = locate(arg);
     if (before < 0) {
       made(arg);
     }
@@ -444,8 +423,9 @@ public abstract class CallValues extends CallKeys {
    * key does not exist, or if nobody gets keyspace notifications.
    */
   public @Nullable String typeToNotify(int arg) {
-    Object element = conditions.has(ServerConditions.NOTIFIED) ? element(arg) : null;
-    return element == null ? null : StoredObjects.type(element);
+    return conditions.has(ServerConditions.NOTIFIED) && has(arg)
+        ? records(arg).type(locate(arg))
+        : null;
   }
 
   /** Publishes that a value was replaced, and whether by one of another type. */
@@ -516,13 +496,11 @@ public abstract class CallValues extends CallKeys {
   private @Nullable KeyEntry account(int arg) {
     KeyEntry entry = lastEntry;
     if (entry == null || lastEntryArg != arg || lastEntryDatabase != database) {
-      long token = locate(arg);
-      if (token < 0 || !(keyspace(arg).table.at(token) instanceof KeyEntry e)) {
-        return null;
-      }
-      entry = e;
+      entry = records(arg).entry(locate(arg));
     }
-    keyspace(arg).account(entry, hash(arg));
+    if (entry != null) {
+      keyspace(arg).account(entry, hash(arg));
+    }
     return entry;
   }
 
@@ -553,25 +531,13 @@ public abstract class CallValues extends CallKeys {
   }
 
   private boolean dropIfEmpty(int arg) {
-    long token = locate(arg);
-    if (token >= 0
-        && keyspace(arg).table.at(token) instanceof KeyEntry e
-        && e.value.isEmpty()
-        && !(e.value instanceof StringValue)) {
-      remove(arg, token);
-      return true;
-    }
-    return false;
+    Value value = peek(arg);
+    return value != null && value.isEmpty() && !(value instanceof StringValue) && delete(arg);
   }
 
-  private void remove(int arg, long token) {
-    lastEntry = null;
-    relocate();
-    keyspace(arg).remove(token);
-  }
-
-  private <T extends Value> T entry(int arg, Object element, ValueType<T> type) {
-    if (element instanceof KeyEntry e && type.valueClass() == e.value.getClass()) {
+  private <T extends Value> T entry(int arg, int address, ValueType<T> type) {
+    if (records(arg).entry(address) instanceof KeyEntry e
+        && type.valueClass() == e.value.getClass()) {
       remember(arg, e);
       return type.valueClass().cast(e.value);
     }

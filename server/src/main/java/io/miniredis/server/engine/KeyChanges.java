@@ -11,7 +11,6 @@ import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.set.SetValue;
-import io.miniredis.server.value.table.PackedRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,11 +138,9 @@ final class KeyChanges implements KeyspaceListener {
   }
 
   @Override
-  public void evicted(int database, byte[] record, long hash) {
-    int offset = PackedRecord.keyOffset(record);
-    int length = PackedRecord.keyLength(record);
-    logDeletion(database, record, offset, length);
-    announce(record, offset, length, hash, database, KeyspaceEvent.EVICTED, null);
+  public void evicted(int database, Slice key, long hash) {
+    logDeletion(database, key.array(), key.offset(), key.length());
+    announce(key.array(), key.offset(), key.length(), hash, database, KeyspaceEvent.EVICTED, null);
     engine.stats().evictedKeys.increment();
   }
 

@@ -13,16 +13,15 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Periodic work, about every 100 ms and in bounded steps: ends pauses, closes idle clients, expires
- * and evicts keys, and finishes the growth of tables. One thread at a time runs it: an event loop,
- * or a caller that advances a manual clock.
+ * and evicts keys, and compacts tables and arenas. One thread at a time runs it: an event loop, or
+ * a caller that advances a manual clock.
  */
 public final class ServerCron {
-  private static final int EXPIRED_A_STEP = 200;
   private static final int SAMPLE_MILLIS = 100;
-  private static final long EXPIRING_NANOS_A_SECOND = 250_000_000; // at effort 1
-  private static final long EXPIRING_NANOS_AN_EFFORT = 20_000_000;
-  private static final int GROWN_A_STEP = 64;
-  private static final long MAX_GROWING_NANOS = 2_000_000;
+  private static final int EXPIRED_A_STEP = 32;
+  private static final int COMPACTED_A_STEP = 16;
+  private static final long SLICE_NANOS = 200_000;
+  private static final long LONGEST_SLICE_NANOS = 25_000_000;
 
   private final Engine engine;
   private final Shards shards;
@@ -35,6 +34,8 @@ public final class ServerCron {
   private final List<Runnable> others = new CopyOnWriteArrayList<>();
   private long sampledMillis;
   private int expiringShard; // next shard to expire keys in
+  private boolean expiryIsBehind;
+  private long expiredNanos; // the end of the last slice of expiry
 
   /**
    * @param dispatcher one that belongs to no event loop
@@ -89,9 +90,7 @@ public final class ServerCron {
           .outputLimitReached
           .add(engine.sessionRegistry().killBehind(engine.outputBufferLimiter(), now));
     }
-    expireDue();
-    evictSome();
-    growTables();
+    runSlice();
     if (now - sampledMillis >= SAMPLE_MILLIS || now < sampledMillis) {
       sampledMillis = now;
       sample(now);
@@ -156,15 +155,20 @@ public final class ServerCron {
   }
 
   /**
-   * Continues an eviction that a command left unfinished.
+   * Expires, evicts and compacts for a fraction of a millisecond each.
    *
-   * @return whether more keys must be evicted
+   * @return whether there is more to do, which should not wait for the next tick
    */
-  public boolean evictSome() {
+  public boolean runSlice() {
     lock.lock();
     try {
+      if (paused || engine.busy().isOn()) {
+        return false;
+      }
+      expireDue();
       dispatcher.readClock();
-      return dispatcher.memory().evictInBackground();
+      boolean evicting = dispatcher.memory().evictInBackground();
+      return compact() || evicting || expiryIsBehind;
     } finally {
       lock.unlock();
     }
@@ -210,25 +214,25 @@ public final class ServerCron {
    * active-expire-effort} allows.
    */
   public void expireDue() {
-    if (!expires()) {
-      return;
-    }
     long now = clock.millis();
     long begin = clock.nanos();
-    long end = begin + expiringNanos() / engine.config().integer(Settings.HZ);
-    for (int i = 0; i < shards.count() && clock.nanos() <= end; i++) {
-      int shard = expiringShard;
+    long end = begin + expirySliceNanos(begin);
+    expiryIsBehind = false;
+    for (int i = 0; i < shards.count() && !expiryIsBehind && expires(); i++) {
       expiringShard = (expiringShard + 1) & (shards.count() - 1);
-      while (expireSome(shard, now) && clock.nanos() <= end) {
-        shards.at(shard).yieldLock();
+      while (!expiryIsBehind && expireSome(expiringShard, now)) {
+        expiryIsBehind = clock.nanos() > end;
       }
     }
-    engine.slowCommandRecorder().took("expire-cycle", clock.nanos() - begin);
+    expiredNanos = clock.nanos();
+    engine.slowCommandRecorder().took("expire-cycle", expiredNanos - begin);
   }
 
-  private long expiringNanos() {
-    int effort = engine.config().integer(Settings.ACTIVE_EXPIRE_EFFORT);
-    return EXPIRING_NANOS_A_SECOND + (effort - 1) * EXPIRING_NANOS_AN_EFFORT;
+  /** Slices grow with the turns of a busy loop, so that expiry keeps its share of the time. */
+  private long expirySliceNanos(long now) {
+    int percent = 23 + 2 * engine.config().integer(Settings.ACTIVE_EXPIRE_EFFORT); // as in Redis
+    long pause = expiryIsBehind ? now - expiredNanos : 0;
+    return Math.clamp(pause / (100 - percent) * percent, SLICE_NANOS, LONGEST_SLICE_NANOS);
   }
 
   private boolean expireSome(int index, long now) {
@@ -262,30 +266,34 @@ public final class ServerCron {
     engine.stats().sample(calls, batches, worked, engine.memory().used(), now);
   }
 
-  /** Finishes the growth of tables that get no more insertions. */
-  private void growTables() {
-    long end = clock.nanos() + MAX_GROWING_NANOS;
+  /** Continues resizes and defragmentation where no changes do. Returns whether there is more. */
+  private boolean compact() {
+    long end = clock.nanos() + SLICE_NANOS;
     for (Shard shard : shards.array()) {
-      for (int d = 0; d < shard.used() && clock.nanos() <= end; d++) {
+      for (int d = 0; d < shard.used(); d++) {
         DatabaseShard k = shard.databaseIfAny(d);
-        if (k != null && k.table.isGrowing()) {
-          grow(shard, k, end);
+        while (k != null && k.needsCompaction()) {
+          if (clock.nanos() > end || !compactSome(k)) {
+            return true;
+          }
         }
       }
     }
+    return false;
   }
 
-  private void grow(Shard shard, DatabaseShard k, long end) {
-    boolean more = true;
-    while (more && clock.nanos() <= end && shard.lockUnless(engine.busy())) {
-      try {
-        for (int i = 0; i < GROWN_A_STEP && more; i++) {
-          more = k.table.growSome();
-        }
-        shard.recount();
-      } finally {
-        shard.unlock();
+  private boolean compactSome(DatabaseShard k) {
+    if (!k.shard.lockUnless(engine.busy())) {
+      return false;
+    }
+    try {
+      for (int i = 0; i < COMPACTED_A_STEP; i++) {
+        k.compactSome();
       }
+      k.shard.recount();
+      return true;
+    } finally {
+      k.shard.unlock();
     }
   }
 }

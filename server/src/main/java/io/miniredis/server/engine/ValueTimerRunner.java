@@ -7,7 +7,6 @@ import io.miniredis.server.engine.keyspace.DatabaseShard;
 import io.miniredis.server.engine.keyspace.KeyEntry;
 import io.miniredis.server.engine.keyspace.Shard;
 import io.miniredis.server.engine.spec.CommandSpec;
-import io.miniredis.server.value.table.PackedRecord;
 import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -109,7 +108,7 @@ final class ValueTimerRunner {
     if (entry == null || work == null) {
       return 0;
     }
-    byte[] key = PackedRecord.key(entry.record);
+    byte[] key = entry.key();
     call.show(key, new int[] {0, 0}, new int[] {0, key.length}, 0, 2);
     call.begin(nobody, work.spec, millis);
     call.useDatabase(database);

@@ -56,7 +56,7 @@ public final class NetworkServer implements AutoCloseable {
   private final TlsHandshakes handshakes;
   private final Listeners listeners;
   private final FaultInjector faults;
-  private final IncrementalTask eviction;
+  private final IncrementalTask cronSlices;
   private final StandstillDetector standstillDetector;
 
   /**
@@ -94,7 +94,7 @@ public final class NetworkServer implements AutoCloseable {
                 transport.unixAddress()));
     engine.clientEviction().setOffHeapLimit(ConnectionOutput.MOST_UNREAD);
     EventExecutor first = loops.next();
-    eviction = new IncrementalTask(first, engine.serverCron()::evictSome);
+    cronSlices = new IncrementalTask(first, engine.serverCron()::runSlice);
     standstillDetector = new StandstillDetector(engine);
     TimerWakeup.start(engine, first, standstillDetector);
     first.execute(() -> scheduleTick(first));
@@ -156,7 +156,7 @@ public final class NetworkServer implements AutoCloseable {
     try {
       standstillDetector.check();
       engine.serverCron().tick();
-      eviction.start();
+      cronSlices.start();
     } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
       LOG.error("the server's regular work failed", e);
     } finally {

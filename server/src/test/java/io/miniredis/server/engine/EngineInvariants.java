@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.engine.keyspace.DatabaseShard;
 import io.miniredis.server.engine.keyspace.ExpiryIndex;
 import io.miniredis.server.engine.keyspace.KeyEntry;
+import io.miniredis.server.engine.keyspace.KeyRecords;
 import io.miniredis.server.engine.keyspace.Shard;
 import io.miniredis.server.engine.keyspace.ValueTimerIndex;
-import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
-import io.miniredis.server.value.table.RecordTable;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -71,14 +72,6 @@ public final class EngineInvariants {
     }
   }
 
-  private static String key(byte[] record) {
-    return PackedRecord.key(record, new Slice()).toString();
-  }
-
-  private static long hash(byte[] record) {
-    return Hashing.hash(PackedRecord.key(record, new Slice()));
-  }
-
   private static Set<Long> hashes(ExpiryIndex index) {
     Set<Long> hashes = new HashSet<>();
     for (int i = 0; i < index.size(); i++) {
@@ -92,29 +85,30 @@ public final class EngineInvariants {
     int expiring = 0;
     int elementsExpiring = 0;
     int keys = 0;
-    RecordTable table = databaseShard.table;
+    KeyRecords records = databaseShard.records;
+    List<Integer> addresses = new ArrayList<>();
+    records.forEach(addresses::add);
     Map<ValueTimerIndex, Set<Long>> filed =
         Map.of(
             databaseShard.dues, hashes(databaseShard.dues.index),
             databaseShard.elementExpiries, hashes(databaseShard.elementExpiries.index));
-    for (int i = 0; i < table.slotCount(); i++) {
-      Object element = table.slot(i);
-      if (element == null) {
-        continue;
+    for (int address : addresses) {
+      Slice key = records.key(address, new Slice());
+      long hash = records.hash(address);
+      if (databaseShard.table.find(key.array(), key.offset(), key.length(), hash) != address) {
+        throw new AssertionError("the table does not lead to key " + key);
       }
-      byte[] record = RecordTable.recordOf(element);
       keys++;
-      expiring += PackedRecord.expiry(record) == PackedRecord.NO_EXPIRY ? 0 : 1;
-      if (element instanceof KeyEntry entry) {
+      expiring += records.expiry(address) == PackedRecord.NO_EXPIRY ? 0 : 1;
+      if (records.entry(address) instanceof KeyEntry entry) {
         assertThat(entry.filedFor)
-            .as("when key %s is looked after", key(record))
+            .as("when key %s is looked after", key)
             .isLessThanOrEqualTo(Math.min(entry.value.nextDue(), entry.value.nextExpiry()));
         ValueTimerIndex times = entry.times;
-        assertThat(times == null || filed.get(times).contains(hash(record)))
-            .as("key %s stands in the index of what is looked after", key(record))
+        assertThat(times == null || filed.get(times).contains(hash))
+            .as("key %s stands in the index of what is looked after", key)
             .isTrue();
         elementsExpiring += entry.value.nextExpiry() == Long.MAX_VALUE ? 0 : 1;
-        String key = key(record);
         assertThat(entry.value.type().name().equals("string") || !entry.value.isEmpty())
             .as("key %s holds an empty value", key)
             .isTrue();
@@ -123,7 +117,7 @@ public final class EngineInvariants {
             .isEqualTo(entry.heapBytes());
         bytes += entry.heapBytes();
       } else {
-        bytes += PackedRecord.heapBytes(record);
+        bytes += records.heapBytes(address);
       }
     }
     assertThat(databaseShard.size()).as("number of keys").isEqualTo(keys);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.testing.TestClient;
 import io.miniredis.server.testing.TestServer;
-import io.miniredis.server.value.table.PackedRecord;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -191,7 +190,7 @@ class AllocationTest {
   void makesRoomForAKeyAtNoCost(String policy) {
     TestClient client = server.client();
     client.send("CONFIG", "SET", "maxmemory-policy", policy);
-    fill(client, 60_000); // so that no table is rebuilt after deletions
+    fill(client, 70_000); // so that no table is resized meanwhile
     for (int i = 0; i < 50_000; i++) {
       client.write("EXPIRE", "key:" + (1_000_000 + i), Integer.toString(10_000 + i));
     }
@@ -217,11 +216,6 @@ class AllocationTest {
     double bytes =
         loop.bytesFor(
             40, FEW, () -> TestClient.encode("SET", "key:" + next[0]++, "a value of 20 bytes."));
-    byte[] key = "key:2000000".getBytes(java.nio.charset.StandardCharsets.US_ASCII);
-    byte[] record =
-        PackedRecord.create(
-            PackedRecord.HAS_ACCESS, PackedRecord.NO_EXPIRY, key, 0, key.length, 20);
-    assertThat(bytes)
-        .isBetween(PackedRecord.heapBytes(record) - STRAY, PackedRecord.heapBytes(record) + STRAY);
+    assertThat(bytes).as("a record of 40 bytes, and the rest of its chunk").isLessThan(2 * 40);
   }
 }

@@ -91,8 +91,8 @@ public final class MemoryCommands {
   }
 
   /**
-   * Replies OK and does nothing: the JVM returns memory by its own rules, and an explicit garbage
-   * collection would stop all clients.
+   * Replies OK: the arenas are defragmented all the time, and the standalone server returns free
+   * heap by itself.
    */
   static void purge(Call call) {
     call.reply().simple(SharedReplies.OK);

@@ -63,8 +63,8 @@ final class MemoryStats implements Command {
     compare(stats, "allocator-fragmentation", memory.heap(), memory.used());
     compare(stats, "allocator-rss", memory.committed(), memory.heap());
     compare(stats, "rss-overhead", memory.resident(), memory.committed());
-    stats.put("fragmentation", 1.0); // the garbage collector moves data together
-    stats.put("fragmentation.bytes", 0);
+    stats.put("fragmentation", memory.fragmentation());
+    stats.put("fragmentation.bytes", memory.gaps());
     stats.end();
   }
 

@@ -11,8 +11,8 @@ import io.miniredis.server.scripting.Scripting;
 
 /**
  * INFO memory. Used memory is that of the {@link MemoryBudget}, which {@code maxmemory} limits. The
- * JVM's heap replaces Redis's allocator. There is no fragmentation, since the garbage collector
- * moves data together; the free heap is in {@code allocator_rss_bytes}.
+ * JVM's heap replaces Redis's allocator. Fragmentation is that of the arenas, since the garbage
+ * collector moves other data together; the free heap is in {@code allocator_rss_bytes}.
  */
 final class InfoMemory {
   private static final double PERCENT = 100;
@@ -64,8 +64,8 @@ final class InfoMemory {
         .put("allocator_rss_bytes", committed - heap)
         .put("rss_overhead_ratio", ratio(resident, committed), 2)
         .put("rss_overhead_bytes", resident - committed)
-        .put("mem_fragmentation_ratio", 1, 2)
-        .put("mem_fragmentation_bytes", 0)
+        .put("mem_fragmentation_ratio", memory.fragmentation(), 2)
+        .put("mem_fragmentation_bytes", memory.gaps())
         .zeros(
             "mem_not_counted_for_evict",
             "mem_replication_backlog",

@@ -14,6 +14,7 @@ import io.miniredis.server.metrics.ProcessStats;
  * @param startup by an empty server
  * @param clients by sessions and their buffers
  * @param dataset by keys and values alone
+ * @param gaps of the arenas, which hold no key and do not count as used
  * @param heap in use on the JVM's heap, garbage counted
  * @param committed of the heap, that the system has given
  * @param resident by the process, as the system sees it
@@ -25,6 +26,7 @@ public record MemoryBreakdown(
     long startup,
     long clients,
     long dataset,
+    long gaps,
     long heap,
     long committed,
     long resident,
@@ -46,6 +48,7 @@ public record MemoryBreakdown(
         memory.startup(),
         memory.clients(),
         call.databases().entryBytes(),
+        call.databases().gapBytes(),
         heap,
         Math.max(heap, Math.min(jvm.totalMemory(), resident)),
         resident,
@@ -55,5 +58,10 @@ public record MemoryBreakdown(
   /** Everything but keys and values. */
   public long overhead() {
     return used - dataset;
+  }
+
+  /** The ratio of the memory that is taken to the memory that is used. */
+  public double fragmentation() {
+    return (double) (used + gaps) / used;
   }
 }

@@ -5,7 +5,6 @@ import io.miniredis.server.engine.keyspace.DatabaseKey;
 import io.miniredis.server.engine.keyspace.DatabaseShard;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.value.Value;
-import io.miniredis.server.value.table.RecordTable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -111,8 +110,7 @@ public final class ObservedKeys {
   /** The value of a key, whose shard is locked; null if there is none, or a packed string. */
   public @Nullable Value valueOf(DatabaseKey name, long now) {
     DatabaseShard keys = shards.of(name.hash()).database(name.database());
-    long token = keys.locate(name.key(), 0, name.key().length, name.hash(), now);
-    return token == RecordTable.ABSENT ? null : keys.valueAt(token);
+    return keys.records.value(keys.locate(name.key(), 0, name.key().length, name.hash(), now));
   }
 
   /** Notes that a database is about to lose all its keys. All shards are locked. */

@@ -1,41 +1,47 @@
 package io.miniredis.server.engine.keyspace;
 
+import static io.miniredis.server.value.table.PackedRecord.NO_EXPIRY;
+
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.string.StringValue;
-import io.miniredis.server.value.table.PackedRecord;
-import io.miniredis.server.value.table.RecordTable;
+import io.miniredis.server.value.table.Arena;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.ToIntBiFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One database's keys in one shard: the hash table, the expiry indexes, and the memory they use. A
- * slot of the table holds a packed string ({@code byte[]}) or a {@link KeyEntry}. The caller holds
- * the shard's lock.
+ * One database's keys in one shard: the hash table, the expiry indexes, and the memory they use.
+ * Keys are named by the addresses of their {@linkplain KeyRecords records}. The caller holds the
+ * shard's lock.
  */
 public final class DatabaseShard {
-  /** The flag of a packed string that is not encoded as an integer, though it looks like one. */
-  public static final int NOT_AN_INTEGER = PackedRecord.FIRST_OWN_FLAG;
+  /** Bytes that a change defragments for each one that it frees; 6 would just keep pace. */
+  private static final int DEFRAGMENTED_A_BYTE = 8;
 
-  private static final int STALE_ALLOWED = 64;
-  private static final int MEAN_SAMPLES = 64;
+  private static final int DEFRAGMENTED_A_STEP = 1024;
 
-  public final RecordTable table = new RecordTable();
-  private final ExpiryIndex expiries = new ExpiryIndex();
-  public final ValueTimerIndex elementExpiries = new ValueTimerIndex(table, Value::nextExpiry);
-  public final ValueTimerIndex dues = new ValueTimerIndex(table, Value::nextDue);
+  public final KeyRecords records = new KeyRecords();
+  public final KeyTable table = new KeyTable(records);
+  private final KeyExpiryHeap expiries = new KeyExpiryHeap(records);
+  public final ValueTimerIndex elementExpiries =
+      new ValueTimerIndex(table, records, Value::nextExpiry);
+  public final ValueTimerIndex dues = new ValueTimerIndex(table, records, Value::nextDue);
   private final QueueIndex queues = new QueueIndex();
-  final ProtectedKeys protectedKeys = new ProtectedKeys();
+  final ProtectedKeys protectedKeys = new ProtectedKeys(records);
+  private final Arena.MoveListener onMove = this::moved;
+  private final IntPredicate evictable = this::isEvictable;
+  private final Slice view = new Slice();
+  private byte[] evictedKey = {};
   public final Shard shard;
   private final KeyspaceListener listener;
   private int linked;
-  private int nearest; // entry of the expiry index that was found last
   private int database;
-  private int expiring;
   private long bytes;
   private @Nullable SnapshotShard snapshot; // while one is taken
 
@@ -60,19 +66,10 @@ public final class DatabaseShard {
     return snapshot != null && !snapshot.isComplete();
   }
 
-  /**
-   * Saves a key for the running snapshot. To be called before the key is created, changed or
-   * deleted; the token is less than 0 if the key does not exist.
-   */
-  public void beforeChange(byte[] key, int offset, int length, long hash, long token) {
+  /** Saves a key for the running snapshot. To be called before its value is changed in place. */
+  public void beforeChange(int address) {
     if (snapshot != null) {
-      snapshot.beforeChange(key, offset, length, hash, token);
-    }
-  }
-
-  private void beforeChange(long token) {
-    if (snapshot != null) {
-      snapshot.beforeChange(token);
+      snapshot.save(address);
     }
   }
 
@@ -82,7 +79,7 @@ public final class DatabaseShard {
 
   /** The number of keys that have an expiry. */
   public int expiring() {
-    return expiring;
+    return expiries.size();
   }
 
   /** The number of keys with elements (hash fields or set members) that expire. */
@@ -97,7 +94,7 @@ public final class DatabaseShard {
 
   /** The mean expiry of the keys that have one, about, in milliseconds since the epoch. */
   double meanExpiry() {
-    return expiries.meanTime(MEAN_SAMPLES);
+    return expiries.meanExpiry();
   }
 
   /** Bytes of heap of keys and values alone. */
@@ -119,34 +116,32 @@ public final class DatabaseShard {
         + protectedKeys.heapBytes();
   }
 
-  /** The token of a key, or {@link RecordTable#ABSENT}. An expired key is deleted on the way. */
-  public long locate(byte[] key, int offset, int length, long hash, long now) {
+  /** The address of a key, or {@link KeyTable#ABSENT}. An expired key is deleted on the way. */
+  public int locate(byte[] key, int offset, int length, long hash, long now) {
     return locate(key, offset, length, hash, now, false);
   }
 
   /**
    * The same; for a caller that only {@code reads}, an expired key stays while writes are paused.
    */
-  public long locate(byte[] key, int offset, int length, long hash, long now, boolean reads) {
-    long token = table.locate(key, offset, length, hash);
-    if (token >= 0) {
-      byte[] r = RecordTable.recordOf(table.at(token));
-      if ((r[0] & PackedRecord.HAS_EXPIRY) != 0 && PackedRecord.expiry(r) <= now) {
-        if (!reads || !listener.isPaused()) {
-          expire(token);
-        }
-        return RecordTable.ABSENT;
-      }
+  public int locate(byte[] key, int offset, int length, long hash, long now, boolean reads) {
+    int address = table.find(key, offset, length, hash);
+    if (address < 0 || !records.isExpired(address, now)) {
+      return address;
     }
-    return token;
+    if (!reads || !listener.isPaused()) {
+      expire(address);
+    }
+    return KeyTable.ABSENT;
   }
 
   /**
-   * Stores a packed string at the token's place, or as a new key if it is absent; returns its new
-   * token.
+   * Stores a packed string, and returns its address.
+   *
+   * @param old the address of the key, or {@link KeyTable#ABSENT} for a new one
    */
-  public long putString(
-      long token,
+  public int putString(
+      int old,
       Slice key,
       long hash,
       byte[] value,
@@ -155,107 +150,175 @@ public final class DatabaseShard {
       long expiry,
       int flags,
       int access) {
-    if (token >= 0
-        && table.at(token) instanceof byte[] r
-        && PackedRecord.overwrite(r, value, offset, length)) {
-      long before = PackedRecord.expiry(r);
-      if (before == expiry
-          || (before != PackedRecord.NO_EXPIRY && expiry != PackedRecord.NO_EXPIRY)) {
-        r[0] = (byte) (r[0] & ~NOT_AN_INTEGER | flags);
-        PackedRecord.access(r, access);
-        if (before != expiry) {
-          PackedRecord.withExpiry(r, expiry);
-          indexExpiry(before, expiry, hash);
-        }
-        return token;
-      }
+    if (old >= 0
+        && records.expires(old) == (expiry != NO_EXPIRY)
+        && records.overwrite(old, value, offset, length, flags)) {
+      records.setAccess(old, access);
+      changeExpiry(old, expiry);
+      return old;
     }
-    byte[] r =
-        PackedRecord.create(
-            flags | PackedRecord.HAS_ACCESS | protection(token),
-            expiry,
-            key.array(),
-            key.offset(),
-            key.length(),
-            length);
-    PackedRecord.access(r, access);
-    System.arraycopy(value, offset, r, r.length - length, length);
-    return put(token, r, hash, PackedRecord.heapBytes(r));
+    prepare(old, expiry);
+    int address = records.addString(key, value, offset, length, expiry, flags | protection(old));
+    boolean moved = put(old, address, hash, access);
+    return moved ? table.find(key.array(), key.offset(), key.length(), hash) : address;
   }
 
-  /** Stores a value at the token's place, or as a new key if it is absent. */
-  public KeyEntry putValue(long token, Slice key, long hash, Value value, long expiry, int access) {
-    byte[] r =
-        PackedRecord.create(
-            PackedRecord.HAS_ACCESS | protection(token),
-            expiry,
-            key.array(),
-            key.offset(),
-            key.length(),
-            0);
-    PackedRecord.access(r, access);
-    KeyEntry entry = new KeyEntry(r, value);
-    entry.accounted = entry.heapBytes();
-    put(token, entry, hash, entry.accounted);
-    indexElements(entry, hash);
-    return entry;
+  /** Stores a value in the place of a key, or as a new key if {@code old} is absent. */
+  public KeyEntry putValue(int old, Slice key, long hash, Value value, long expiry, int access) {
+    prepare(old, expiry);
+    int address = records.addValue(key, value, expiry, protection(old));
+    put(old, address, hash, access);
+    return Objects.requireNonNull(records.entry(address));
   }
 
-  /** The flag of protection from eviction, which a key keeps when its value is replaced. */
-  private int protection(long token) {
-    return token < 0 ? 0 : RecordTable.recordOf(table.at(token))[0] & ProtectedKeys.FLAG;
-  }
-
-  private long put(long token, Object element, long hash, long heapBytes) {
-    long before = PackedRecord.NO_EXPIRY;
-    long place = token;
-    if (token >= 0) {
-      Object old = table.at(token);
-      before = PackedRecord.expiry(RecordTable.recordOf(old));
-      bytes -= heapBytesOf(old);
-      forgetElements(old);
-      table.set(token, element);
-    } else {
-      place = table.insert(element, hash);
+  /** Stores the contents of another key, on the terms of {@link #putValue}. */
+  public void adopt(int old, Slice key, long hash, DetachedKey contents) {
+    if (contents.value() != null) {
+      contents.value().moved();
     }
-    bytes += heapBytes;
-    index(element);
-    indexExpiry(before, PackedRecord.expiry(RecordTable.recordOf(element)), hash);
-    return place;
-  }
-
-  /**
-   * Stores an object that {@link #remove} took out here or elsewhere, with its expiry: at the
-   * token's place, or as a new key if it is absent. Its record must hold the key already.
-   */
-  public void adopt(long token, Object element, long hash) {
-    if (element instanceof KeyEntry entry) {
-      entry.accounted = entry.heapBytes();
-      entry.value.moved();
-      put(token, entry, hash, entry.accounted);
-      indexElements(entry, hash);
-    } else {
-      put(token, element, hash, PackedRecord.heapBytes((byte[]) element));
-    }
+    store(
+        old,
+        key,
+        hash,
+        contents.value(),
+        contents.text(),
+        contents.expiry(),
+        contents.flags(),
+        contents.access());
   }
 
   /** Converts a packed string to one that grows in place. */
-  public StringValue unpack(long token) {
-    Object o = table.at(token);
-    if (o instanceof KeyEntry e) {
-      return (StringValue) e.value;
+  public void unpack(int address, Slice key, long hash) {
+    StringValue value = new StringValue(records.packedString(address, new Slice()), 0);
+    putValue(address, key, hash, value, records.expiry(address), records.access(address));
+  }
+
+  /** Sets or removes the expiry of a key. */
+  public void expireAt(int address, Slice key, long hash, long expiry) {
+    if (records.expires(address) == (expiry != NO_EXPIRY)) {
+      changeExpiry(address, expiry);
+      return;
     }
-    byte[] r = (byte[]) o;
-    StringValue value = new StringValue(PackedRecord.value(r, new Slice()), 0);
-    byte[] head = PackedRecord.headOf(r);
-    head[0] &= ~NOT_AN_INTEGER;
-    KeyEntry entry = new KeyEntry(head, value);
-    entry.accounted = entry.heapBytes();
-    bytes += entry.accounted - PackedRecord.heapBytes(r);
-    unindex(r);
-    table.set(token, entry);
-    index(entry);
-    return value;
+    Slice text = records.packedString(address, view);
+    store(
+        address,
+        key,
+        hash,
+        records.value(address),
+        text,
+        expiry,
+        records.flags(address),
+        records.access(address));
+    view.clear();
+  }
+
+  /** Replaces an expiry by another one, or none by none. */
+  private void changeExpiry(int address, long expiry) {
+    if (expiry != NO_EXPIRY) {
+      boolean earlier = expiry < records.expiry(address);
+      records.setExpiry(address, expiry);
+      if (earlier) {
+        expiries.update(address);
+      }
+    }
+  }
+
+  private void store(
+      int old,
+      Slice key,
+      long hash,
+      @Nullable Value value,
+      Slice text,
+      long expiry,
+      int flags,
+      int access) {
+    prepare(old, expiry);
+    int address =
+        value == null
+            ? records.addString(key, text.array(), text.offset(), text.length(), expiry, flags)
+            : records.addValue(key, value, expiry, flags);
+    put(old, address, hash, access);
+  }
+
+  /** The flag of protection from eviction, which a key keeps when its value is replaced. */
+  private int protection(int address) {
+    return address < 0 ? 0 : records.flags(address) & KeyRecords.PROTECTED;
+  }
+
+  /** Takes the steps of a change that may run out of memory, before anything has changed. */
+  private void prepare(int old, long expiry) {
+    if (old < 0) {
+      table.ensureRoom();
+    } else {
+      beforeChange(old);
+    }
+    if (expiry != NO_EXPIRY) {
+      expiries.ensureRoom();
+    }
+  }
+
+  /** Enters a new record in the table and the indexes. Returns whether records were moved. */
+  private boolean put(int old, int address, long hash, int access) {
+    records.setAccess(address, access);
+    indexExpiry(old, address);
+    if (old < 0) {
+      table.insert(hash, address);
+      index(address, hash);
+      return false;
+    }
+    table.replace(hash, old, address);
+    long freed = free(old);
+    index(address, hash);
+    return defragmentAfter(freed);
+  }
+
+  /** Deletes a key. */
+  public void remove(int address) {
+    beforeChange(address);
+    table.remove(records.hash(address), address);
+    indexExpiry(address, KeyTable.ABSENT);
+    defragmentAfter(free(address));
+    table.shrinkIfSparse();
+  }
+
+  /** Updates the expiry index when a key gets another record; either may be absent. */
+  private void indexExpiry(int from, int to) {
+    boolean had = from >= 0 && records.expires(from);
+    boolean has = to >= 0 && records.expires(to);
+    if (had && has) {
+      expiries.replace(from, to);
+    } else if (had) {
+      expiries.remove(from);
+    } else if (has) {
+      expiries.add(to);
+    }
+  }
+
+  private void index(int address, long hash) {
+    protectedKeys.add(address);
+    KeyEntry entry = records.entry(address);
+    if (entry == null) {
+      bytes += records.heapBytes(address);
+    } else {
+      queues.add(entry, records.expires(address));
+      account(entry, hash);
+    }
+  }
+
+  /** Undoes {@link #index}, and frees the record. Returns the bytes that it took. */
+  private long free(int address) {
+    protectedKeys.remove(address);
+    KeyEntry entry = records.entry(address);
+    if (entry != null) {
+      queues.remove(entry, records.expires(address));
+      dues.forget(entry);
+      elementExpiries.forget(entry);
+      link(entry, 0);
+    }
+    long freed = entry == null ? records.heapBytes(address) : entry.accounted;
+    bytes -= freed;
+    records.free(address);
+    return freed;
   }
 
   /** Updates the used memory after a change of a value. */
@@ -263,10 +326,6 @@ public final class DatabaseShard {
     long now = entry.heapBytes();
     bytes += now - entry.accounted;
     entry.accounted = now;
-    indexElements(entry, hash);
-  }
-
-  private void indexElements(KeyEntry entry, long hash) {
     link(entry, entry.value.linkedHash());
     if (dues.schedule(entry, hash, entry.value.nextDue())) {
       shard.alarm.schedule(dues.firstTime());
@@ -284,27 +343,7 @@ public final class DatabaseShard {
 
   /** Takes out the entry whose task is due first, or null; the caller schedules it again. */
   public @Nullable KeyEntry takeDue() {
-    long token = dues.takeFirst();
-    return token < 0 ? null : (KeyEntry) table.at(token);
-  }
-
-  private void forgetElements(Object element) {
-    unindex(element);
-    if (element instanceof KeyEntry e) {
-      dues.forget(e);
-      elementExpiries.forget(e);
-      link(e, 0);
-    }
-  }
-
-  private void index(Object element) {
-    queues.add(element);
-    protectedKeys.add(element);
-  }
-
-  private void unindex(Object element) {
-    queues.remove(element);
-    protectedKeys.remove(element);
+    return records.entry(dues.takeFirst());
   }
 
   private void link(KeyEntry entry, long hash) {
@@ -322,38 +361,6 @@ public final class DatabaseShard {
     entry.linkedHash = hash;
   }
 
-  public Object remove(long token) {
-    beforeChange(token);
-    Object o = table.removeAt(token);
-    bytes -= heapBytesOf(o);
-    forgetElements(o);
-    if ((RecordTable.recordOf(o)[0] & PackedRecord.HAS_EXPIRY) != 0) {
-      expiring--;
-      trimExpiries();
-    }
-    return o;
-  }
-
-  /** Sets or removes the expiry of a key. */
-  public void expireAt(long token, long hash, long expiry) {
-    Object o = table.at(token);
-    byte[] r = RecordTable.recordOf(o);
-    long before = PackedRecord.expiry(r);
-    unindex(o);
-    byte[] changed = PackedRecord.withExpiry(r, expiry);
-    if (changed != r) {
-      bytes += PackedRecord.heapBytes(changed) - PackedRecord.heapBytes(r);
-      if (o instanceof KeyEntry e) {
-        e.record = changed;
-        e.accounted += PackedRecord.heapBytes(changed) - PackedRecord.heapBytes(r);
-      } else {
-        table.set(token, changed);
-      }
-    }
-    index(table.at(token));
-    indexExpiry(before, expiry, hash);
-  }
-
   /** Notes that only a snapshot uses this table from now on. */
   void abandon() {
     shard.unlink(linked);
@@ -362,6 +369,7 @@ public final class DatabaseShard {
 
   void clear() {
     table.clear(0);
+    records.clear();
     expiries.clear();
     elementExpiries.clear();
     dues.clear();
@@ -369,49 +377,50 @@ public final class DatabaseShard {
     protectedKeys.clear();
     shard.unlink(linked);
     linked = 0;
-    expiring = 0;
     bytes = 0;
   }
 
-  private static long heapBytesOf(Object element) {
-    return element instanceof KeyEntry e ? e.accounted : PackedRecord.heapBytes((byte[]) element);
-  }
+  // ---- defragmentation
 
-  private void indexExpiry(long before, long expiry, long hash) {
-    if (before == PackedRecord.NO_EXPIRY) {
-      if (expiry == PackedRecord.NO_EXPIRY) {
-        return;
-      }
-      expiring++;
-      expiries.add(expiry, hash);
-    } else if (expiry == PackedRecord.NO_EXPIRY) {
-      expiring--;
-    } else if (expiry < before) {
-      expiries.add(expiry, hash);
+  private boolean defragmentAfter(long freed) {
+    boolean fragmented = records.arena.isFragmented();
+    if (fragmented) {
+      records.arena.defragment(
+          DEFRAGMENTED_A_BYTE * (int) Math.min(freed, Arena.MAX_LENGTH), onMove);
     }
-    trimExpiries();
+    return fragmented;
   }
 
-  /** Rebuilds the expiry index when it has too many outdated entries. */
-  private void trimExpiries() {
-    if (expiries.size() <= 2 * expiring + STALE_ALLOWED) {
-      return;
-    }
-    for (long hash : expiries.takeHashes()) {
-      long token = locateExpiring(hash);
-      if (token >= 0) {
-        expiries.add(expiryAt(token), hash);
-      }
-    }
+  private void moved(int from, int to) {
+    table.replace(records.hash(to), from, to);
+    indexExpiry(from, to);
+    protectedKeys.remove(from);
+    protectedKeys.add(to);
+    beforeChange(to); // the snapshot may have passed the new address
   }
 
-  private long expiryAt(long token) {
-    return PackedRecord.expiry(RecordTable.recordOf(table.at(token)));
+  /** Whether {@link #compactSome} has work to do. May be asked without the lock. */
+  public boolean needsCompaction() {
+    return table.isResizing() || records.arena.isFragmented();
   }
 
-  private void expire(long token) {
-    byte[] r = RecordTable.recordOf(remove(token));
-    listener.expired(database, PackedRecord.key(r));
+  /** Continues a resize of the table and the defragmentation, for about a microsecond. */
+  public void compactSome() {
+    table.resizeSome();
+    records.arena.defragment(DEFRAGMENTED_A_STEP, onMove);
+  }
+
+  // ---- expiry
+
+  private void expire(int address) {
+    byte[] key = key(address);
+    remove(address);
+    listener.expired(database, key);
+  }
+
+  /** A copy of a key's name. */
+  byte[] key(int address) {
+    return records.key(address, new Slice()).toBytes();
   }
 
   /**
@@ -432,25 +441,22 @@ public final class DatabaseShard {
   }
 
   private void expireFirst(long now) {
-    long hash = expiries.firstHash();
-    expiries.removeFirst();
-    long token = table.locate(hash, StoredObjects.dueBy(now));
-    if (token >= 0) {
-      expire(token);
-    }
-    long waiting = locateExpiring(hash);
-    if (waiting >= 0) {
-      expiries.add(expiryAt(waiting), hash);
+    int address = expiries.address(0);
+    if (records.isExpired(address, now)) {
+      expire(address);
+    } else {
+      expiries.update(address); // its expiry was extended
     }
   }
 
   private int expireFirstElements(long now, int max) {
     long hash = elementExpiries.firstHash();
-    long token = elementExpiries.takeFirst();
-    if (token < 0) {
+    int address = elementExpiries.takeFirst();
+    if (address < 0) {
       return 1;
     }
-    return Math.max(1, expireElements(token, hash, (v, gone) -> v.expireElements(now, max, gone)));
+    return Math.max(
+        1, expireElements(address, hash, (v, gone) -> v.expireElements(now, max, gone)));
   }
 
   /**
@@ -460,10 +466,10 @@ public final class DatabaseShard {
    * @return how many were deleted
    */
   public int expireElements(
-      long token, long hash, ToIntBiFunction<Value, Consumer<Slice>> removal) {
-    beforeChange(token);
-    KeyEntry entry = (KeyEntry) table.at(token);
-    byte[] key = PackedRecord.key(entry.record);
+      int address, long hash, ToIntBiFunction<Value, Consumer<Slice>> removal) {
+    beforeChange(address);
+    KeyEntry entry = Objects.requireNonNull(records.entry(address));
+    byte[] key = entry.key();
     ValueType<?> type = entry.value.type();
     Subkeys subkeys = listener.subkeys();
     int n =
@@ -477,7 +483,7 @@ public final class DatabaseShard {
     if (n > 0) {
       boolean emptied = entry.value.isEmpty();
       if (emptied) {
-        remove(token);
+        remove(address);
       }
       listener.elementsExpired(database, key, type, emptied, subkeys);
     }
@@ -500,99 +506,61 @@ public final class DatabaseShard {
   // ---- eviction
 
   /** Whether BLESS protects a key from eviction. */
-  public boolean isProtected(long token) {
-    return ProtectedKeys.isProtected(table.at(token));
+  public boolean isProtected(int address) {
+    return records.has(address, KeyRecords.PROTECTED);
   }
 
   /** Begins or ends the protection of a key from eviction. */
-  public void protect(long token, boolean on) {
-    beforeChange(token);
-    Object element = table.at(token);
-    unindex(element);
-    byte[] r = RecordTable.recordOf(element);
-    r[0] = (byte) (on ? r[0] | ProtectedKeys.FLAG : r[0] & ~ProtectedKeys.FLAG);
-    index(element);
+  public void protect(int address, boolean on) {
+    beforeChange(address);
+    protectedKeys.remove(address);
+    records.set(address, KeyRecords.PROTECTED, on);
+    protectedKeys.add(address);
   }
 
   /** The number of keys that may be evicted, or of those of them that have an expiry. */
   public int evictable(boolean expiringOnly) {
-    return (expiringOnly ? expiring : table.size())
+    return (expiringOnly ? expiries.size() : table.size())
         - queues.size(expiringOnly)
         - protectedKeys.saved(expiringOnly);
   }
 
+  private boolean isEvictable(int address) {
+    return !QueueIndex.isQueue(records.value(address)) && !isProtected(address);
+  }
+
   /** Evicts a key. */
-  public void evict(long token, long hash) {
-    listener.evicted(database, RecordTable.recordOf(remove(token)), hash);
+  public void evict(int address, long hash) {
+    evictedKey = records.key(address, view).moveTo(evictedKey);
+    remove(address);
+    listener.evicted(database, view, hash);
   }
 
   /**
-   * The token of the key with this hash; absent if it may not be evicted, or if it has no expiry
+   * The address of the key with this hash; absent if it may not be evicted, or if it has no expiry
    * and {@code expiringOnly}.
    */
-  public long locateEvictable(long hash, boolean expiringOnly) {
-    return table.locate(
-        hash, expiringOnly ? StoredObjects::isEvictableWithExpiry : StoredObjects::isEvictable);
-  }
-
-  private long locateExpiring(long hash) {
-    return table.locate(hash, StoredObjects::hasExpiry);
+  public int locateEvictable(long hash, boolean expiringOnly) {
+    int address = table.find(hash, evictable);
+    return address >= 0 && expiringOnly && !records.expires(address) ? KeyTable.ABSENT : address;
   }
 
   /**
-   * The token of the first {@linkplain #evictable evictable} key from a random place on, of all or
-   * of those that have an expiry. There must be one.
+   * The address of the first {@linkplain #evictable(boolean) evictable} key from a random place on,
+   * of all or of those that have an expiry. There must be one.
    */
-  public long randomToken(RandomGenerator random, boolean expiringOnly) {
-    if (!expiringOnly) {
-      int slot = table.randomSlot(random);
-      while (slot < 0 || !StoredObjects.isEvictable(table.at(table.tokenOfSlot(slot)))) {
-        slot = table.nextSlot(slot); // -1 behind the last one, which begins anew
-      }
-      return table.tokenOfSlot(slot);
-    }
-    int i = random.nextInt(expiries.size());
-    while (true) {
-      long token = locateEvictable(expiries.hash(i), true);
-      if (token >= 0) {
-        return token;
-      }
-      i = (i + 1) % expiries.size();
-    }
-  }
-
-  /** When the first of all evictable keys expires, or Long.MAX_VALUE; it may be due already. */
-  public long nearestExpiry() {
-    while (expiries.size() > 0) {
-      long time = expiries.firstTime();
-      long hash = expiries.firstHash();
-      long token = locateExpiring(hash);
-      long expiry = token < 0 ? PackedRecord.NO_EXPIRY : expiryAt(token);
-      if (expiry == time) {
-        nearest =
-            StoredObjects.isEvictable(table.at(token)) ? 0 : expiries.find(this::isEvictableAt);
-        return nearest < 0 ? Long.MAX_VALUE : expiries.time(nearest);
-      }
-      expiries.removeFirst();
-      if (expiry > time) {
-        expiries.add(expiry, hash); // its expiry was extended
+  public int randomEvictable(RandomGenerator random, boolean expiringOnly) {
+    int places = expiringOnly ? expiries.size() : table.slotCount();
+    for (int i = expiringOnly ? random.nextInt(places) : table.randomSlot(random); ; i++) {
+      int address = expiringOnly ? expiries.address(i % places) : table.addressAt(i % places);
+      if (address >= 0 && isEvictable(address)) {
+        return address;
       }
     }
-    return Long.MAX_VALUE;
   }
 
-  private boolean isEvictableAt(long expiry, long hash) {
-    long token = locateEvictable(hash, true);
-    return token >= 0 && expiryAt(token) == expiry;
-  }
-
-  /** The hash of the key that {@link #nearestExpiry} has found. */
-  public long nearestHash() {
-    return expiries.hash(nearest);
-  }
-
-  /** The value of a key, by its token; null for a packed string. */
-  public @Nullable Value valueAt(long token) {
-    return table.at(token) instanceof KeyEntry e ? e.value : null;
+  /** The address of the evictable key that expires first, or {@link KeyTable#ABSENT}. */
+  public int nextToExpire() {
+    return expiries.findFirst(evictable);
   }
 }

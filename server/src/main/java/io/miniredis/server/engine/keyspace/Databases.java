@@ -4,9 +4,7 @@ import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
-import io.miniredis.server.value.string.StringValue;
 import io.miniredis.server.value.table.PackedRecord;
-import io.miniredis.server.value.table.RecordTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -68,16 +66,9 @@ public final class Databases {
    * false if the key does not exist or holds another type.
    */
   public boolean findString(int database, Slice key, long now, Slice into) {
-    Object element = element(database, key, now);
-    if (element instanceof byte[] r) {
-      PackedRecord.value(r, into);
-      return true;
-    }
-    if (element instanceof KeyEntry e && e.value instanceof StringValue s) {
-      s.view(into);
-      return true;
-    }
-    return false;
+    DatabaseShard k = shardOf(database, key);
+    int address = locate(k, database, key, now);
+    return address >= 0 && k.records.string(address, into) != null;
   }
 
   /**
@@ -85,21 +76,21 @@ public final class Databases {
    * exist or holds another type.
    */
   public <T extends Value> @Nullable T find(int database, Slice key, long now, ValueType<T> type) {
-    return element(database, key, now) instanceof KeyEntry e
-            && type.valueClass() == e.value.getClass()
-        ? type.valueClass().cast(e.value)
-        : null;
+    DatabaseShard k = shardOf(database, key);
+    Value value = k.records.value(locate(k, database, key, now));
+    return type.valueClass().isInstance(value) ? type.valueClass().cast(value) : null;
   }
 
-  private @Nullable Object element(int database, Slice key, long now) {
-    long hash = Hashing.hash(key);
-    DatabaseShard k = shards[Shard.index(hash, shards.length - 1)].databaseIfAny(database);
-    long token = k == null ? -1 : k.locate(key.array(), key.offset(), key.length(), hash, now);
-    if (k == null || token < 0) {
+  private DatabaseShard shardOf(int database, Slice key) {
+    return shards[Shard.index(Hashing.hash(key), shards.length - 1)].database(database);
+  }
+
+  private int locate(DatabaseShard k, int database, Slice key, long now) {
+    int address = k.locate(key.array(), key.offset(), key.length(), Hashing.hash(key), now, true);
+    if (address < 0) {
       listener.missed(database, key);
-      return null;
     }
-    return k.table.at(token);
+    return address;
   }
 
   /** The number of keys, including expired ones that are not deleted yet. */
@@ -167,6 +158,11 @@ public final class Databases {
     return sumOfAll(DatabaseShard::entryBytes);
   }
 
+  /** Bytes of the arenas that no key uses, in all databases. */
+  public long gapBytes() {
+    return sumOfAll(k -> k.records.arena.gaps());
+  }
+
   /** Bytes of heap of the tables of a database, without the keys and values in them. */
   public long tableBytes(int database) {
     return sum(database, k -> k.table.heapBytes());
@@ -224,7 +220,7 @@ public final class Databases {
     for (Shard shard : shards) {
       DatabaseShard k = shard.databaseIfAny(database);
       if (k != null) {
-        k.table.forEach(o -> show(o, now, key, visitor));
+        k.records.forEach(address -> show(k.records, address, now, key, visitor));
       }
     }
   }
@@ -236,17 +232,19 @@ public final class Databases {
     for (Shard shard : shards) {
       DatabaseShard k = shard.databaseIfAny(database);
       if (k != null) {
-        k.table.forEach(o -> show(o, now, key, text, visitor));
+        k.records.forEach(address -> show(k.records, address, now, key, text, visitor));
       }
     }
   }
 
-  private static void show(Object element, long now, Slice key, Slice text, ValueVisitor visitor) {
-    byte[] r = RecordTable.recordOf(element);
-    if (!isExpired(r, now)) {
-      Value value = element instanceof KeyEntry e ? e.value : null;
+  private static void show(
+      KeyRecords records, int address, long now, Slice key, Slice text, ValueVisitor visitor) {
+    if (!records.isExpired(address, now)) {
       visitor.visit(
-          PackedRecord.key(r, key), PackedRecord.expiry(r), value, PackedRecord.value(r, text));
+          records.key(address, key),
+          records.expiry(address),
+          records.value(address),
+          records.packedString(address, text));
     }
   }
 
@@ -260,7 +258,7 @@ public final class Databases {
     }
     int access = (int) (now / 1000);
     k.putString(
-        RecordTable.ABSENT,
+        KeyTable.ABSENT,
         Slice.of(key),
         hash,
         value,
@@ -286,7 +284,7 @@ public final class Databases {
     DatabaseShard k = shards[shard].databaseIfAny(database);
     if (k != null) {
       Slice key = new Slice();
-      inner = k.table.scan(inner, o -> show(o, now, key, visitor));
+      inner = k.table.scan(inner, address -> show(k.records, address, now, key, visitor));
     } else {
       inner = 0;
     }
@@ -327,23 +325,23 @@ public final class Databases {
       if (size == 0) {
         return null;
       }
-      byte[] r = RecordTable.recordOf(randomElement(database, random.nextLong(size), random));
-      if (!isExpired(r, now)) {
-        return PackedRecord.key(r);
+      DatabaseShard k = shardOfKeyNumber(database, random.nextLong(size));
+      int address = k.table.addressAt(k.table.randomSlot(random));
+      if (!k.records.isExpired(address, now)) {
+        return k.key(address);
       }
     }
     return firstKey(database, now);
   }
 
-  private Object randomElement(int database, long index, RandomGenerator random) {
+  private DatabaseShard shardOfKeyNumber(int database, long index) {
     long left = index;
     for (Shard shard : shards) {
       DatabaseShard k = shard.databaseIfAny(database);
       if (k != null) {
         left -= k.size();
-        Object o = left < 0 ? k.table.random(random) : null;
-        if (o != null) {
-          return o;
+        if (left < 0) {
+          return k;
         }
       }
     }
@@ -364,16 +362,10 @@ public final class Databases {
     return found[0];
   }
 
-  private static void show(Object element, long now, Slice key, KeyVisitor visitor) {
-    byte[] r = RecordTable.recordOf(element);
-    if (!isExpired(r, now)) {
-      String type = element instanceof KeyEntry e ? e.value.type().name() : StringValue.TYPE.name();
-      visitor.visit(PackedRecord.key(r, key), type);
+  private static void show(
+      KeyRecords records, int address, long now, Slice key, KeyVisitor visitor) {
+    if (!records.isExpired(address, now)) {
+      visitor.visit(records.key(address, key), records.type(address));
     }
-  }
-
-  private static boolean isExpired(byte[] r, long now) {
-    long expiry = PackedRecord.expiry(r);
-    return expiry != PackedRecord.NO_EXPIRY && expiry <= now;
   }
 }

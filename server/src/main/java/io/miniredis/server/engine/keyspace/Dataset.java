@@ -4,7 +4,6 @@ import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
-import io.miniredis.server.value.table.RecordTable;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -97,8 +96,8 @@ public final class Dataset {
       for (Shard shard : shards.array()) {
         shard.lock();
         try {
-          RecordTable table = shard.database(database).table;
-          if (table.size() == 0 && each > table.capacity()) {
+          KeyTable table = shard.database(database).table;
+          if (table.size() == 0 && each > table.slotCount()) {
             table.clear(each);
           }
         } finally {
@@ -114,9 +113,9 @@ public final class Dataset {
       shard.lock();
       try {
         DatabaseShard k = shard.database(database);
-        long token = k.table.locate(key.array(), key.offset(), key.length(), hash);
-        if (token >= 0) {
-          k.remove(token);
+        int address = k.table.find(key.array(), key.offset(), key.length(), hash);
+        if (address >= 0) {
+          k.remove(address);
         }
       } finally {
         shard.unlock();
@@ -130,9 +129,9 @@ public final class Dataset {
       shard.lock();
       try {
         DatabaseShard k = shard.database(database);
-        long token = k.table.locate(key.array(), key.offset(), key.length(), hash);
-        if (token >= 0) {
-          k.protect(token, true);
+        int address = k.table.find(key.array(), key.offset(), key.length(), hash);
+        if (address >= 0) {
+          k.protect(address, true);
         }
       } finally {
         shard.unlock();
@@ -159,14 +158,13 @@ public final class Dataset {
       shard.lock();
       try {
         DatabaseShard k = shard.database(database);
-        if (k.table.locate(key.array(), key.offset(), key.length(), hash) >= 0) {
+        if (k.table.find(key.array(), key.offset(), key.length(), hash) >= 0) {
           return false;
         }
-        k.beforeChange(key.array(), key.offset(), key.length(), hash, RecordTable.ABSENT);
         int bits = access.bitsFor(idleSeconds, frequency);
         if (value == null) {
           k.putString(
-              RecordTable.ABSENT,
+              KeyTable.ABSENT,
               key,
               hash,
               text.array(),
@@ -176,7 +174,7 @@ public final class Dataset {
               0,
               bits);
         } else {
-          k.putValue(RecordTable.ABSENT, key, hash, value, expiry, bits);
+          k.putValue(KeyTable.ABSENT, key, hash, value, expiry, bits);
         }
         return true;
       } finally {

@@ -1,16 +1,10 @@
 package io.miniredis.server.engine.keyspace;
 
 import java.util.Arrays;
-import java.util.Comparator;
-import java.util.PriorityQueue;
 
 /**
- * The keys that expire next: a binary heap of (time, hash of the key) in one array of longs.
- *
- * <p>It holds hashes instead of keys, and may be outdated: every key with an expiry has an entry at
- * or before that time, and an entry may remain after its key is gone. So extending an expiry, the
- * common case (sessions), changes nothing here: when the old time comes, the key is not due, and
- * gets a new entry. The owner rebuilds the index when too many entries are outdated.
+ * The entries of a {@link ValueTimerIndex}: a binary heap of (time, hash of the key) in one array
+ * of longs.
  */
 public final class ExpiryIndex {
   private long[] heap = new long[0];
@@ -68,41 +62,6 @@ public final class ExpiryIndex {
     if (size > 0) {
       put(i, time, hash);
     }
-  }
-
-  /** A condition for an entry. */
-  interface EntryTest {
-    boolean test(long time, long hash);
-  }
-
-  /** Returns the earliest entry that passes a test, or -1. */
-  int find(EntryTest test) {
-    PriorityQueue<Integer> next = new PriorityQueue<>(Comparator.comparingLong(this::time));
-    for (int i = 0; i < size; i = next.isEmpty() ? size : next.remove()) {
-      if (test.test(heap[2 * i], heap[2 * i + 1])) {
-        return i;
-      }
-      for (int child = 2 * i + 1; child <= 2 * i + 2 && child < size; child++) {
-        next.add(child);
-      }
-    }
-    return -1;
-  }
-
-  long time(int entry) {
-    return heap[2 * entry];
-  }
-
-  /** The mean of all times, from at most so many samples; 0 if there is none. */
-  double meanTime(int samples) {
-    int step = Math.max(1, size / samples);
-    double sum = 0;
-    int n = 0;
-    for (int i = 0; i < size; i += step) {
-      sum += heap[2 * i];
-      n++;
-    }
-    return n == 0 ? 0 : sum / n;
   }
 
   /** The hash of an entry: 0 is the first, the others are in no order. */

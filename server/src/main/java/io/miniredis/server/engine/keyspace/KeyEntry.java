@@ -1,16 +1,18 @@
 package io.miniredis.server.engine.keyspace;
 
 import io.miniredis.server.value.Value;
-import io.miniredis.server.value.table.RecordTable;
+import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.table.PackedRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A key whose value is more than a packed string. Its record holds flags, access bits, expiry and
  * key.
  */
-public final class KeyEntry extends RecordTable.Holder {
-  private static final long OBJECT_BYTES = 48;
+public final class KeyEntry {
+  private static final long OBJECT_BYTES = 56; // with its handle
 
+  final byte[] record;
   public final Value value; // final: it is read without the lock, too (Prefetcher)
 
   /** Bytes of heap counted for this entry when it last changed. */
@@ -26,13 +28,16 @@ public final class KeyEntry extends RecordTable.Holder {
   long linkedHash;
 
   KeyEntry(byte[] record, Value value) {
-    super(record);
+    this.record = record;
     this.value = value;
   }
 
   public long heapBytes() {
-    return OBJECT_BYTES
-        + io.miniredis.server.value.table.PackedRecord.heapBytes(record)
-        + value.bytes();
+    return OBJECT_BYTES + PackedRecord.heapBytes(record) + value.bytes();
+  }
+
+  /** A copy of the key's name. */
+  public byte[] key() {
+    return KeyRecords.key(record, 0, new Slice()).toBytes();
   }
 }

@@ -20,10 +20,10 @@ public interface KeyspaceListener {
   /**
    * A key was evicted.
    *
-   * @param record of it, with its name
+   * @param key its name, valid during the call
    * @param hash of its name
    */
-  void evicted(int database, byte[] record, long hash);
+  void evicted(int database, Slice key, long hash);
 
   /** A lookup has missed. */
   void missed(int database, Slice key);

@@ -20,6 +20,7 @@ public final class Prefetcher {
   public static final long NONE = 0;
 
   private final Shards shards;
+  private final @Nullable KeyTable[] keyTables = new KeyTable[MAX];
   private final @Nullable RecordTable[] tables = new RecordTable[MAX];
 
   @SuppressWarnings("UnusedVariable") // written only: it keeps the reads from being left out
@@ -35,29 +36,37 @@ public final class Prefetcher {
    * @param count how many keys, at most {@link #MAX}
    */
   public void touch(int database, long[] keys, long[] elements, int count) {
+    int sum = 0;
     for (int i = 0; i < count; i++) {
       DatabaseShard k = shards.of(keys[i]).databaseIfAny(database);
-      tables[i] = k == null ? null : k.table;
+      keyTables[i] = k == null ? null : k.table;
     }
-    touchAll(keys, count);
+    for (int i = 0; i < count; i++) {
+      KeyTable table = keyTables[i];
+      sum += table == null ? 0 : table.touchGroup(keys[i]);
+    }
     boolean any = false;
     for (int i = 0; i < count; i++) {
-      RecordTable keyspace = tables[i];
-      tables[i] = null;
-      if (elements[i] != NONE
-          && keyspace != null
-          && keyspace.likely(keys[i]) instanceof KeyEntry e) {
+      KeyTable table = keyTables[i];
+      keyTables[i] = null;
+      if (table == null) {
+        continue;
+      }
+      if (elements[i] == NONE) {
+        sum += table.touchRecord(keys[i]);
+      } else if (table.likelyEntry(keys[i]) instanceof KeyEntry e) {
         tables[i] = e.value.elementTable();
         any = true;
       }
     }
+    touched = sum;
     if (any) {
-      touchAll(elements, count);
+      touchElements(elements, count);
       Arrays.fill(tables, 0, count, null); // a value may be deleted now: do not keep it alive
     }
   }
 
-  private void touchAll(long[] hashes, int count) {
+  private void touchElements(long[] hashes, int count) {
     int sum = 0;
     for (int i = 0; i < count; i++) {
       RecordTable table = tables[i];

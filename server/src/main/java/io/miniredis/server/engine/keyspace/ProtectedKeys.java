@@ -1,49 +1,41 @@
 package io.miniredis.server.engine.keyspace;
 
-import io.miniredis.server.value.table.PackedRecord;
-import io.miniredis.server.value.table.RecordTable;
+import io.miniredis.server.value.bytes.Slice;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/**
- * The keys of a database in one shard that BLESS protects from eviction. It holds the elements of
- * the table, so an element must be removed before it is replaced or gets another expiry, and added
- * afterwards.
- */
+/** The keys of a database in one shard that BLESS protects from eviction. */
 final class ProtectedKeys {
-  /** The flag in the record of a protected key. */
-  static final int FLAG = PackedRecord.FIRST_OWN_FLAG << 1;
+  private static final long ENTRY_BYTES = 64;
 
-  private static final long ENTRY_BYTES = 48;
-
-  private final Set<Object> elements = new HashSet<>(); // arrays and entries equal only themselves
+  private final KeyRecords records;
+  private final Set<Integer> addresses = new HashSet<>();
   private int evictable; // without queues, which are never evicted
   private int expiring;
 
-  static boolean isProtected(Object element) {
-    return (RecordTable.recordOf(element)[0] & FLAG) != 0;
+  ProtectedKeys(KeyRecords records) {
+    this.records = records;
   }
 
-  /** Adds an element of the table if it is protected. */
-  void add(Object element) {
-    if (isProtected(element) && elements.add(element)) {
-      count(element, 1);
+  /** Adds a key if it is protected. */
+  void add(int address) {
+    if (records.has(address, KeyRecords.PROTECTED) && addresses.add(address)) {
+      count(address, 1);
     }
   }
 
-  /** Removes an element, whose expiry and protection must be those of its addition. */
-  void remove(Object element) {
-    if (isProtected(element) && elements.remove(element)) {
-      count(element, -1);
+  /** Removes a key, before it loses its protection or its address. */
+  void remove(int address) {
+    if (records.has(address, KeyRecords.PROTECTED) && addresses.remove(address)) {
+      count(address, -1);
     }
   }
 
-  private void count(Object element, int difference) {
-    if (!QueueIndex.isQueue(element)) {
+  private void count(int address, int difference) {
+    if (!QueueIndex.isQueue(records.value(address))) {
       evictable += difference;
-      expiring +=
-          (RecordTable.recordOf(element)[0] & PackedRecord.HAS_EXPIRY) != 0 ? difference : 0;
+      expiring += records.expires(address) ? difference : 0;
     }
   }
 
@@ -53,26 +45,24 @@ final class ProtectedKeys {
   }
 
   int size() {
-    return elements.size();
+    return addresses.size();
   }
 
   /** Adds the names of the keys that have not expired. */
   void readNames(long now, List<byte[]> into) {
-    for (Object element : elements) {
-      byte[] r = RecordTable.recordOf(element);
-      long expiry = PackedRecord.expiry(r);
-      if (expiry == PackedRecord.NO_EXPIRY || expiry > now) {
-        into.add(PackedRecord.key(r));
+    for (int address : addresses) {
+      if (!records.isExpired(address, now)) {
+        into.add(records.key(address, new Slice()).toBytes());
       }
     }
   }
 
   long heapBytes() {
-    return elements.size() * ENTRY_BYTES;
+    return addresses.size() * ENTRY_BYTES;
   }
 
   void clear() {
-    elements.clear();
+    addresses.clear();
     evictable = 0;
     expiring = 0;
   }

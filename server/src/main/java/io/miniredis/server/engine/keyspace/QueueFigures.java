@@ -3,7 +3,6 @@ package io.miniredis.server.engine.keyspace;
 import io.miniredis.server.value.queue.JobState;
 import io.miniredis.server.value.queue.QueueStats;
 import io.miniredis.server.value.queue.QueueValue;
-import io.miniredis.server.value.table.PackedRecord;
 
 /**
  * The figures of a queue for monitoring: jobs by state, and counters since its creation.
@@ -28,7 +27,7 @@ public record QueueFigures(
     QueueStats totals = queue.totals();
     return new QueueFigures(
         database,
-        PackedRecord.key(entry.record),
+        entry.key(),
         queue.count(JobState.READY),
         Math.max(0, now - queue.readySince()),
         queue.count(JobState.DELAYED),

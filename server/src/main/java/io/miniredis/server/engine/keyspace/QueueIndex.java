@@ -1,7 +1,7 @@
 package io.miniredis.server.engine.keyspace;
 
+import io.miniredis.server.value.Value;
 import io.miniredis.server.value.queue.QueueValue;
-import io.miniredis.server.value.table.PackedRecord;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -16,32 +16,26 @@ final class QueueIndex {
   private int expiring;
   private long lastId; // the highest of any queue that was removed
 
-  static boolean isQueue(@Nullable Object element) {
-    return element instanceof KeyEntry entry && entry.value instanceof QueueValue;
+  static boolean isQueue(@Nullable Value value) {
+    return value instanceof QueueValue;
   }
 
   /**
-   * Adds an element of the table if it is a queue. Its automatic ids continue behind those of
-   * removed queues: a late worker of one of these must not end a new job.
+   * Adds a key if it is a queue. Its automatic ids continue behind those of removed queues: a late
+   * worker of one of these must not end a new job.
    */
-  void add(Object element) {
-    if (isQueue(element) && queues.add((KeyEntry) element)) {
-      expiring += expires(element) ? 1 : 0;
-      QueueValue queue = (QueueValue) ((KeyEntry) element).value;
+  void add(KeyEntry entry, boolean expires) {
+    if (entry.value instanceof QueueValue queue && queues.add(entry)) {
+      expiring += expires ? 1 : 0;
       queue.lastId(Math.max(lastId, queue.lastId()));
     }
   }
 
-  /** Removes an element, whose expiry must be that of its addition. */
-  void remove(Object element) {
-    if (isQueue(element) && queues.remove((KeyEntry) element)) {
-      expiring -= expires(element) ? 1 : 0;
-      lastId = Math.max(lastId, ((QueueValue) ((KeyEntry) element).value).lastId());
+  void remove(KeyEntry entry, boolean expires) {
+    if (entry.value instanceof QueueValue queue && queues.remove(entry)) {
+      expiring -= expires ? 1 : 0;
+      lastId = Math.max(lastId, queue.lastId());
     }
-  }
-
-  private static boolean expires(Object element) {
-    return PackedRecord.expiry(((KeyEntry) element).record) != PackedRecord.NO_EXPIRY;
   }
 
   /** The number of queues, or of those that have an expiry. */

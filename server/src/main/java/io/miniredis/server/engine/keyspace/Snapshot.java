@@ -90,7 +90,7 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
   }
 
   private static final long STEP_BYTES = 16 * 1024;
-  private static final int STEPS = 64;
+  private static final int STEP_KEYS = 512;
   private static final long CROWDED = 1 << 20;
 
   private final Shards shards;
@@ -126,7 +126,7 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
         }
       }
     }
-    parts.forEach(part -> part.databaseShard().follow(part)); // when nothing can fail any more
+    parts.forEach(SnapshotShard::begin); // when nothing can fail any more
   }
 
   /** The number of keys that a database had when the snapshot began. */
@@ -170,7 +170,7 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
         part.shard().yieldLock();
         part.shard().lock();
         try {
-          part.advance(walked, STEP_BYTES, STEPS);
+          part.advance(walked, STEP_BYTES, STEP_KEYS);
           complete = part.isComplete();
           early = part.takeEarly();
         } finally {
@@ -297,11 +297,14 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
   @Override
   public void close() {
     for (SnapshotShard part : parts) {
-      part.shard().lock();
-      try {
-        part.databaseShard().follow(null);
-      } finally {
-        part.shard().unlock();
+      for (boolean ended = false; !ended; ) {
+        part.shard().yieldLock();
+        part.shard().lock();
+        try {
+          ended = part.skip(STEP_KEYS);
+        } finally {
+          part.shard().unlock();
+        }
       }
       for (Large large = next(part); large != null; large = next(part)) {
         end(part, large);

@@ -2,9 +2,6 @@ package io.miniredis.server.engine.keyspace;
 
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Slice;
-import io.miniredis.server.value.table.PackedRecord;
-import io.miniredis.server.value.table.RecordTable;
-import io.miniredis.server.value.table.TableSnapshotIterator;
 import java.util.ArrayDeque;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * One database's keys in one shard, as they were when a snapshot began. The shard is locked for
  * every call: for the steps of the iteration over the keys, and for saving a key early because it
  * is about to change.
+ *
+ * <p>A mark in each record shows whether the snapshot is done with it: it is saved, or it is newer
+ * than the snapshot.
  */
 final class SnapshotShard {
   private final Shard shard;
@@ -21,13 +21,15 @@ final class SnapshotShard {
   private final DatabaseShard databaseShard;
   private final LruLfuClock access;
   private final Supplier<? extends Snapshot.Images> supplier;
-  private final TableSnapshotIterator walk;
+  private final KeyRecords records;
+  private final KeyRecords.Cursor cursor;
   private final Slice key = new Slice();
   private final Slice text = new Slice();
-  private Snapshot.@Nullable Images walked; // filled by the steps of the iteration
   private Snapshot.@Nullable Images early; // saved before the iteration reached them
   private final ArrayDeque<Snapshot.Large> large = new ArrayDeque<>(); // begun, and not written yet
   private volatile boolean hasLarge;
+  private boolean complete;
+  private boolean broken;
 
   SnapshotShard(
       Shard shard,
@@ -42,7 +44,14 @@ final class SnapshotShard {
     this.databaseShard = databaseShard;
     this.access = access;
     this.supplier = supplier;
-    walk = new TableSnapshotIterator(databaseShard.table, this::takeDown);
+    records = databaseShard.records;
+    cursor = records.new Cursor();
+  }
+
+  /** Begins the snapshot. From now on keys are saved before they change. */
+  void begin() {
+    records.unmarkAll();
+    databaseShard.follow(this);
   }
 
   Shard shard() {
@@ -58,13 +67,9 @@ final class SnapshotShard {
     return database;
   }
 
-  DatabaseShard databaseShard() {
-    return databaseShard;
-  }
-
   /** Whether the iteration is complete. */
   boolean isComplete() {
-    return walk.isComplete();
+    return complete;
   }
 
   /** Bytes of keys that were saved early; may be asked without the lock. */
@@ -95,30 +100,46 @@ final class SnapshotShard {
   /**
    * Continues the iteration until there are about so many bytes, a large value, or no more keys.
    */
-  void advance(Snapshot.Images into, long bytes, int steps) {
-    walked = into;
-    try {
-      boolean complete = false;
-      for (int i = 0; i < steps && !complete && !hasLarge && into.size() < bytes; i++) {
-        complete = walk.advance(1);
+  void advance(Snapshot.Images into, long bytes, int keys) {
+    if (broken) {
+      throw new IllegalStateException("a key could not be copied before its change");
+    }
+    for (int i = 0; i < keys && !complete && !hasLarge && into.size() < bytes; i++) {
+      int address = cursor.next();
+      complete = address < 0;
+      if (!complete && records.mark(address)) {
+        save(address, into);
       }
-    } finally {
-      walked = null;
     }
   }
 
   /**
-   * Saves a key early. To be called before it is created, changed or deleted.
+   * Takes a step to the end of the snapshot, without saving: the next one needs all keys marked.
    *
-   * @param token of the key, or less than 0 if it does not exist
+   * @return whether it has ended
    */
-  void beforeChange(byte[] a, int offset, int length, long hash, long token) {
-    walk.beforeChange(a, offset, length, hash, token < 0 ? null : databaseShard.table.at(token));
+  boolean skip(int keys) {
+    for (int i = 0; i < keys && !complete; i++) {
+      int address = cursor.next();
+      complete = address < 0;
+      if (!complete) {
+        records.mark(address);
+      }
+    }
+    if (complete) {
+      databaseShard.follow(null);
+    }
+    return complete;
   }
 
-  /** Saves a key that exists early. */
-  void beforeChange(long token) {
-    walk.beforeChange(databaseShard.table.at(token));
+  /** Saves a key early, unless the snapshot is done with it. */
+  void save(int address) {
+    if (!records.mark(address) || broken) {
+      return;
+    }
+    broken = true; // stays if there is no memory for the copy
+    save(address, early());
+    broken = false;
   }
 
   private Snapshot.Images early() {
@@ -130,18 +151,17 @@ final class SnapshotShard {
     return images;
   }
 
-  private void takeDown(Object element) {
-    Snapshot.Images into = walked == null ? early() : walked;
-    byte[] r = RecordTable.recordOf(element);
+  private void save(int address, Snapshot.Images into) {
     boolean counts = access.frequencies();
-    Value value = element instanceof KeyEntry e ? e.value : null;
-    Slice string = value == null ? PackedRecord.value(r, text) : text;
-    long idle = counts ? -1 : access.idleSeconds(PackedRecord.access(r));
-    int frequency = counts ? access.frequency(PackedRecord.access(r)) : -1;
-    PackedRecord.key(r, key);
-    Snapshot.Large begun = into.begin(key, value, string, PackedRecord.expiry(r), idle, frequency);
+    Value value = records.value(address);
+    long expiry = records.expiry(address);
+    long idle = counts ? -1 : access.idleSeconds(records.access(address));
+    int frequency = counts ? access.frequency(records.access(address)) : -1;
+    records.key(address, key);
+    records.packedString(address, text);
+    Snapshot.Large begun = into.begin(key, value, text, expiry, idle, frequency);
     if (begun == null) {
-      into.add(key, value, string, PackedRecord.expiry(r), idle, frequency);
+      into.add(key, value, text, expiry, idle, frequency);
     } else {
       large.add(begun);
       hasLarge = true;

@@ -2,7 +2,7 @@ package io.miniredis.server.engine.keyspace;
 
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.set.SetValue;
-import io.miniredis.server.value.table.RecordTable;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -15,7 +15,8 @@ import java.util.function.ToLongFunction;
 public final class ValueTimerIndex {
   private static final int STALE_ALLOWED = 64;
 
-  private final RecordTable table;
+  private final KeyTable table;
+  private final KeyRecords records;
   private final ToLongFunction<Value> next;
   public final ExpiryIndex index = new ExpiryIndex();
   private int count;
@@ -24,8 +25,9 @@ public final class ValueTimerIndex {
   /**
    * @param next returns a value's time, Long.MAX_VALUE for never
    */
-  ValueTimerIndex(RecordTable table, ToLongFunction<Value> next) {
+  ValueTimerIndex(KeyTable table, KeyRecords records, ToLongFunction<Value> next) {
     this.table = table;
+    this.records = records;
     this.next = next;
   }
 
@@ -83,10 +85,8 @@ public final class ValueTimerIndex {
 
   private void rebuild() {
     for (long hash : index.takeHashes()) {
-      long token =
-          table.locate(hash, o -> o instanceof KeyEntry e && (e.times == this || e.times == null));
-      if (token >= 0) {
-        KeyEntry e = (KeyEntry) table.at(token);
+      KeyEntry e = records.entry(find(hash, entry -> entry.times == this || entry.times == null));
+      if (e != null) {
         e.filedFor = next.applyAsLong(e.value); // never, if it has no time now: it left the index
         if (e.times == this) {
           index.add(e.filedFor, hash);
@@ -107,17 +107,23 @@ public final class ValueTimerIndex {
   /**
    * Removes the earliest time; the caller schedules its value again.
    *
-   * @return the token of its key, or less than 0 if that has another time by now
+   * @return the address of its key, or less than 0 if that has another time by now
    */
-  long takeFirst() {
+  int takeFirst() {
     long time = index.firstTime();
     long hash = index.firstHash();
     index.removeFirst();
-    long token = table.locate(hash, o -> o instanceof KeyEntry e && e.filedFor == time);
-    if (token >= 0) {
-      ((KeyEntry) table.at(token)).filedFor = Long.MAX_VALUE;
+    int address = find(hash, entry -> entry.filedFor == time);
+    KeyEntry entry = records.entry(address);
+    if (entry != null) {
+      entry.filedFor = Long.MAX_VALUE;
     }
-    return token;
+    return address;
+  }
+
+  private int find(long hash, Predicate<KeyEntry> test) {
+    return table.find(
+        hash, address -> records.entry(address) instanceof KeyEntry e && test.test(e));
   }
 
   void clear() {

@@ -6,12 +6,10 @@ import io.miniredis.server.config.type.MaxmemoryPolicy;
 import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.server.engine.keyspace.DatabaseShard;
 import io.miniredis.server.engine.keyspace.Databases;
+import io.miniredis.server.engine.keyspace.KeyTable;
 import io.miniredis.server.engine.keyspace.LruLfuClock;
 import io.miniredis.server.engine.keyspace.Shard;
 import io.miniredis.server.engine.keyspace.Shards;
-import io.miniredis.server.value.bytes.Hashing;
-import io.miniredis.server.value.table.PackedRecord;
-import io.miniredis.server.value.table.RecordTable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongConsumer;
 
@@ -116,8 +114,8 @@ public final class EvictionSampler {
     try {
       DatabaseShard k = shard.databaseIfAny(database);
       if (k != null && k.evictable(expiring) > 0) {
-        byte[] r = RecordTable.recordOf(k.table.at(randomToken(k, expiring)));
-        pool.offer(score(r), hash(r), database);
+        int address = randomEvictable(k, expiring);
+        pool.offer(score(k, address), k.records.hash(address), database);
       }
     } finally {
       shard.unlock();
@@ -125,8 +123,8 @@ public final class EvictionSampler {
   }
 
   /** The score of a record: the greatest is evicted first. */
-  private long score(byte[] r) {
-    int bits = PackedRecord.access(r);
+  private long score(DatabaseShard k, int address) {
+    int bits = k.records.access(address);
     return access.frequencies() ? -access.frequency(bits) : access.idleSeconds(bits);
   }
 
@@ -138,11 +136,11 @@ public final class EvictionSampler {
     }
     try {
       DatabaseShard k = shard.databaseIfAny(database);
-      long token = k == null ? RecordTable.ABSENT : k.locateEvictable(hash, expiring);
-      if (k == null || token < 0 || score(RecordTable.recordOf(k.table.at(token))) < score) {
+      int address = k == null ? KeyTable.ABSENT : k.locateEvictable(hash, expiring);
+      if (k == null || address < 0 || score(k, address) < score) {
         return false;
       }
-      k.evict(token, hash);
+      k.evict(address, hash);
       return true;
     } finally {
       release(hash);
@@ -165,10 +163,10 @@ public final class EvictionSampler {
         try {
           for (int database = 0; database < used; database++) {
             DatabaseShard k = shard.databaseIfAny(database);
-            long time = k == null ? Long.MAX_VALUE : k.nearestExpiry();
-            if (k != null && time < nearest) {
-              nearest = time;
-              hash = k.nearestHash();
+            int address = k == null ? KeyTable.ABSENT : k.nextToExpire();
+            if (k != null && address >= 0 && k.records.expiry(address) < nearest) {
+              nearest = k.records.expiry(address);
+              hash = k.records.hash(address);
               of = database;
             }
           }
@@ -192,11 +190,11 @@ public final class EvictionSampler {
     }
     try {
       DatabaseShard k = shard.databaseIfAny(database);
-      long token = k == null ? RecordTable.ABSENT : k.locateEvictable(hash, true);
-      if (k == null || token < 0) {
+      int address = k == null ? KeyTable.ABSENT : k.locateEvictable(hash, true);
+      if (k == null || address < 0) {
         return false;
       }
-      k.evict(token, hash);
+      k.evict(address, hash);
       return true;
     } finally {
       release(hash);
@@ -234,8 +232,8 @@ public final class EvictionSampler {
       if (k == null || k.evictable(expiring) == 0) {
         return false;
       }
-      long token = randomToken(k, expiring);
-      k.evict(token, hash(RecordTable.recordOf(k.table.at(token))));
+      int address = randomEvictable(k, expiring);
+      k.evict(address, k.records.hash(address));
       return true;
     } finally {
       unlock.accept(1L << index);
@@ -270,12 +268,8 @@ public final class EvictionSampler {
     return last;
   }
 
-  private static long randomToken(DatabaseShard k, boolean expiring) {
-    return k.randomToken(ThreadLocalRandom.current(), expiring);
-  }
-
-  private static long hash(byte[] r) {
-    return Hashing.hash(r, PackedRecord.keyOffset(r), PackedRecord.keyLength(r));
+  private static int randomEvictable(DatabaseShard k, boolean expiring) {
+    return k.randomEvictable(ThreadLocalRandom.current(), expiring);
   }
 
   /** Unlocks the shard of a hash, and serves clients that the deletion of a key wakes. */

@@ -67,12 +67,7 @@ public class QueueJob extends QueueNode {
   static byte[] record(Slice id, Slice payload, long millis) {
     byte[] record =
         PackedRecord.create(
-            0,
-            PackedRecord.NO_EXPIRY,
-            id.array(),
-            id.offset(),
-            id.length(),
-            HEAD + payload.length());
+            PackedRecord.NO_EXPIRY, id.array(), id.offset(), id.length(), HEAD + payload.length());
     LONG_LE.set(record, PackedRecord.valueOffset(record), millis);
     payload.copyTo(record, PackedRecord.valueOffset(record) + HEAD);
     return record;

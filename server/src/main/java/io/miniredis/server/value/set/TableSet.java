@@ -102,7 +102,7 @@ final class TableSet extends SetEncoding {
   private void add(Slice member, long hash) {
     byte[] record =
         PackedRecord.create(
-            0, PackedRecord.NO_EXPIRY, member.array(), member.offset(), member.length(), 0);
+            PackedRecord.NO_EXPIRY, member.array(), member.offset(), member.length(), 0);
     table.add(record, hash);
   }
 

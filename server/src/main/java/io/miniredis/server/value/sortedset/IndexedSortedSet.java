@@ -35,7 +35,7 @@ final class IndexedSortedSet extends SortedSetEncoding {
   static byte[] record(Slice member, double score) {
     byte[] r =
         PackedRecord.create(
-            0, PackedRecord.NO_EXPIRY, member.array(), member.offset(), member.length(), 8);
+            PackedRecord.NO_EXPIRY, member.array(), member.offset(), member.length(), 8);
     score(r, score);
     return r;
   }

@@ -25,8 +25,7 @@ final class StreamProducer extends RecordTable.Holder {
 
   StreamProducer(Slice name) {
     super(
-        PackedRecord.create(
-            0, PackedRecord.NO_EXPIRY, name.array(), name.offset(), name.length(), 0));
+        PackedRecord.create(PackedRecord.NO_EXPIRY, name.array(), name.offset(), name.length(), 0));
   }
 
   StreamProducer copy() {
@@ -101,7 +100,7 @@ final class StreamProducer extends RecordTable.Holder {
   void add(Slice message, StreamId id, long now) {
     long time = count == 0 ? now : Math.max(now, PackedRecord.expiry(get(count - 1)));
     byte[] r =
-        PackedRecord.create(0, time, message.array(), message.offset(), message.length(), ID_BYTES);
+        PackedRecord.create(time, message.array(), message.offset(), message.length(), ID_BYTES);
     int at = PackedRecord.valueOffset(r);
     LONG_LE.set(r, at, id.ms());
     LONG_LE.set(r, at + 8, id.seq());

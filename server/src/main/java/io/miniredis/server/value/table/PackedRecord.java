@@ -8,27 +8,21 @@ import io.miniredis.server.value.bytes.Slice;
 import java.util.Arrays;
 
 /**
- * The layout of a record: key, value, expiry and access bits in one byte array, so that an entry is
- * a single object, and reading it costs one cache miss.
+ * The layout of a record: key, value and expiry in one byte array, so that an entry is a single
+ * object, and reading it costs one cache miss.
  *
  * <pre>
- * 0            flags: HAS_EXPIRY, HAS_ACCESS and those of the owner
- * [4 bytes]    access bits (LRU clock or LFU counter), if HAS_ACCESS
+ * 0            HAS_EXPIRY, or 0
  * [8 bytes]    expiry, milliseconds since the epoch, if HAS_EXPIRY
  * 1 or 5 bytes key length: one byte up to 127, else -1 and an int
  * key bytes, then value bytes to the end
  * </pre>
  */
 public final class PackedRecord {
-  public static final int HAS_EXPIRY = 1;
-  public static final int HAS_ACCESS = 2;
-
-  /** The first flag for the owner of the record. */
-  public static final int FIRST_OWN_FLAG = 4;
-
   /** The result of {@link #expiry} for a record without one. */
   public static final long NO_EXPIRY = -1;
 
+  private static final int HAS_EXPIRY = 1;
   private static final int OBJECT_HEADER = 16;
 
   private PackedRecord() {}
@@ -39,14 +33,14 @@ public final class PackedRecord {
    * @param expiry milliseconds since the epoch, or {@link #NO_EXPIRY}
    */
   public static byte[] create(
-      int flags, long expiry, byte[] key, int keyOffset, int keyLength, int valueLength) {
-    int f = expiry == NO_EXPIRY ? flags & ~HAS_EXPIRY : flags | HAS_EXPIRY;
+      long expiry, byte[] key, int keyOffset, int keyLength, int valueLength) {
+    int f = expiry == NO_EXPIRY ? 0 : HAS_EXPIRY;
     int at = headLength(f);
     int lengthBytes = keyLength <= 127 ? 1 : 5;
     byte[] r = new byte[Math.addExact(at + lengthBytes + keyLength, valueLength)];
     r[0] = (byte) f;
     if (expiry != NO_EXPIRY) {
-      LONG_LE.set(r, expiryOffset(f), expiry);
+      LONG_LE.set(r, 1, expiry);
     }
     if (lengthBytes == 1) {
       r[at] = (byte) keyLength;
@@ -58,45 +52,11 @@ public final class PackedRecord {
     return r;
   }
 
-  /** Creates a record without expiry and access bits. */
+  /** Creates a record without expiry. */
   public static byte[] of(Slice key, Slice value) {
-    byte[] r = create(0, NO_EXPIRY, key.array(), key.offset(), key.length(), value.length());
+    byte[] r = create(NO_EXPIRY, key.array(), key.offset(), key.length(), value.length());
     value.copyTo(r, r.length - value.length());
     return r;
-  }
-
-  /** Changes or removes the expiry. Returns a copy if the layout changes, else the same record. */
-  public static byte[] withExpiry(byte[] r, long expiry) {
-    boolean has = (r[0] & HAS_EXPIRY) != 0;
-    if (expiry == NO_EXPIRY ? !has : has) {
-      if (has) {
-        LONG_LE.set(r, expiryOffset(r[0]), expiry);
-      }
-      return r;
-    }
-    int at = expiryOffset(r[0]);
-    byte[] copy = new byte[r.length + (has ? -8 : 8)];
-    System.arraycopy(r, 0, copy, 0, at);
-    System.arraycopy(r, has ? at + 8 : at, copy, has ? at : at + 8, r.length - (has ? at + 8 : at));
-    if (has) {
-      copy[0] &= ~HAS_EXPIRY;
-    } else {
-      copy[0] |= HAS_EXPIRY;
-      LONG_LE.set(copy, at, expiry);
-    }
-    return copy;
-  }
-
-  /** Copies a record with another key. Everything else stays. */
-  public static byte[] withKey(byte[] r, byte[] key, int keyOffset, int keyLength) {
-    int from = valueOffset(r);
-    int length = r.length - from;
-    byte[] copy = create(r[0], expiry(r), key, keyOffset, keyLength, length);
-    if ((r[0] & HAS_ACCESS) != 0) {
-      access(copy, access(r));
-    }
-    System.arraycopy(r, from, copy, copy.length - length, length);
-    return copy;
   }
 
   /** Copies a record with another length of its value, which is truncated or extended. */
@@ -104,25 +64,8 @@ public final class PackedRecord {
     return Arrays.copyOf(r, Math.addExact(valueOffset(r), valueLength));
   }
 
-  /** Copies a record without its value. */
-  public static byte[] headOf(byte[] r) {
-    return Arrays.copyOf(r, valueOffset(r));
-  }
-
-  public static int flags(byte[] r) {
-    return r[0];
-  }
-
   public static long expiry(byte[] r) {
-    return (r[0] & HAS_EXPIRY) == 0 ? NO_EXPIRY : (long) LONG_LE.get(r, expiryOffset(r[0]));
-  }
-
-  public static int access(byte[] r) {
-    return (int) INT_LE.get(r, 1);
-  }
-
-  public static void access(byte[] r, int bits) {
-    INT_LE.set(r, 1, bits);
+    return (r[0] & HAS_EXPIRY) == 0 ? NO_EXPIRY : (long) LONG_LE.get(r, 1);
   }
 
   public static int keyOffset(byte[] r) {
@@ -144,16 +87,6 @@ public final class PackedRecord {
 
   public static int valueLength(byte[] r) {
     return r.length - valueOffset(r);
-  }
-
-  /** Overwrites the value if the new one has the same length. Returns whether it did. */
-  public static boolean overwrite(byte[] r, byte[] value, int offset, int length) {
-    int at = valueOffset(r);
-    if (r.length - at != length || value == r) {
-      return false;
-    }
-    System.arraycopy(value, offset, r, at, length);
-    return true;
   }
 
   public static boolean keyEquals(byte[] r, byte[] key, int offset, int length) {
@@ -188,10 +121,6 @@ public final class PackedRecord {
   }
 
   private static int headLength(int flags) {
-    return 1 + ((flags & HAS_EXPIRY) << 3) + ((flags & HAS_ACCESS) << 1);
-  }
-
-  private static int expiryOffset(int flags) {
-    return 1 + ((flags & HAS_ACCESS) << 1);
+    return 1 + ((flags & HAS_EXPIRY) << 3);
   }
 }

@@ -3,7 +3,6 @@ package io.miniredis.server.value.table;
 import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
 
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,26 +62,6 @@ final class RecordSlots {
     return -1;
   }
 
-  int find(long hash, Predicate<Object> test) {
-    int group = (int) hash & groupMask;
-    byte wanted = tag(hash);
-    for (int probes = 0; probes <= groupMask; probes++) {
-      boolean stop = false;
-      for (int i = group * GROUP; i < (group + 1) * GROUP; i++) {
-        stop |= tags[i] == EMPTY;
-        Object o = slots[i];
-        if (o != null && tags[i] == wanted && RecordTable.hashOf(o) == hash && test.test(o)) {
-          return i;
-        }
-      }
-      if (stop) {
-        return -1;
-      }
-      group = (group + 1) & groupMask;
-    }
-    return -1;
-  }
-
   int touchGroup(long hash) {
     int base = ((int) hash & groupMask) * GROUP;
     return tags[base] + (slots[base] == null ? 0 : 1) + (slots[base + GROUP - 1] == null ? 0 : 1);
@@ -93,7 +72,7 @@ final class RecordSlots {
   }
 
   /** The first slot in the hash's home group with a matching tag, if there is one. */
-  @Nullable Object likely(long hash) {
+  private @Nullable Object likely(long hash) {
     int base = ((int) hash & groupMask) * GROUP;
     long x = (long) LONG_LE.get(tags, base) ^ eightTags(hash);
     long hits = (x - ONES) & ~x & HIGHS;

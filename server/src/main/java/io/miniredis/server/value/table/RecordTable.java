@@ -3,13 +3,11 @@ package io.miniredis.server.value.table;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash table of {@linkplain PackedRecord records}: the keyspace, and large hashes, sets and
- * sorted sets.
+ * A hash table of {@linkplain PackedRecord records}: large hashes, sets and sorted sets.
  *
  * <p>Open addressing in groups of eight slots (after Google's SwissTable): a tag byte per slot
  * means empty, removed, or contains seven bits of the hash, and one 64-bit operation compares a
@@ -103,15 +101,6 @@ public sealed class RecordTable permits ExpiringRecordTable {
     return main.touchRecord(hash) + (o == null ? 0 : o.touchRecord(hash));
   }
 
-  /**
-   * The probable result of a lookup, or null. May be called while another thread changes the table.
-   */
-  public @Nullable Object likely(long hash) {
-    Object found = main.likely(hash);
-    RecordSlots o = old;
-    return found == null && o != null ? o.likely(hash) : found;
-  }
-
   /** Continues a resize. Returns true while there is more to do. */
   public boolean growSome() {
     step();
@@ -132,17 +121,6 @@ public sealed class RecordTable permits ExpiringRecordTable {
       }
     }
     return ABSENT;
-  }
-
-  /** The token of an element with this hash that passes the test, or {@link #ABSENT}. */
-  public long locate(long hash, Predicate<Object> test) {
-    int i = main.find(hash, test);
-    if (i >= 0) {
-      return i;
-    }
-    RecordSlots o = old;
-    i = o == null ? -1 : o.find(hash, test);
-    return i < 0 ? ABSENT : i | IN_OLD;
   }
 
   /** The element with this key, or null. */
@@ -348,7 +326,7 @@ public sealed class RecordTable permits ExpiringRecordTable {
   }
 
   /** Returns the next cursor: increments the reversed bits of the mask. */
-  private static long advance(long cursor, int mask) {
+  public static long advance(long cursor, int mask) {
     long v = cursor | ~(long) mask;
     v = Long.reverse(v) + 1;
     return Long.reverse(v);

@@ -26,11 +26,7 @@ public final class TableSnapshotIterator implements SnapshotIterator {
   private boolean moved;
   private boolean broken;
 
-  /**
-   * Creates an iterator that the caller notifies of changes. See {@link RecordTable#walk} for one
-   * that the table notifies.
-   */
-  public TableSnapshotIterator(RecordTable table, Consumer<Object> visitor) {
+  TableSnapshotIterator(RecordTable table, Consumer<Object> visitor) {
     this.table = table;
     this.visitor = visitor;
   }
@@ -92,7 +88,7 @@ public final class TableSnapshotIterator implements SnapshotIterator {
   }
 
   /** Must be called before an element changes or is removed. */
-  public void beforeChange(Object element) {
+  void beforeChange(Object element) {
     byte[] r = RecordTable.recordOf(element);
     int at = PackedRecord.keyOffset(r);
     int length = PackedRecord.keyLength(r);
@@ -104,13 +100,13 @@ public final class TableSnapshotIterator implements SnapshotIterator {
    *
    * @param element null if it does not exist yet
    */
-  public void beforeChange(byte[] a, int offset, int length, long hash, @Nullable Object element) {
+  void beforeChange(byte[] a, int offset, int length, long hash, @Nullable Object element) {
     if (complete || !isAhead(a, offset, length, hash)) {
       return;
     }
     boolean shown = false;
     try {
-      keysToSkip.insert(PackedRecord.create(0, PackedRecord.NO_EXPIRY, a, offset, length, 0), hash);
+      keysToSkip.insert(PackedRecord.create(PackedRecord.NO_EXPIRY, a, offset, length, 0), hash);
       if (element != null) {
         visitor.accept(element);
       }

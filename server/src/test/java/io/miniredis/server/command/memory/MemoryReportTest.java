@@ -10,7 +10,7 @@ class MemoryReportTest {
 
   private static String report(long used, long peak, long clientBytes, long limit, long maxHeap) {
     MemoryBreakdown memory =
-        new MemoryBreakdown(used, peak, MB, clientBytes, used, used, used, used, 64 * MB);
+        new MemoryBreakdown(used, peak, MB, clientBytes, used, 0, used, used, used, 64 * MB);
     return MemoryReport.of(memory, limit, maxHeap, 2);
   }
 

@@ -6,7 +6,6 @@ import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
-import io.miniredis.server.value.table.RecordTable;
 import java.util.Iterator;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -21,26 +20,19 @@ class DatabaseShardTest {
       keys.protect(put("protected" + i), true);
     }
     put("cached");
-    for (int slot = keys.table.nextSlot(-1); slot >= 0; slot = keys.table.nextSlot(slot)) {
-      long token = keys.randomToken(draws(slot), false);
-      assertThat(PackedRecord.key(RecordTable.recordOf(keys.table.at(token))))
-          .asString()
-          .isEqualTo("cached");
+    for (int slot = 0; slot < keys.table.slotCount(); slot++) {
+      if (keys.table.addressAt(slot) >= 0) {
+        assertThat(keys.key(keys.randomEvictable(draws(slot), false)))
+            .asString()
+            .isEqualTo("cached");
+      }
     }
   }
 
-  private long put(String name) {
+  private int put(String name) {
     Slice key = Slice.of(name);
     return keys.putString(
-        RecordTable.ABSENT,
-        key,
-        Hashing.hash(key),
-        new byte[0],
-        0,
-        0,
-        PackedRecord.NO_EXPIRY,
-        0,
-        0);
+        KeyTable.ABSENT, key, Hashing.hash(key), new byte[0], 0, 0, PackedRecord.NO_EXPIRY, 0, 0);
   }
 
   /** Returns the given numbers, and fails after them. */

@@ -25,45 +25,22 @@ class PackedRecordTest {
       byte[] key = bytes(random, random.nextBoolean() ? 300 : 12);
       byte[] value = bytes(random, 40);
       long expiry = random.nextBoolean() ? PackedRecord.NO_EXPIRY : random.nextLong() >>> 1;
-      boolean access = random.nextBoolean();
-      int own = random.nextInt(32) * PackedRecord.FIRST_OWN_FLAG;
       int keyOffset = random.nextInt(3);
       byte[] keyArray = new byte[keyOffset + key.length + 2];
       System.arraycopy(key, 0, keyArray, keyOffset, key.length);
 
-      byte[] r =
-          PackedRecord.create(
-              own | (access ? PackedRecord.HAS_ACCESS : 0),
-              expiry,
-              keyArray,
-              keyOffset,
-              key.length,
-              value.length);
+      byte[] r = PackedRecord.create(expiry, keyArray, keyOffset, key.length, value.length);
+
       System.arraycopy(value, 0, r, PackedRecord.valueOffset(r), value.length);
-      int bits = random.nextInt();
-      if (access) {
-        PackedRecord.access(r, bits);
-      }
-      check(r, own, expiry, access, bits, key, value);
-
-      long other = random.nextBoolean() ? PackedRecord.NO_EXPIRY : random.nextLong() >>> 1;
-      r = PackedRecord.withExpiry(r, other);
-      check(r, own, other, access, bits, key, value);
-
+      check(r, expiry, key, value);
       int length = random.nextInt(60);
       r = PackedRecord.resize(r, length);
-      check(r, own, other, access, bits, key, Arrays.copyOf(value, length));
-      check(PackedRecord.headOf(r), own, other, access, bits, key, new byte[0]);
+      check(r, expiry, key, Arrays.copyOf(value, length));
     }
   }
 
-  private static void check(
-      byte[] r, int own, long expiry, boolean access, int bits, byte[] key, byte[] value) {
-    assertThat(PackedRecord.flags(r) & -PackedRecord.FIRST_OWN_FLAG).isEqualTo(own);
+  private static void check(byte[] r, long expiry, byte[] key, byte[] value) {
     assertThat(PackedRecord.expiry(r)).isEqualTo(expiry);
-    if (access) {
-      assertThat(PackedRecord.access(r)).isEqualTo(bits);
-    }
     assertThat(PackedRecord.key(r)).isEqualTo(key);
     assertThat(PackedRecord.key(r, new Slice()).toBytes()).isEqualTo(key);
     assertThat(PackedRecord.keyEquals(r, key, 0, key.length)).isTrue();
@@ -77,15 +54,6 @@ class PackedRecordTest {
     byte[] b = new byte[random.nextInt(bound)];
     random.nextBytes(b);
     return b;
-  }
-
-  @Test
-  void anotherExpiryIsWrittenInPlace() {
-    byte[] r = PackedRecord.withExpiry(PackedRecord.of(Slice.of("k"), Slice.of("v")), 5);
-    assertThat(PackedRecord.withExpiry(r, 6)).isSameAs(r);
-    assertThat(PackedRecord.expiry(r)).isEqualTo(6);
-    byte[] without = PackedRecord.withExpiry(r, PackedRecord.NO_EXPIRY);
-    assertThat(PackedRecord.withExpiry(without, PackedRecord.NO_EXPIRY)).isSameAs(without);
   }
 
   @Test

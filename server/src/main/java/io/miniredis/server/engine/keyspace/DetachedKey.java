@@ -1,0 +1,17 @@
+package io.miniredis.server.engine.keyspace;
+
+import io.miniredis.server.value.Value;
+import io.miniredis.server.value.bytes.Slice;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The contents of a key on their way to another name or database.
+ *
+ * @param value null for a packed string, {@code text}
+ */
+public record DetachedKey(@Nullable Value value, Slice text, long expiry, int flags, int access) {
+  /** A copy with an independent value and other access bits. */
+  public DetachedKey copy(int accessBits) {
+    return new DetachedKey(value == null ? null : value.copy(), text, expiry, flags, accessBits);
+  }
+}

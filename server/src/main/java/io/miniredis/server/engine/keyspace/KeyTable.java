@@ -1,0 +1,393 @@
+package io.miniredis.server.engine.keyspace;
+
+import static io.miniredis.server.value.bytes.ByteArrayViews.INT_LE;
+import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
+
+import io.miniredis.server.value.table.Arena;
+import io.miniredis.server.value.table.RecordTable;
+import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The hash table from keys to the addresses of their {@linkplain KeyRecords records}. It probes,
+ * resizes and scans as {@link RecordTable} does, but holds no references, so the garbage collector
+ * never reads it.
+ *
+ * <p>The slots lie in segments of 1 MiB. A resize first allocates these, one at a time, and then
+ * moves the groups, a few with each change.
+ */
+public final class KeyTable {
+  /** The address of a key that does not exist. */
+  public static final int ABSENT = -1;
+
+  private static final int GROUP = 8;
+  private static final int GROUP_BYTES = GROUP * (1 + Integer.BYTES);
+  private static final int GROUPS_A_SEGMENT = Arena.REGION_BYTES / GROUP_BYTES;
+  private static final int MAX_GROUPS = 1 << 27;
+  private static final int MOVED_A_STEP = 2;
+  private static final int STEPS_A_SEGMENT = 256;
+
+  private final KeyRecords records;
+  private Slots main = new Slots(0);
+  private @Nullable Slots next; // while its segments are allocated
+  private @Nullable Slots old; // while its groups are moved
+  private int progress; // steps taken for next, or groups moved of old
+  private int size;
+
+  @SuppressWarnings("UnusedVariable") // written only: it keeps the reads from being left out
+  private int touched;
+
+  KeyTable(KeyRecords records) {
+    this.records = records;
+  }
+
+  public int size() {
+    return size;
+  }
+
+  /** The heap size of the table itself, without the records. */
+  long heapBytes() {
+    return 112 + (long) slotCount() / GROUP * GROUP_BYTES;
+  }
+
+  /** The address of a key, or {@link #ABSENT}. */
+  public int find(byte[] key, int offset, int length, long hash) {
+    int address = main.find(records, key, offset, length, hash);
+    return address >= 0 || old == null ? address : old.find(records, key, offset, length, hash);
+  }
+
+  /** The address of a key with this hash that passes the test, or {@link #ABSENT}. */
+  int find(long hash, IntPredicate test) {
+    int address = main.find(records, hash, test);
+    return address >= 0 || old == null ? address : old.find(records, hash, test);
+  }
+
+  /** Makes room for one more key, so that {@link #insert} cannot fail. */
+  void ensureRoom() {
+    resizeSome();
+    if (main.filled >= main.groups * (GROUP - 1) && !isResizing()) {
+      beginResize(size + size / 4);
+    }
+  }
+
+  /** Inserts a new key, after {@link #ensureRoom}. */
+  void insert(long hash, int address) {
+    main.insert(hash, address);
+    size++;
+  }
+
+  /** Changes the address of a key. */
+  void replace(long hash, int from, int to) {
+    if (!main.replace(hash, from, to) && (old == null || !old.replace(hash, from, to))) {
+      throw new IllegalStateException("no key has the address " + from);
+    }
+  }
+
+  void remove(long hash, int address) {
+    replace(hash, address, ABSENT);
+    size--;
+    resizeSome();
+  }
+
+  /** Removes all keys, and makes room for {@code expected} ones. */
+  void clear(int expected) {
+    Slots empty = new Slots(expected);
+    while (!empty.isAllocated()) {
+      empty.allocateSegment();
+    }
+    main = empty;
+    next = null;
+    old = null;
+    size = 0;
+  }
+
+  // ---- resizing
+
+  boolean isResizing() {
+    return old != null || next != null;
+  }
+
+  /** Begins to shrink the table if seven of eight slots are empty. */
+  void shrinkIfSparse() {
+    if (size < main.groups && main.groups > 4 && !isResizing()) {
+      beginResize(2 * size);
+    }
+  }
+
+  /** The new slots fit one more key for each step, so they cannot fill up during the resize. */
+  private void beginResize(int expected) {
+    next = new Slots(Math.max(expected, size + main.groups / MOVED_A_STEP + GROUP));
+    progress = 0;
+    resizeSome();
+  }
+
+  /** Takes one step of a resize, if one is running. */
+  void resizeSome() {
+    if (old != null) {
+      moveGroups(old);
+    } else if (next != null && next.isAllocated()) {
+      old = main;
+      main = next;
+      next = null;
+      progress = 0;
+    } else if (next != null && ++progress % STEPS_A_SEGMENT == 0) {
+      next.allocateSegment();
+    }
+  }
+
+  private void moveGroups(Slots from) {
+    int begin = progress * GROUP;
+    progress = Math.min(progress + MOVED_A_STEP, from.groups);
+    for (int slot = begin; slot < progress * GROUP; slot++) {
+      touched += touch(from.address(slot)); // overlaps the cache misses
+    }
+    for (int slot = begin; slot < progress * GROUP; slot++) {
+      int address = from.address(slot);
+      if (address >= 0) {
+        main.insert(records.hash(address), address);
+        from.free(slot);
+      }
+    }
+    old = progress == from.groups ? null : from;
+  }
+
+  // ---- iteration
+
+  int slotCount() {
+    Slots o = old;
+    return GROUP * (main.groups + (o == null ? 0 : o.groups));
+  }
+
+  /** The address in a slot below {@link #slotCount}, or {@link #ABSENT}. */
+  int addressAt(int slot) {
+    int inOld = slot - GROUP * main.groups;
+    return inOld < 0 || old == null ? main.address(slot) : old.address(inOld);
+  }
+
+  /** The slot of a uniformly random key. The table must not be empty. */
+  int randomSlot(RandomGenerator random) {
+    int slot;
+    do {
+      slot = random.nextInt(slotCount());
+    } while (addressAt(slot) < 0);
+    return slot;
+  }
+
+  /**
+   * Visits the addresses of one step of a scan. The visitor must not change any key.
+   *
+   * @param cursor 0 to begin, then the result of the last call
+   * @return the next cursor; 0 when the scan is complete
+   */
+  public long scan(long cursor, IntConsumer visitor) {
+    Slots small = old != null && old.groups <= main.groups ? old : main;
+    Slots large = old != null && small == main ? old : main;
+    if (small != large) {
+      small.visit(records, cursor, visitor);
+    }
+    long home = cursor;
+    do { // all homes of the larger table that this home of the smaller one splits into
+      large.visit(records, home, visitor);
+      home = RecordTable.advance(home, large.groups - 1);
+    } while ((home & (large.groups - small.groups)) != 0);
+    return home;
+  }
+
+  // ---- without the lock
+
+  /** Prefetches the group of a lookup. Returns a meaningless number that the caller must use. */
+  int touchGroup(long hash) {
+    Slots o = old;
+    return main.touch(hash) + (o == null ? 0 : o.touch(hash));
+  }
+
+  /** Prefetches the record of a lookup, after {@link #touchGroup} and on its terms. */
+  int touchRecord(long hash) {
+    return touch(likely(hash));
+  }
+
+  /** The probable entry of a lookup, or null. */
+  @Nullable KeyEntry likelyEntry(long hash) {
+    return records.peekEntry(likely(hash));
+  }
+
+  private int touch(int address) {
+    return address < 0 ? 0 : records.touch(address);
+  }
+
+  private int likely(long hash) {
+    int address = main.likely(hash);
+    Slots o = old;
+    return address >= 0 || o == null ? address : o.likely(hash);
+  }
+
+  /** A power of two of groups, each eight tags and then eight addresses. */
+  private static final class Slots {
+    private static final long ONES = 0x0101010101010101L;
+    private static final long HIGHS = 0x8080808080808080L;
+    private static final byte EMPTY = 0;
+    private static final byte REMOVED = 1;
+
+    final int groups;
+    int filled; // full and removed slots; there is always an empty one, where probes end
+    private final byte[][] segments;
+    private int allocated;
+
+    /** Allocates the first segment of slots for so many keys. */
+    Slots(int keys) {
+      groups = Integer.highestOneBit(2 * Math.max(1, Math.ceilDiv(keys, GROUP - 1)) - 1);
+      if (groups > MAX_GROUPS) {
+        throw new IllegalStateException("a table cannot hold " + keys + " keys");
+      }
+      segments = new byte[Math.ceilDiv(groups, GROUPS_A_SEGMENT)][];
+      allocateSegment();
+    }
+
+    boolean isAllocated() {
+      return allocated == segments.length;
+    }
+
+    void allocateSegment() {
+      int left = groups - allocated * GROUPS_A_SEGMENT;
+      segments[allocated] = new byte[Math.min(left, GROUPS_A_SEGMENT) * GROUP_BYTES];
+      allocated++;
+    }
+
+    int find(KeyRecords records, byte[] key, int offset, int length, long hash) {
+      for (int group = home(hash); ; group = home(group + 1)) {
+        long tags = tags(group);
+        for (long hits = matches(tags, tag(hash)); hits != 0; hits &= hits - 1) {
+          int address = address(group, hits);
+          if (records.keyEquals(address, key, offset, length)) {
+            return address;
+          }
+        }
+        if (matches(tags, EMPTY) != 0) {
+          return ABSENT;
+        }
+      }
+    }
+
+    int find(KeyRecords records, long hash, IntPredicate test) {
+      for (int group = home(hash); group >= 0; group = probedAfter(group)) {
+        for (long hits = matches(tags(group), tag(hash)); hits != 0; hits &= hits - 1) {
+          int address = address(group, hits);
+          if (records.hash(address) == hash && test.test(address)) {
+            return address;
+          }
+        }
+      }
+      return ABSENT;
+    }
+
+    /** Visits the keys that have the same home group as a hash. */
+    void visit(KeyRecords records, long hash, IntConsumer visitor) {
+      for (int group = home(hash); group >= 0; group = probedAfter(group)) {
+        for (long full = tags(group) & HIGHS; full != 0; full &= full - 1) {
+          int address = address(group, full);
+          if (home(records.hash(address)) == home(hash)) {
+            visitor.accept(address);
+          }
+        }
+      }
+    }
+
+    void insert(long hash, int address) {
+      int group = home(hash);
+      while ((~tags(group) & HIGHS) == 0) {
+        group = home(group + 1);
+      }
+      int index = first(~tags(group) & HIGHS);
+      filled += segment(group)[offset(group) + index] == EMPTY ? 1 : 0;
+      segment(group)[offset(group) + index] = tag(hash);
+      INT_LE.set(segment(group), addressOffset(group, index), address);
+    }
+
+    /** Replaces an address, or removes it for {@link #ABSENT}. Returns whether it was found. */
+    boolean replace(long hash, int from, int to) {
+      for (int group = home(hash); group >= 0; group = probedAfter(group)) {
+        for (long hits = matches(tags(group), tag(hash)); hits != 0; hits &= hits - 1) {
+          if (address(group, hits) == from) {
+            INT_LE.set(segment(group), addressOffset(group, first(hits)), to);
+            if (to == ABSENT) {
+              free(group * GROUP + first(hits));
+            }
+            return true;
+          }
+        }
+      }
+      return false;
+    }
+
+    /** Frees a slot. Leaves a tombstone only if probes pass its group. */
+    void free(int slot) {
+      int group = slot / GROUP;
+      boolean passed = probedAfter(group) >= 0;
+      segment(group)[offset(group) + slot % GROUP] = passed ? REMOVED : EMPTY;
+      filled -= passed ? 0 : 1;
+    }
+
+    int touch(long hash) {
+      byte[] segment = segment(home(hash));
+      int at = offset(home(hash));
+      return segment == null ? 0 : segment[at] + segment[at + GROUP_BYTES - 1];
+    }
+
+    int likely(long hash) {
+      int group = home(hash);
+      long hits = segment(group) == null ? 0 : matches(tags(group), tag(hash));
+      return hits == 0 ? ABSENT : address(group, hits);
+    }
+
+    int address(int slot) {
+      long full = tags(slot / GROUP) & 0x80L << Byte.SIZE * (slot % GROUP);
+      return full == 0 ? ABSENT : address(slot / GROUP, full);
+    }
+
+    /** The address in the first of some slots of a group. */
+    private int address(int group, long slots) {
+      return (int) INT_LE.get(segment(group), addressOffset(group, first(slots)));
+    }
+
+    /** The group that a probe reads after this one, or -1 if it ends here. */
+    private int probedAfter(int group) {
+      return matches(tags(group), EMPTY) == 0 ? home(group + 1) : -1;
+    }
+
+    private int home(long hash) {
+      return (int) hash & groups - 1 & MAX_GROUPS - 1; // the constant shows the JIT the range
+    }
+
+    private long tags(int group) {
+      return (long) LONG_LE.get(segment(group), offset(group));
+    }
+
+    private byte[] segment(int group) {
+      return segments[group / GROUPS_A_SEGMENT];
+    }
+
+    private static int offset(int group) {
+      return group % GROUPS_A_SEGMENT * GROUP_BYTES;
+    }
+
+    private static int addressOffset(int group, int index) {
+      return offset(group) + GROUP + Integer.BYTES * index;
+    }
+
+    private static byte tag(long hash) {
+      return (byte) (0x80 | hash >>> 57);
+    }
+
+    /** The slots with this tag, each as the high bit of its byte. Full ones may match wrongly. */
+    private static long matches(long tags, byte tag) {
+      long difference = tags ^ ONES * (tag & 0xff);
+      return (difference - ONES) & ~difference & HIGHS;
+    }
+
+    private static int first(long slots) {
+      return Long.numberOfTrailingZeros(slots) >>> 3;
+    }
+  }
+}
