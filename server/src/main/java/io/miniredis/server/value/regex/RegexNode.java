@@ -2,14 +2,19 @@ package io.miniredis.server.value.regex;
 
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /** A part of a regular expression. */
 sealed interface RegexNode {
   /** A maximum of {@link Repetition} that is none. */
   int UNLIMITED = -1;
 
-  /** One byte of a set. */
-  record OneOf(BitSet bytes) implements RegexNode {}
+  /** One byte or character of a set. */
+  record OneOf(IntPredicate symbols) implements RegexNode {
+    OneOf(BitSet bytes) {
+      this(bytes::get);
+    }
+  }
 
   /** A place between two bytes. */
   record At(Place place) implements RegexNode {}
@@ -27,6 +32,8 @@ sealed interface RegexNode {
   enum Place {
     BEGIN,
     END,
+    LINE_BEGIN,
+    LINE_END,
     WORD_BEGIN,
     WORD_END,
     WORD_BOUNDARY,

@@ -1,7 +1,8 @@
 package io.miniredis.server.value.regex;
 
 import io.miniredis.server.value.bytes.Slice;
-import java.util.BitSet;
+import java.util.function.IntPredicate;
+import java.util.function.IntUnaryOperator;
 import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
@@ -22,14 +23,14 @@ public final class RegexPattern {
 
   /** A state of the automaton. One without a byte, a place and a next state is the match. */
   private static final class State {
-    final @Nullable BitSet bytes;
+    final @Nullable IntPredicate symbols;
     final RegexNode.@Nullable Place place;
     @Nullable State next;
     @Nullable State alternative;
     int reached; // the last step in which it was
 
-    State(@Nullable BitSet bytes, RegexNode.@Nullable Place place, @Nullable State next) {
-      this.bytes = bytes;
+    State(@Nullable IntPredicate symbols, RegexNode.@Nullable Place place, @Nullable State next) {
+      this.symbols = symbols;
       this.place = place;
       this.next = next;
     }
@@ -41,16 +42,36 @@ public final class RegexPattern {
    * @throws PatternSyntaxException with the description that Redis gives
    */
   public RegexPattern(Slice pattern, boolean ignoresCase) {
-    RegexParser parser = new RegexParser(pattern, ignoresCase);
-    RegexNode all = parser.parse();
-    hasBackReferences = parser.hasBackReferences();
+    this(new RegexParser(pattern, ignoresCase), pattern.toString());
+  }
+
+  private RegexPattern(RegexParser parser, String pattern) {
+    this(parser.parse(), parser.hasBackReferences(), pattern);
+  }
+
+  private RegexPattern(RegexNode all, boolean hasBackReferences, String pattern) {
+    this.hasBackReferences = hasBackReferences;
     long states = states(all) + 1;
     if (states > MAX_STATES) {
-      throw new PatternSyntaxException("Out of memory", pattern.toString(), 0);
+      throw new PatternSyntaxException("Out of memory", pattern, 0);
     }
     begin = compile(all, new State(null, null, null));
     waiting = new State[(int) states];
     pending = new State[3 * (int) states + 1];
+  }
+
+  /**
+   * Compiles an expression in Perl's syntax, for {@link #find(String)}.
+   *
+   * @throws PatternSyntaxException if it is malformed or too large
+   */
+  public static RegexPattern unicode(String pattern) {
+    return new RegexPattern(new UnicodeRegexParser(pattern).parse(), false, pattern);
+  }
+
+  /** The number of states, which bounds the work for one byte or character. */
+  public int size() {
+    return waiting.length;
   }
 
   /** Whether the pattern refers to what a group has matched. Such a reference matches anything. */
@@ -72,7 +93,7 @@ public final class RegexPattern {
   /** Creates the states of a part, the last of which lead to {@code next}. Returns the first. */
   private static State compile(RegexNode node, State next) {
     return switch (node) {
-      case RegexNode.OneOf one -> new State(one.bytes(), null, next);
+      case RegexNode.OneOf one -> new State(one.symbols(), null, next);
       case RegexNode.At at -> new State(null, at.place(), next);
       case RegexNode.Sequence all -> {
         State first = next;
@@ -113,19 +134,28 @@ public final class RegexPattern {
 
   /** Whether a text contains a match. */
   public boolean find(Slice text) {
+    return find(text.length(), i -> text.byteAt(i) & 0xff, ByteClass::isWord);
+  }
+
+  /** Whether a text contains a match of an expression on {@linkplain #unicode characters}. */
+  public boolean find(String text) {
+    return find(text.length(), text::codePointAt, c -> c == '_' || Character.isLetterOrDigit(c));
+  }
+
+  private boolean find(int length, IntUnaryOperator symbolAt, IntPredicate isWord) {
     int count = 0;
     int before = OUTSIDE;
-    for (int i = 0; i <= text.length(); i++) {
-      int after = i < text.length() ? text.byteAt(i) & 0xff : OUTSIDE;
+    for (int i = 0; i <= length; i += Character.charCount(before)) {
+      int after = i < length ? symbolAt.applyAsInt(i) : OUTSIDE;
       pending[count++] = begin;
-      int waits = follow(count, before, after);
+      int waits = follow(count, before, after, isWord);
       if (waits < 0) {
         return true;
       }
       count = 0;
       for (int j = 0; j < waits && after != OUTSIDE; j++) {
         State state = waiting[j];
-        if (state.bytes != null && state.next != null && state.bytes.get(after)) {
+        if (state.symbols != null && state.next != null && state.symbols.test(after)) {
           pending[count++] = state.next;
         }
       }
@@ -138,7 +168,7 @@ public final class RegexPattern {
    * Follows the pending states up to those that need a byte. Returns the number of these, or -1 if
    * there is a match.
    */
-  private int follow(int pendingCount, int before, int after) {
+  private int follow(int pendingCount, int before, int after, IntPredicate isWord) {
     int count = pendingCount;
     int waits = 0;
     step++;
@@ -151,9 +181,9 @@ public final class RegexPattern {
       if (state.next == null) {
         return -1;
       }
-      if (state.bytes != null) {
+      if (state.symbols != null) {
         waiting[waits++] = state;
-      } else if (state.place == null || isAt(state.place, before, after)) {
+      } else if (state.place == null || isAt(state.place, before, after, isWord)) {
         pending[count++] = state.next;
         if (state.alternative != null) {
           pending[count++] = state.alternative;
@@ -163,12 +193,14 @@ public final class RegexPattern {
     return waits;
   }
 
-  private static boolean isAt(RegexNode.Place place, int before, int after) {
-    boolean wordBefore = ByteClass.isWord(before);
-    boolean wordAfter = ByteClass.isWord(after);
+  private static boolean isAt(RegexNode.Place place, int before, int after, IntPredicate isWord) {
+    boolean wordBefore = isWord.test(before);
+    boolean wordAfter = isWord.test(after);
     return switch (place) {
       case BEGIN -> before == OUTSIDE;
       case END -> after == OUTSIDE;
+      case LINE_BEGIN -> before == OUTSIDE || before == '\n';
+      case LINE_END -> after == OUTSIDE || after == '\n';
       case WORD_BEGIN -> !wordBefore && wordAfter;
       case WORD_END -> wordBefore && !wordAfter;
       case WORD_BOUNDARY -> wordBefore != wordAfter;
