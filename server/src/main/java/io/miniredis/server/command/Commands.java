@@ -13,6 +13,7 @@ import io.miniredis.server.command.latency.LatencyCommands;
 import io.miniredis.server.command.list.ListCommands;
 import io.miniredis.server.command.memory.MemoryCommands;
 import io.miniredis.server.command.module.ModuleCommands;
+import io.miniredis.server.command.probabilistic.ProbabilisticCommands;
 import io.miniredis.server.command.pubsub.PubSubCommands;
 import io.miniredis.server.command.queue.QueueCommands;
 import io.miniredis.server.command.scripting.ScriptingCommands;
@@ -65,6 +66,7 @@ public final class Commands {
             GeoCommands.all(),
             HyperLogLogCommands.all(),
             ListCommands.all(),
+            ProbabilisticCommands.all(),
             PubSubCommands.all(),
             QueueCommands.all(),
             ServerCommands.all(),

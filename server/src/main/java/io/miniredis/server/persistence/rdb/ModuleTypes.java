@@ -2,6 +2,11 @@ package io.miniredis.server.persistence.rdb;
 
 import io.miniredis.server.value.module.ModuleTypeProvider;
 import io.miniredis.server.value.module.ModuleValue;
+import io.miniredis.server.value.probabilistic.BloomFilter;
+import io.miniredis.server.value.probabilistic.CountMinSketch;
+import io.miniredis.server.value.probabilistic.CuckooFilter;
+import io.miniredis.server.value.probabilistic.TDigest;
+import io.miniredis.server.value.probabilistic.TopK;
 import java.io.IOException;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -17,6 +22,11 @@ final class ModuleTypes {
 
   static ModuleValue read(ModuleDecoder in) throws IOException {
     return switch (in.name()) {
+      case "MBbloom--" -> BloomFilter.read(in);
+      case "MBbloomCF" -> CuckooFilter.read(in);
+      case "CMSk-TYPE" -> CountMinSketch.read(in);
+      case "TopK-TYPE" -> TopK.read(in);
+      case "TDIS-TYPE" -> TDigest.read(in);
       default -> readProvided(in);
     };
   }
