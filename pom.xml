@@ -43,6 +43,7 @@
     <module>monitoring</module>
     <module>server</module>
     <module>search</module>
+    <module>cluster</module>
     <module>embedded</module>
     <module>junit</module>
     <module>spring-boot-3</module>
@@ -68,6 +69,14 @@
     <lucene.version>10.6.0</lucene.version>
     <commons-codec.version>1.23.0</commons-codec.version>
     <jts.version>1.20.0</jts.version>
+    <!-- SOFAJRaft and its libraries. Its generated code warns with a newer protobuf, and needs Disruptor 3. -->
+    <jraft.version>1.4.1</jraft.version>
+    <jraft-protobuf.version>3.25.5</jraft-protobuf.version>
+    <disruptor.version>3.4.4</disruptor.version>
+    <dropwizard-metrics.version>4.2.37</dropwizard-metrics.version>
+    <commons-lang3.version>3.21.0</commons-lang3.version>
+    <commons-io.version>2.22.0</commons-io.version>
+    <asm.version>9.9</asm.version>
     <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.50.0</errorprone.version>
@@ -203,6 +212,11 @@
       <dependency>
         <groupId>io.miniredis</groupId>
         <artifactId>mini-redis-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.miniredis</groupId>
+        <artifactId>mini-redis-cluster</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -38,6 +38,11 @@
       </dependency>
       <dependency>
         <groupId>io.miniredis</groupId>
+        <artifactId>mini-redis-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.miniredis</groupId>
         <artifactId>mini-redis-embedded</artifactId>
         <version>${project.version}</version>
       </dependency>

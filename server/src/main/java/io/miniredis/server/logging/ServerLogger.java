@@ -10,19 +10,23 @@ import org.slf4j.helpers.MessageFormatter;
 /**
  * The logger of one class. SLF4J's levels trace, debug and info are Redis's debug, verbose and
  * notice; warn and error are both warning. Debug messages of libraries are only logged at the level
- * {@code debug}.
+ * {@code debug}. So are all messages of SOFAJRaft, which reports each failed attempt to reach a
+ * node.
  */
 final class ServerLogger extends LegacyAbstractLogger {
   private static final long serialVersionUID = 1L;
   private static final String OURS = "io.miniredis.";
+  private static final String JRAFT = "com.alipay.sofa.jraft.";
 
   private final transient ServerLoggerFactory serverLoggerFactory;
   private final boolean ours;
+  private final boolean noisy;
 
   ServerLogger(String name, ServerLoggerFactory serverLoggerFactory) {
     this.name = name;
     this.serverLoggerFactory = serverLoggerFactory;
     this.ours = name.startsWith(OURS);
+    this.noisy = name.startsWith(JRAFT);
   }
 
   @Override
@@ -37,20 +41,23 @@ final class ServerLogger extends LegacyAbstractLogger {
 
   @Override
   public boolean isInfoEnabled() {
-    return serverLoggerFactory.isEnabled(LogLevel.NOTICE);
+    return serverLoggerFactory.isEnabled(level(Level.INFO));
   }
 
   @Override
   public boolean isWarnEnabled() {
-    return serverLoggerFactory.isEnabled(LogLevel.WARNING);
+    return serverLoggerFactory.isEnabled(level(Level.WARN));
   }
 
   @Override
   public boolean isErrorEnabled() {
-    return serverLoggerFactory.isEnabled(LogLevel.WARNING);
+    return serverLoggerFactory.isEnabled(level(Level.ERROR));
   }
 
   private LogLevel level(Level level) {
+    if (noisy) {
+      return LogLevel.DEBUG;
+    }
     return switch (level) {
       case TRACE -> LogLevel.DEBUG;
       case DEBUG -> ours ? LogLevel.VERBOSE : LogLevel.DEBUG;

@@ -190,6 +190,16 @@ public final class TlsContext {
     return engine;
   }
 
+  /**
+   * Creates the engine of a connection to another server, which must have a trusted certificate.
+   */
+  public SSLEngine initiate() {
+    SSLEngine engine = client.createSSLEngine();
+    engine.setUseClientMode(true);
+    engine.setSSLParameters(parameters);
+    return engine;
+  }
+
   /** Whether clients may resume sessions; if not, each session must be invalidated. */
   public boolean resumes() {
     return resumes;

@@ -1,6 +1,8 @@
 package io.miniredis.server.config.table;
 
+import static io.miniredis.server.config.table.Setting.Trait.EFFECTIVE;
 import static io.miniredis.server.config.table.Setting.Trait.IMMUTABLE;
+import static io.miniredis.server.config.table.Setting.Trait.SECRET;
 
 import io.miniredis.server.config.type.SettingValidators;
 
@@ -16,7 +18,8 @@ interface ClusterSettings {
       CLUSTER.text("cluster-config-file", "nodes.conf").with(IMMUTABLE);
 
   /** Port of the cluster bus; 0 is port + 10000. */
-  Setting<Integer> CLUSTER_PORT = CLUSTER.integer("cluster-port", 0, 0, 65535).with(IMMUTABLE);
+  Setting<Integer> CLUSTER_PORT =
+      CLUSTER.integer("cluster-port", 0, 0, 65535).with(IMMUTABLE, EFFECTIVE);
 
   /** Milliseconds without contact after which a node counts as failing. */
   Setting<Long> CLUSTER_NODE_TIMEOUT = CLUSTER.number("cluster-node-timeout", 15_000, 0);
@@ -91,4 +94,19 @@ interface ClusterSettings {
 
   /** Count the use of each slot. */
   Setting<Boolean> CLUSTER_SLOT_STATS_ENABLED = CLUSTER.bool("cluster-slot-stats-enabled", false);
+
+  /** Secret that nodes prove to each other on the cluster bus; requirepass if empty. */
+  Setting<String> CLUSTER_SECRET =
+      CLUSTER.text("cluster-secret", "").with(SECRET, IMMUTABLE, EFFECTIVE);
+
+  /** Milliseconds without a message from the leader before an election. */
+  Setting<Integer> CLUSTER_ELECTION_TIMEOUT =
+      CLUSTER.integer("cluster-election-timeout", 1000, 100, 600_000).with(IMMUTABLE, EFFECTIVE);
+
+  /** Answer reads under a short lease, without asking a majority each time. */
+  Setting<Boolean> CLUSTER_LEASE_READS = CLUSTER.bool("cluster-lease-reads", false).with(EFFECTIVE);
+
+  /** Join with an empty disk although a majority has lost its data; may lose writes. */
+  Setting<Boolean> CLUSTER_FORCE_RECOVERY =
+      CLUSTER.bool("cluster-force-recovery", false).with(EFFECTIVE);
 }

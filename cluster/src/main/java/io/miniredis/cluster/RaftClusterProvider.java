@@ -1,0 +1,20 @@
+package io.miniredis.cluster;
+
+import io.miniredis.cluster.bus.TcpBus;
+import io.miniredis.cluster.raft.RaftGroupLog;
+import io.miniredis.server.cluster.spi.ClusterProvider;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.persistence.disk.Disk;
+import java.io.IOException;
+import java.util.List;
+
+/** Provides a node with a Raft log in {@code dir/raft}, and with the cluster bus over TCP. */
+public final class RaftClusterProvider implements ClusterProvider {
+  @Override
+  public Services open(Config config, NodeAddress self, List<NodeAddress> members)
+      throws IOException {
+    TcpBus bus = new TcpBus(config, self);
+    return new Services(new RaftGroupLog(config, Disk.real(), bus, self, members), bus);
+  }
+}

@@ -1,0 +1,11 @@
+package io.miniredis.cluster.bus;
+
+/** The kinds of requests. Each has its own connections, so no large message delays a heartbeat. */
+public enum BusService {
+  /** The server's messages: topology, publish/subscribe, slot migration. */
+  NODE,
+  /** Votes, entries and snapshots. */
+  RAFT,
+  /** The state of a member, for a node with an empty disk. */
+  STATUS
+}

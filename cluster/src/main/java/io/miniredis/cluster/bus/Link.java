@@ -1,0 +1,101 @@
+package io.miniredis.cluster.bus;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import java.io.IOException;
+import java.net.SocketException;
+import java.util.List;
+
+/**
+ * One end of a connection. A frame is the length of its payload (int), a request id (long; negated
+ * in the response to a failed request) and the payload.
+ *
+ * <p>Four frames are the handshake: the greeting (protocol, service, sender, nonce), the acceptor's
+ * nonce, and a proof of the secret from each side. The acceptor's proof is last, so a stranger gets
+ * nothing to guess the secret from.
+ */
+abstract class Link extends ByteToMessageDecoder {
+  static final String PROTOCOL = "mini-redis-bus/1";
+  static final String STRANGER = "it is no node of this cluster, or differs in its TLS settings";
+  static final String WRONG_SECRET = "its cluster-secret differs";
+  private static final int HEADER_BYTES = Integer.BYTES + Long.BYTES;
+  private static final int MAX_HANDSHAKE_BYTES = 512;
+  private static final int MAX_PAYLOAD_BYTES = 1 << 30;
+  private static final int HANDSHAKE_SECONDS = 10;
+
+  boolean authenticated;
+  private boolean failed;
+
+  /** Takes a frame of the handshake, and returns whether it was the last. */
+  abstract boolean handshake(Channel channel, byte[] payload) throws IOException;
+
+  abstract void receive(Channel channel, long id, byte[] payload);
+
+  abstract void handshakeFailed(String reason);
+
+  static void send(Channel channel, long id, byte[] payload) {
+    ByteBuf frame = channel.alloc().buffer(HEADER_BYTES + payload.length);
+    channel.writeAndFlush(
+        frame.writeInt(payload.length).writeLong(id).writeBytes(payload), channel.voidPromise());
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    var timeout =
+        context
+            .executor()
+            .schedule(
+                () -> {
+                  if (!authenticated) {
+                    context.close();
+                  }
+                },
+                HANDSHAKE_SECONDS,
+                SECONDS);
+    context.channel().closeFuture().addListener(closed -> timeout.cancel(false));
+  }
+
+  @Override
+  protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+    try {
+      readFrame(context.channel(), in);
+    } catch (IOException e) {
+      in.skipBytes(in.readableBytes());
+      exceptionCaught(context, e);
+    }
+  }
+
+  private void readFrame(Channel channel, ByteBuf in) throws IOException {
+    if (failed || in.readableBytes() < Integer.BYTES) {
+      return;
+    }
+    int length = in.getInt(in.readerIndex());
+    if (length < 0 || length > (authenticated ? MAX_PAYLOAD_BYTES : MAX_HANDSHAKE_BYTES)) {
+      throw new IOException(STRANGER);
+    }
+    if (in.readableBytes() < HEADER_BYTES + length) {
+      return;
+    }
+    long id = in.skipBytes(Integer.BYTES).readLong();
+    byte[] payload = new byte[length];
+    in.readBytes(payload);
+    if (authenticated) {
+      receive(channel, id, payload);
+    } else {
+      authenticated = handshake(channel, payload);
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable error) {
+    if (!authenticated && !failed && !(error instanceof SocketException)) {
+      failed = true;
+      handshakeFailed(TcpBus.reason(error));
+    }
+    context.close();
+  }
+}

@@ -1,0 +1,147 @@
+package io.miniredis.cluster.bus;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.netty.channel.Channel;
+import java.io.IOException;
+import java.security.MessageDigest;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A connection to one service of another node, with its open requests. For the bus thread only. */
+final class OutboundLink extends Link {
+  private static final long RECONNECT_NANOS = MILLISECONDS.toNanos(50);
+  private static final long MAX_SILENCE_NANOS = SECONDS.toNanos(5);
+  private static final long MAX_PENDING_BYTES = 32 << 20;
+
+  private record Request(byte[] message, long deadline, CompletableFuture<byte[]> response) {}
+
+  private final TcpBus bus;
+  private final NodeAddress node;
+  private final Map<Long, Request> pending = new LinkedHashMap<>();
+  private @Nullable Channel channel;
+  private @Nullable IOException closed;
+  private String transcript;
+  private boolean challenged;
+  private long lastId;
+  private long pendingBytes;
+  private long lastEvent = System.nanoTime();
+
+  OutboundLink(TcpBus bus, NodeAddress self, NodeAddress node, BusService service) {
+    this.bus = bus;
+    this.node = node;
+    this.transcript = PROTOCOL + " " + service + " " + self + " " + UUID.randomUUID();
+  }
+
+  void connected(Channel connection) {
+    channel = connection;
+    connection.closeFuture().addListener(done -> close("the connection was closed"));
+    if (closed == null) {
+      send(connection, 0, transcript.getBytes(UTF_8));
+    } else {
+      connection.close();
+    }
+  }
+
+  /** Whether a new connection is due. After a failed attempt, requests fail at once for a while. */
+  boolean isSpent() {
+    return closed != null && (authenticated || System.nanoTime() - lastEvent > RECONNECT_NANOS);
+  }
+
+  void request(byte[] message, long timeoutMillis, CompletableFuture<byte[]> response) {
+    if (closed != null) {
+      response.completeExceptionally(closed);
+    } else if (pendingBytes > MAX_PENDING_BYTES) {
+      response.completeExceptionally(failure("too many requests are waiting"));
+    } else {
+      pending.put(
+          ++lastId,
+          new Request(message, System.nanoTime() + MILLISECONDS.toNanos(timeoutMillis), response));
+      pendingBytes += message.length;
+      if (authenticated) {
+        send(requireNonNull(channel), lastId, message);
+      }
+    }
+  }
+
+  @Override
+  boolean handshake(Channel connection, byte[] payload) throws IOException {
+    if (!challenged) {
+      challenged = true;
+      transcript += new String(payload, UTF_8);
+      send(connection, 0, bus.security.proof(false, transcript));
+      return false;
+    }
+    if (!MessageDigest.isEqual(payload, bus.security.proof(true, transcript))) {
+      throw new IOException(WRONG_SECRET);
+    }
+    new LinkedHashMap<>(pending).forEach((id, request) -> send(connection, id, request.message));
+    return true;
+  }
+
+  @Override
+  void receive(Channel connection, long id, byte[] payload) {
+    lastEvent = System.nanoTime();
+    if (id < 0) {
+      remove(-id).completeExceptionally(failure(new String(payload, UTF_8)));
+    } else {
+      remove(id).complete(payload);
+    }
+  }
+
+  /** Fails overdue requests. A silent connection is closed: TCP would retry it ever more rarely. */
+  void expire(long now) {
+    List<Long> overdue =
+        pending.entrySet().stream()
+            .filter(entry -> now - entry.getValue().deadline > 0)
+            .map(Map.Entry::getKey)
+            .toList();
+    overdue.forEach(id -> remove(id).completeExceptionally(failure("no response in time")));
+    if (!overdue.isEmpty() && now - lastEvent > MAX_SILENCE_NANOS) {
+      close("no response in time");
+    }
+  }
+
+  /** The response to an expired request goes nowhere. */
+  private CompletableFuture<byte[]> remove(long id) {
+    Request request = pending.remove(id);
+    if (request == null) {
+      return new CompletableFuture<>();
+    }
+    pendingBytes -= request.message.length;
+    return request.response;
+  }
+
+  @Override
+  void handshakeFailed(String reason) {
+    bus.warnings.warn("Refused the cluster bus of " + node + ": " + reason);
+  }
+
+  void close(String reason) {
+    if (closed != null) {
+      return;
+    }
+    IOException error = failure(reason);
+    closed = error;
+    lastEvent = System.nanoTime();
+    if (channel != null) {
+      channel.close();
+    }
+    List.copyOf(pending.keySet()).forEach(id -> remove(id).completeExceptionally(error));
+    if (authenticated) {
+      bus.disconnected(node);
+    }
+  }
+
+  private IOException failure(String reason) {
+    return new IOException(node.endpoint() + ": " + reason);
+  }
+}

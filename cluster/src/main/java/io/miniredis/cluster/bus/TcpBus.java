@@ -1,0 +1,256 @@
+package io.miniredis.cluster.bus;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.miniredis.server.cluster.spi.ClusterBus;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.flush.FlushConsolidationHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The cluster bus over TCP. One thread serves all connections, and runs the handlers and responses
+ * of Raft. The server's own messages have a second thread, since they take its locks.
+ */
+public final class TcpBus implements ClusterBus {
+  private static final Logger LOG = LoggerFactory.getLogger(TcpBus.class);
+  private static final int REQUEST_MILLIS = 5000;
+  private static final int CONNECT_MILLIS = 2000;
+  private static final int EXPIRY_MILLIS = 100;
+
+  private record Route(NodeAddress node, BusService service) {}
+
+  final BusSecurity security;
+  final ThrottledLog warnings = new ThrottledLog();
+  final AtomicLong refused = new AtomicLong();
+  private final NodeAddress self;
+  private final int port;
+  private final EventLoopGroup loop;
+  private final ChannelGroup channels;
+  private final ExecutorService resolver = Executors.newCachedThreadPool(threads("resolver"));
+  private final ExecutorService nodeThread = Executors.newSingleThreadExecutor(threads("messages"));
+  private final Map<BusService, Function<byte[], CompletableFuture<byte[]>>> handlers =
+      new ConcurrentHashMap<>();
+  private final Map<Route, OutboundLink> links = new HashMap<>();
+  private volatile Consumer<NodeAddress> disconnectListener = node -> {};
+  private volatile boolean closed;
+
+  /**
+   * Creates a bus that does not listen yet.
+   *
+   * @throws IOException if the TLS settings are insufficient
+   */
+  public TcpBus(Config config, NodeAddress self) throws IOException {
+    this.security = new BusSecurity(config);
+    this.self = self;
+    int configuredPort = config.integer(Settings.CLUSTER_PORT);
+    this.port = configuredPort == 0 ? self.busPort() : configuredPort;
+    this.loop = new MultiThreadIoEventLoopGroup(1, threads("io"), NioIoHandler.newFactory());
+    this.channels = new DefaultChannelGroup(loop.next(), true);
+  }
+
+  private static DefaultThreadFactory threads(String name) {
+    return new DefaultThreadFactory("mini-redis-bus-" + name, true);
+  }
+
+  @Override
+  public void start(Function<byte[], CompletableFuture<byte[]>> handler) throws IOException {
+    serve(
+        BusService.NODE,
+        message ->
+            CompletableFuture.completedFuture(message).thenComposeAsync(handler, nodeThread));
+    InetSocketAddress address = new InetSocketAddress(self.host(), port);
+    ChannelFuture bound =
+        new ServerBootstrap()
+            .group(loop)
+            .channel(NioServerSocketChannel.class)
+            .childOption(ChannelOption.SO_KEEPALIVE, true)
+            .childHandler(
+                pipeline(channel -> new InboundLink(this, channel.remoteAddress().getAddress())))
+            .bind(address)
+            .awaitUninterruptibly();
+    if (!bound.isSuccess()) {
+      throw new IOException(
+          "The cluster bus cannot listen on "
+              + self.host()
+              + ":"
+              + port
+              + ": "
+              + reason(bound.cause()));
+    }
+    channels.add(bound.channel());
+    loop.scheduleWithFixedDelay(this::expire, EXPIRY_MILLIS, EXPIRY_MILLIS, MILLISECONDS);
+    LOG.info("The cluster bus listens on {}:{}", self.host(), port);
+    if (!security.authenticates() && !address.getAddress().isLoopbackAddress()) {
+      LOG.warn(
+          "The cluster bus trusts every program on the hosts of the nodes. Set cluster-secret");
+    }
+  }
+
+  private ChannelInitializer<NioSocketChannel> pipeline(Function<NioSocketChannel, Link> link) {
+    return new ChannelInitializer<>() {
+      @Override
+      protected void initChannel(NioSocketChannel channel) {
+        channels.add(channel);
+        security.addTls(channel, channel.parent() != null);
+        channel
+            .pipeline()
+            .addLast(
+                new FlushConsolidationHandler(
+                    FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true),
+                link.apply(channel));
+      }
+    };
+  }
+
+  /** Sets the handler of a service. The bus thread calls it, in the order of each sender. */
+  public void serve(BusService service, Function<byte[], CompletableFuture<byte[]>> handler) {
+    handlers.put(service, handler);
+  }
+
+  CompletableFuture<byte[]> handle(BusService service, byte[] message) {
+    var handler = handlers.get(service);
+    return handler == null
+        ? CompletableFuture.failedFuture(new IOException("the node is starting"))
+        : CompletableFuture.completedFuture(message).thenCompose(handler);
+  }
+
+  /** Sets the listener for the end of an established connection to a node. */
+  public void onDisconnect(Consumer<NodeAddress> listener) {
+    disconnectListener = listener;
+  }
+
+  void disconnected(NodeAddress node) {
+    if (!closed) {
+      disconnectListener.accept(node);
+    }
+  }
+
+  @Override
+  public CompletableFuture<byte[]> request(NodeAddress node, byte[] message) {
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
+    send(node, BusService.NODE, message, REQUEST_MILLIS, response);
+    return response.whenCompleteAsync((result, error) -> {}, nodeThread);
+  }
+
+  /** Sends a request at most once. The bus thread completes the response, unless it has ended. */
+  public void send(
+      NodeAddress node,
+      BusService service,
+      byte[] message,
+      long timeoutMillis,
+      CompletableFuture<byte[]> response) {
+    try {
+      loop.execute(() -> link(new Route(node, service)).request(message, timeoutMillis, response));
+    } catch (RejectedExecutionException e) {
+      response.completeExceptionally(e);
+    }
+  }
+
+  /** The bus thread, for short tasks. */
+  public ScheduledExecutorService executor() {
+    return loop;
+  }
+
+  /** The number of connections that failed the handshake. */
+  public long refusedConnections() {
+    return refused.get();
+  }
+
+  private OutboundLink link(Route route) {
+    OutboundLink existing = links.get(route);
+    if (existing != null && !existing.isSpent()) {
+      return existing;
+    }
+    OutboundLink link = new OutboundLink(this, self, route.node, route.service);
+    if (closed) {
+      link.close("this node is shutting down");
+    } else {
+      links.put(route, link);
+      CompletableFuture.supplyAsync(
+              () -> new InetSocketAddress(route.node.host(), route.node.busPort()), resolver)
+          .thenAcceptAsync(address -> connect(address, link), loop);
+    }
+    return link;
+  }
+
+  private void connect(InetSocketAddress address, OutboundLink link) {
+    if (address.isUnresolved() || closed) {
+      link.close("unknown host");
+      return;
+    }
+    security.addKnownHost(address.getAddress());
+    ChannelFuture connecting =
+        new Bootstrap()
+            .group(loop)
+            .channel(NioSocketChannel.class)
+            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+            .handler(pipeline(channel -> link))
+            .connect(address);
+    connecting.addListener(
+        done -> {
+          if (done.isSuccess()) {
+            link.connected(connecting.channel());
+          } else {
+            link.close(reason(done.cause()));
+          }
+        });
+  }
+
+  private void expire() {
+    long now = System.nanoTime();
+    links.values().forEach(link -> link.expire(now));
+    links.values().removeIf(OutboundLink::isSpent);
+  }
+
+  static String reason(Throwable error) {
+    Throwable cause = error.getCause();
+    return cause != null
+        ? reason(cause)
+        : Objects.requireNonNullElse(error.getMessage(), error.toString());
+  }
+
+  @Override
+  public synchronized void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    loop.submit(() -> links.values().forEach(link -> link.close("this node is shutting down")))
+        .awaitUninterruptibly(REQUEST_MILLIS);
+    channels.close().awaitUninterruptibly(REQUEST_MILLIS);
+    loop.shutdownGracefully(0, 1, SECONDS).awaitUninterruptibly(REQUEST_MILLIS);
+    resolver.shutdown();
+    nodeThread.shutdown();
+  }
+}

@@ -1,0 +1,116 @@
+package io.miniredis.cluster.raft;
+
+import com.alipay.sofa.jraft.entity.LogId;
+import io.miniredis.cluster.storage.MemberIdentity;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * Decides how a node with an empty disk enters its group.
+ *
+ * <p>Raft assumes that a member never forgets a vote or an entry, and an empty node cannot know
+ * whether it has. So it asks all other members first, much as in the recovery protocol of
+ * Viewstamped Replication (Liskov and Cowling, 2012). It starts in their highest term with its vote
+ * spent, and votes as if it had their newest log. A group is founded only if all members are empty.
+ */
+final class Admission {
+  sealed interface Decision {}
+
+  record Enter(MemberIdentity identity, long term) implements Decision {}
+
+  record Wait(String reason) implements Decision {}
+
+  private final NodeAddress self;
+  private final List<NodeAddress> configured;
+  private final Map<NodeAddress, MemberStatus> reports;
+  private final boolean hasHistory;
+  private final List<NodeAddress> members;
+
+  /** Takes the reports of the other nodes that have answered. */
+  Admission(
+      NodeAddress self, List<NodeAddress> configured, Map<NodeAddress, MemberStatus> reports) {
+    this.self = self;
+    this.configured = configured;
+    this.reports = reports;
+    Optional<MemberStatus> newest =
+        reports.values().stream()
+            .filter(status -> status.lastEntry().getIndex() > 0)
+            .max(Comparator.comparing(MemberStatus::lastEntry));
+    this.hasHistory = newest.isPresent();
+    this.members = newest.map(MemberStatus::members).orElse(configured);
+  }
+
+  /** The nodes whose reports are needed. */
+  List<NodeAddress> witnesses() {
+    return (members.contains(self) ? members : configured)
+        .stream().filter(node -> !node.equals(self)).toList();
+  }
+
+  Decision decide(boolean forceRecovery) {
+    for (var report : reports.entrySet()) {
+      if (!hasHistory && !Set.copyOf(report.getValue().members()).equals(Set.copyOf(configured))) {
+        return new Wait(
+            "cluster-nodes differs: "
+                + report.getKey()
+                + " names "
+                + report.getValue().members()
+                + ", this node "
+                + configured);
+      }
+    }
+    List<NodeAddress> silent =
+        witnesses().stream().filter(node -> !reports.containsKey(node)).toList();
+    if (!silent.isEmpty()) {
+      return new Wait("no answer from " + silent);
+    }
+    List<String> groups =
+        reports.values().stream()
+            .map(MemberStatus::groupId)
+            .filter(id -> !id.isEmpty())
+            .distinct()
+            .toList();
+    return switch (groups.size()) {
+      case 0 -> found();
+      case 1 -> join(groups.getFirst(), forceRecovery);
+      default -> new Wait("the nodes " + reports.keySet() + " have the data of different clusters");
+    };
+  }
+
+  private Decision found() {
+    NodeAddress founder = Collections.min(configured, Comparator.comparing(NodeAddress::toString));
+    return founder.equals(self)
+        ? new Enter(
+            new MemberIdentity(self, "group-" + UUID.randomUUID(), configured, new LogId()), 0)
+        : new Wait(founder + " has not founded the group yet");
+  }
+
+  private Decision join(String groupId, boolean forceRecovery) {
+    long term = 0;
+    LogId floor = new LogId();
+    for (MemberStatus status : reports.values()) {
+      term = Math.max(term, status.term());
+      floor =
+          Collections.max(
+              List.of(floor, status.lastEntry(), forceRecovery ? floor : status.voteFloor()));
+    }
+    if (!members.contains(self)) {
+      return new Enter(new MemberIdentity(self, groupId, List.of(), floor), term);
+    }
+    long intact =
+        members.stream()
+            .map(reports::get)
+            .filter(status -> status != null && status.isIntact())
+            .count();
+    if (floor.getIndex() > 0 && members.size() - intact > members.size() / 2 && !forceRecovery) {
+      return new Wait(
+          "a majority of the group has lost its data. 'cluster-force-recovery yes' goes on with the remaining copy, which may lack acknowledged writes");
+    }
+    return new Enter(new MemberIdentity(self, groupId, members, floor), term);
+  }
+}

@@ -1,0 +1,84 @@
+package io.miniredis.cluster.raft;
+
+import static java.util.Objects.requireNonNull;
+
+import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.option.RpcOptions;
+import com.alipay.sofa.jraft.rpc.InvokeCallback;
+import com.alipay.sofa.jraft.rpc.InvokeContext;
+import com.alipay.sofa.jraft.rpc.RpcClient;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.protobuf.Message;
+import io.miniredis.cluster.bus.BusService;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends SOFAJRaft's requests. Every node counts as connected, since the bus connects on demand: the
+ * library would otherwise wait for a dead node while it holds its lock.
+ */
+final class BusRpcClient implements RpcClient {
+  private @Nullable MemberOptions options;
+
+  @Override
+  public boolean init(RpcOptions memberOptions) {
+    options = (MemberOptions) memberOptions;
+    return true;
+  }
+
+  @Override
+  public void invokeAsync(
+      Endpoint endpoint,
+      Object request,
+      InvokeContext context,
+      InvokeCallback callback,
+      long timeoutMillis)
+      throws RemotingException {
+    MemberOptions member = requireNonNull(options);
+    if (request instanceof ReadIndexRequest) {
+      throw new RemotingException("this node does not lead");
+    }
+    if (request instanceof RequestVoteRequest vote && !member.maySupport(vote)) {
+      throw new RemotingException("this node has not caught up");
+    }
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
+    response
+        .thenApply(RaftCodec::decode)
+        .whenCompleteAsync(callback::complete, callback.executor());
+    member.bus.send(
+        Peers.address(endpoint),
+        BusService.RAFT,
+        RaftCodec.encode((Message) request),
+        timeoutMillis,
+        response);
+  }
+
+  @Override
+  public Object invokeSync(
+      Endpoint endpoint, Object request, InvokeContext context, long timeoutMillis)
+      throws RemotingException {
+    throw new RemotingException("the cluster bus has no blocking requests");
+  }
+
+  @Override
+  public boolean checkConnection(Endpoint endpoint) {
+    return true;
+  }
+
+  @Override
+  public boolean checkConnection(Endpoint endpoint, boolean createIfAbsent) {
+    return true;
+  }
+
+  @Override
+  public void closeConnection(Endpoint endpoint) {}
+
+  @Override
+  public void registerConnectEventListener(ReplicatorGroup replicators) {}
+
+  @Override
+  public void shutdown() {}
+}

@@ -1,0 +1,86 @@
+package io.miniredis.cluster.raft;
+
+import com.alipay.sofa.jraft.JRaftServiceFactory;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.codec.LogEntryCodecFactory;
+import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
+import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.storage.LogStorage;
+import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import com.alipay.sofa.jraft.storage.SnapshotStorage;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
+import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroup;
+import io.miniredis.cluster.bus.TcpBus;
+import io.miniredis.cluster.storage.MemberFile;
+import io.miniredis.cluster.storage.RaftLogStorage;
+import io.miniredis.server.cluster.spi.GroupLog;
+import java.nio.file.Path;
+import java.util.concurrent.ExecutorService;
+
+/** SOFAJRaft's options for one member, with the storage and transport that replace its own. */
+final class MemberOptions extends NodeOptions implements JRaftServiceFactory {
+  final TcpBus bus;
+  final MemberFile file;
+  final RaftLogStorage log;
+  final SnapshotStorage snapshots;
+
+  MemberOptions(
+      TcpBus bus, MemberFile file, RaftLogStorage log, Path snapshotDirectory, int electionMillis) {
+    this.bus = bus;
+    this.file = file;
+    this.log = log;
+    setSnapshotUri(snapshotDirectory.toString());
+    this.snapshots = new LocalSnapshotStorage(getSnapshotUri(), "", getRaftOptions());
+    setServiceFactory(this);
+    setInitialConf(Peers.configuration(file.identity().initialMembers()));
+    setElectionTimeoutMs(electionMillis);
+    setSnapshotIntervalSecs(0);
+    setRpcInstallSnapshotTimeout(Integer.MAX_VALUE); // a lost connection ends it
+    getRaftOptions().setSyncMeta(true); // for the file list of a snapshot
+    getRaftOptions().setMaxElectionDelayMs(electionMillis / 4);
+    getRaftOptions().setMaxReplicatorInflightMsgs(8);
+    getRaftOptions().setMaxByteCountPerRpc(GroupLog.MAX_ENTRY_BYTES);
+    useFewThreads();
+  }
+
+  private void useFewThreads() {
+    setAppendEntriesExecutors(
+        new DefaultFixedThreadsExecutorGroup(new ExecutorService[] {bus.executor()}));
+    setRpcProcessorThreadPoolSize(9); // a third of them is started
+    setTimerPoolSize(2);
+    // Each timer that is not shared wakes up a thousand times a second.
+    setSharedElectionTimer(true);
+    setSharedVoteTimer(true);
+    setSharedStepDownTimer(true);
+    setSharedSnapshotTimer(true);
+  }
+
+  /** Whether a candidate has every entry that this node may have lost with its disk. */
+  boolean maySupport(RequestVoteRequest candidate) {
+    return new LogId(candidate.getLastLogIndex(), candidate.getLastLogTerm())
+            .compareTo(file.identity().voteFloor())
+        >= 0;
+  }
+
+  @Override
+  public LogStorage createLogStorage(String uri, RaftOptions options) {
+    return log;
+  }
+
+  @Override
+  public SnapshotStorage createSnapshotStorage(NodeOptions options) {
+    return snapshots;
+  }
+
+  @Override
+  public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
+    return file;
+  }
+
+  @Override
+  public LogEntryCodecFactory createLogEntryCodecFactory() {
+    return LogEntryV2CodecFactory.getInstance();
+  }
+}

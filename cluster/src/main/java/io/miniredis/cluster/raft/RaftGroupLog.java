@@ -1,0 +1,299 @@
+package io.miniredis.cluster.raft;
+
+import com.alipay.sofa.jraft.Closure;
+import com.alipay.sofa.jraft.Status;
+import io.miniredis.cluster.bus.BusService;
+import io.miniredis.cluster.bus.TcpBus;
+import io.miniredis.cluster.bus.ThrottledLog;
+import io.miniredis.cluster.storage.MemberFile;
+import io.miniredis.cluster.storage.MemberIdentity;
+import io.miniredis.cluster.storage.RaftLogStorage;
+import io.miniredis.server.cluster.spi.GroupLog;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.spi.StateMachine;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.persistence.disk.Disk;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A group's log in the directory {@code raft}. A node with data starts its member at once; an empty
+ * one waits in the background for its admission.
+ */
+public final class RaftGroupLog implements GroupLog {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftGroupLog.class);
+  private static final int POLL_MILLIS = 100;
+  private static final int QUIET_POLLS = 10; // nodes never start at the same moment
+
+  private final Config config;
+  private final Disk disk;
+  private final TcpBus bus;
+  private final NodeAddress self;
+  private final List<NodeAddress> configured;
+  private final Path directory;
+  private final Path memberFile;
+  private final Path logDirectory;
+  private final Path snapshotDirectory;
+  private final ExecutorService workers =
+      Executors.newCachedThreadPool(new DefaultThreadFactory("mini-redis-raft", true));
+  private final LeaderLease lease = new LeaderLease(this::askMajority, System::nanoTime);
+  private final CompletableFuture<String> failure = new CompletableFuture<>();
+  private @Nullable Closeable lock;
+  private volatile @Nullable RaftMember member;
+  private volatile boolean closed;
+
+  /** Creates the log of {@code self}, whose settings name the {@code configured} members. */
+  public RaftGroupLog(
+      Config config, Disk disk, TcpBus bus, NodeAddress self, List<NodeAddress> configured) {
+    this.config = config;
+    this.disk = disk;
+    this.bus = bus;
+    this.self = self;
+    this.configured = configured;
+    this.directory = config.get(Settings.DIR).toAbsolutePath().resolve("raft");
+    this.memberFile = directory.resolve("member");
+    this.logDirectory = directory.resolve("log");
+    this.snapshotDirectory = directory.resolve("snapshots");
+  }
+
+  @Override
+  public synchronized void start(StateMachine machine) throws IOException {
+    lock = disk.lock(directory);
+    if (disk.exists(memberFile)) {
+      startMember(readMemberFile(), machine);
+    } else {
+      createDirectories();
+      bus.serve(
+          BusService.STATUS,
+          request -> CompletableFuture.completedFuture(MemberStatus.empty(configured).encode()));
+      workers.execute(() -> enterGroup(machine));
+    }
+    failure.thenAcceptAsync(
+        reason -> {
+          if (!closed) {
+            machine.failed(reason);
+            close();
+          }
+        },
+        workers);
+  }
+
+  private MemberFile readMemberFile() throws IOException {
+    MemberFile file = MemberFile.read(memberFile, this::fail);
+    if (!file.identity().address().equals(self)) {
+      throw new IOException(
+          directory
+              + " has the data of the node "
+              + file.identity().address()
+              + ", but this is "
+              + self);
+    }
+    if (!disk.exists(logDirectory)) {
+      throw missing(logDirectory);
+    }
+    return file;
+  }
+
+  private void createDirectories() throws IOException {
+    for (Path part : List.of(logDirectory, snapshotDirectory)) {
+      if (!disk.list(part).isEmpty()) {
+        throw missing(memberFile);
+      }
+      disk.makeDirectory(part);
+    }
+    disk.forceDirectory(directory);
+    disk.forceDirectory(config.get(Settings.DIR));
+  }
+
+  private IOException missing(Path part) {
+    return new IOException(
+        part
+            + " is missing. Delete "
+            + directory
+            + ": the node then copies the data from its group");
+  }
+
+  private void enterGroup(StateMachine machine) {
+    ThrottledLog warnings = new ThrottledLog();
+    Set<NodeAddress> others = new LinkedHashSet<>(configured);
+    others.remove(self);
+    try {
+      for (long polls = 0; !closed; polls++) {
+        Admission admission = new Admission(self, configured, poll(others));
+        others.addAll(admission.witnesses());
+        Admission.Decision decision =
+            admission.decide(config.isOn(Settings.CLUSTER_FORCE_RECOVERY));
+        if (decision instanceof Admission.Enter admitted) {
+          enter(admitted, machine);
+          return;
+        }
+        if (decision instanceof Admission.Wait(String reason) && polls >= QUIET_POLLS) {
+          warnings.warn("This node has no data and cannot enter its group yet: " + reason);
+        }
+        Thread.sleep(POLL_MILLIS);
+      }
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      fail(e);
+    }
+  }
+
+  private Map<NodeAddress, MemberStatus> poll(Set<NodeAddress> nodes) {
+    Map<NodeAddress, MemberStatus> reports = new ConcurrentHashMap<>();
+    nodes.stream()
+        .map(
+            node -> MemberStatus.request(bus, node).thenAccept(status -> reports.put(node, status)))
+        .toList()
+        .forEach(answer -> answer.handle((done, error) -> true).join());
+    return reports;
+  }
+
+  private synchronized void enter(Admission.Enter admitted, StateMachine machine)
+      throws IOException {
+    MemberIdentity identity = admitted.identity();
+    MemberFile file = new MemberFile(memberFile, identity, this::fail);
+    if (closed || !file.setTermAndVotedFor(admitted.term(), Peers.peer(self))) {
+      return;
+    }
+    startMember(file, machine);
+    if (identity.initialMembers().isEmpty()) {
+      LOG.warn(
+          "The other nodes of cluster-nodes do not name this one as a member. To add it, send their leader CLUSTER MEET {} {} {}",
+          self.host(),
+          self.port(),
+          self.busPort());
+    } else {
+      LOG.info(
+          "Entered {} with an empty disk, {} entries behind",
+          identity.groupId(),
+          identity.voteFloor().getIndex());
+    }
+  }
+
+  private void startMember(MemberFile file, StateMachine machine) throws IOException {
+    if (!file.identity().initialMembers().isEmpty()) {
+      machine.membersChanged(file.identity().initialMembers());
+    }
+    MemberOptions options =
+        new MemberOptions(
+            bus,
+            file,
+            new RaftLogStorage(disk, logDirectory, this::fail),
+            snapshotDirectory,
+            config.integer(Settings.CLUSTER_ELECTION_TIMEOUT));
+    RaftMember starting = new RaftMember(options, machine, workers, this::fail);
+    member = starting;
+    if (!starting.start()) {
+      throw new IOException(
+          failure.getNow("The log and the snapshot in " + directory + " do not fit together"));
+    }
+    List<NodeAddress> members = starting.status().members();
+    if (!members.isEmpty() && !Set.copyOf(members).equals(Set.copyOf(configured))) {
+      LOG.warn(
+          "cluster-nodes names {}, but the members in the Raft log count: {}", configured, members);
+    }
+  }
+
+  private void fail(Exception error) {
+    failure.complete("Cannot use " + directory + ": " + error.getMessage());
+  }
+
+  @Override
+  public void propose(long term, byte[] entry, Runnable failed) {
+    RaftMember running = member;
+    if (running == null) {
+      failed.run();
+    } else {
+      running.propose(term, entry, failed);
+    }
+  }
+
+  @Override
+  public void confirmLeadership(long term, Consumer<Boolean> result) {
+    if (config.isOn(Settings.CLUSTER_LEASE_READS)) {
+      lease.confirm(term, result);
+    } else {
+      askMajority(term, result);
+    }
+  }
+
+  private void askMajority(long term, Consumer<Boolean> result) {
+    RaftMember running = member;
+    if (running == null) {
+      result.accept(false);
+    } else {
+      running.confirm(term, result);
+    }
+  }
+
+  @Override
+  public CompletableFuture<Void> transferLeadership(NodeAddress successor) {
+    return onWorker((running, done) -> running.transferLeadership(successor, done));
+  }
+
+  @Override
+  public CompletableFuture<Void> changeMembers(List<NodeAddress> members) {
+    return onWorker((running, done) -> running.changeMembers(members, done));
+  }
+
+  /** Keeps SOFAJRaft's lock away from the caller, which may hold the server's. */
+  private CompletableFuture<Void> onWorker(BiConsumer<RaftMember, Closure> operation) {
+    RaftMember running = member;
+    if (running == null) {
+      return CompletableFuture.failedFuture(new IllegalStateException("Not leader"));
+    }
+    CompletableFuture<Status> done = new CompletableFuture<>();
+    return CompletableFuture.runAsync(() -> operation.accept(running, done::complete), workers)
+        .thenCompose(begun -> done)
+        .thenAccept(
+            status -> {
+              if (!status.isOk()) {
+                throw new IllegalStateException(status.getErrorMsg());
+              }
+            });
+  }
+
+  @Override
+  public Map<String, Long> statistics() {
+    Map<String, Long> fields = new LinkedHashMap<>();
+    fields.put("cluster_bus_refused_connections", bus.refusedConnections());
+    fields.put("cluster_raft_caught_up", 0L);
+    RaftMember running = member;
+    if (running != null) {
+      running.addStatistics(fields);
+    }
+    return fields;
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    RaftMember running = member;
+    member = null;
+    try (Closeable held = lock) {
+      lock = null;
+      if (running != null) {
+        running.stop();
+      }
+    } catch (IOException e) {
+      LOG.warn("Cannot unlock {}: {}", directory, e.getMessage());
+    }
+    workers.shutdown();
+  }
+}

@@ -1,0 +1,194 @@
+package io.miniredis.cluster.raft;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import com.alipay.sofa.jraft.Closure;
+import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.State;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.Task;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.option.ReadOnlyOption;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
+import io.miniredis.cluster.bus.BusService;
+import io.miniredis.cluster.storage.MemberIdentity;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.spi.StateMachine;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A running SOFAJRaft node. */
+final class RaftMember {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftMember.class);
+  private static final int RETRY_MILLIS = 20;
+  private static final int SHUTDOWN_SECONDS = 10;
+
+  private final MemberOptions options;
+  private final Executor workers;
+  private final NodeImpl node;
+  private final RaftStateMachine machine;
+  private final ReadIndexRequest readIndex;
+
+  RaftMember(
+      MemberOptions options, StateMachine server, Executor workers, Consumer<IOException> failed) {
+    MemberIdentity identity = options.file.identity();
+    this.options = options;
+    this.workers = workers;
+    this.node = new NodeImpl(identity.groupId(), Peers.peer(identity.address()));
+    this.machine = new RaftStateMachine(server, node, options, workers, failed);
+    this.readIndex =
+        ReadIndexRequest.newBuilder()
+            .setGroupId(identity.groupId())
+            .setServerId(node.getServerId().toString())
+            .setReadOnlyOptions(ReadOnlyOption.convertMsgType(ReadOnlyOption.ReadOnlySafe))
+            .build();
+    options.setFsm(machine);
+  }
+
+  /** Loads the files and begins to take requests; returns whether that succeeded. */
+  boolean start() {
+    NodeManager.getInstance().addAddress(node.getServerId().getEndpoint());
+    if (!node.init(options)) {
+      return false;
+    }
+    RaftRequestHandler requests = new RaftRequestHandler(node, options, workers);
+    options.bus.serve(
+        BusService.STATUS,
+        request -> CompletableFuture.supplyAsync(() -> status().encode(), workers));
+    options.bus.onDisconnect(new FastFailover(node, options, requests, workers)::disconnected);
+    options.bus.serve(BusService.RAFT, request -> requests.handle(RaftCodec.decode(request)));
+    return true;
+  }
+
+  MemberStatus status() {
+    long term = options.file.getTerm();
+    // A leader counts acknowledgements of entries that are not on its own disk yet.
+    boolean led = isInOffice();
+    LogId last = new LogId(node.getLastLogIndex(), term);
+    if (!led || options.file.getTerm() != term) {
+      last = lastStored();
+    }
+    return new MemberStatus(
+        node.getGroupId(),
+        options.file.getTerm(),
+        last,
+        options.file.identity().voteFloor(),
+        Peers.addresses(node.getCurrentConf()));
+  }
+
+  private boolean isInOffice() {
+    return node.getServerId().equals(node.getLeaderId());
+  }
+
+  private boolean leads(long term) {
+    return node.isLeader(false) && options.file.getTerm() == term;
+  }
+
+  void propose(long term, byte[] entry, Runnable failed) {
+    if (!leads(term)) {
+      failed.run();
+      return;
+    }
+    try {
+      node.apply(
+          new Task(ByteBuffer.wrap(entry), status -> failed.run(), term)); // runs on failure only
+    } catch (IllegalStateException shuttingDown) {
+      // SOFAJRaft has reported the failure to the task as well.
+    }
+  }
+
+  /** Raft's ReadIndex: a round of heartbeats, repeated until it succeeds or the term ends. */
+  void confirm(long term, Consumer<Boolean> result) {
+    if (!leads(term)) {
+      result.accept(false);
+      return;
+    }
+    var done =
+        new RpcResponseClosureAdapter<ReadIndexResponse>() {
+          @Override
+          public void run(Status status) {
+            if (status.isOk() && getResponse().getSuccess()) {
+              result.accept(options.file.getTerm() == term);
+            } else {
+              CompletableFuture.delayedExecutor(RETRY_MILLIS, MILLISECONDS, Runnable::run)
+                  .execute(() -> confirm(term, result));
+            }
+          }
+        };
+    options.bus.executor().execute(() -> node.handleReadIndexRequest(readIndex, done));
+  }
+
+  void transferLeadership(NodeAddress successor, Closure done) {
+    PeerId peer = Peers.peer(successor);
+    done.run(
+        node.listAlivePeers().contains(peer)
+            ? node.transferLeadershipTo(peer)
+            : unreachable(successor));
+  }
+
+  void changeMembers(List<NodeAddress> members, Closure done) {
+    Configuration next = Peers.configuration(members);
+    List<PeerId> silent = node.listPeers();
+    silent.removeAll(node.listAlivePeers());
+    silent.retainAll(next.getPeers());
+    if (2 * silent.size() >= members.size()) {
+      done.run(new Status(RaftError.EPERM, "no majority of the remaining members answers"));
+    } else {
+      node.changePeers(next, done);
+    }
+  }
+
+  private static Status unreachable(NodeAddress member) {
+    return new Status(
+        RaftError.EHOSTDOWN, "%s is no member, or does not answer", member.endpoint());
+  }
+
+  void addStatistics(Map<String, Long> fields) {
+    fields.put(
+        "cluster_raft_caught_up", machine.leaderChanges.get() > 0 && hasReachedFloor() ? 1L : 0L);
+    fields.put("cluster_raft_leader", node.isLeader(false) ? 1L : 0L);
+    fields.put("cluster_raft_term", options.file.getTerm());
+    fields.put("cluster_raft_applied_index", machine.appliedIndex);
+    fields.put("cluster_raft_leader_changes", machine.leaderChanges.get());
+    fields.put("cluster_raft_snapshots_saved", machine.snapshotsSaved.get());
+    fields.put("cluster_raft_snapshots_loaded", machine.snapshotsLoaded.get());
+  }
+
+  private boolean hasReachedFloor() {
+    return lastStored().compareTo(options.file.identity().voteFloor()) >= 0;
+  }
+
+  private LogId lastStored() {
+    return Collections.max(List.of(options.log.lastId(), machine.loadedSnapshot));
+  }
+
+  /** Leaves the group, and waits for the files to be closed. */
+  void stop() {
+    machine.stop();
+    CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    if (node.getNodeState() == State.STATE_UNINITIALIZED) {
+      options.log.shutdown();
+      ended.complete(true); // SOFAJRaft never reports the end of a node that failed to start
+    }
+    workers.execute(() -> node.shutdown(status -> ended.complete(true)));
+    if (!ended.completeOnTimeout(false, SHUTDOWN_SECONDS, SECONDS).join()) {
+      LOG.warn("The Raft log has not stopped within {} seconds", SHUTDOWN_SECONDS);
+    }
+    NodeManager.getInstance().removeAddress(node.getServerId().getEndpoint());
+  }
+}

@@ -1,0 +1,120 @@
+package io.miniredis.cluster.raft;
+
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.alipay.sofa.jraft.storage.FileService;
+import com.google.protobuf.Message;
+import io.miniredis.cluster.bus.ThrottledLog;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Passes requests to the member: entries at once and in order, all that may wait on a worker. */
+final class RaftRequestHandler {
+  private final NodeImpl node;
+  private final MemberOptions options;
+  private final Executor workers;
+  private final ThrottledLog warnings = new ThrottledLog();
+
+  private static final class Response extends RpcRequestClosure {
+    final CompletableFuture<byte[]> bytes = new CompletableFuture<>();
+
+    Response() {
+      super(null);
+    }
+
+    @Override
+    public void sendResponse(Message message) {
+      bytes.complete(RaftCodec.encode(message));
+    }
+  }
+
+  RaftRequestHandler(NodeImpl node, MemberOptions options, Executor workers) {
+    this.node = node;
+    this.options = options;
+    this.workers = workers;
+  }
+
+  CompletableFuture<byte[]> handle(Message request) {
+    Response response = new Response();
+    if (request instanceof AppendEntriesRequest) {
+      respond(request, response);
+    } else {
+      workers.execute(() -> respond(request, response));
+    }
+    return response.bytes;
+  }
+
+  private void respond(Message request, Response response) {
+    try {
+      Message immediate = dispatch(request, response);
+      if (immediate != null) {
+        response.sendResponse(immediate);
+      }
+    } catch (IOException | RuntimeException e) {
+      response.bytes.completeExceptionally(e);
+    }
+  }
+
+  private @Nullable Message dispatch(Message message, Response response) throws IOException {
+    return switch (message) {
+      case AppendEntriesRequest request -> {
+        checkAddressee(request.getGroupId(), request.getPeerId(), request.getServerId());
+        yield node.handleAppendEntriesRequest(request, response);
+      }
+      case TimeoutNowRequest request -> {
+        checkAddressee(request.getGroupId(), request.getPeerId(), request.getServerId());
+        yield node.handleTimeoutNowRequest(request, response);
+      }
+      case RequestVoteRequest request -> vote(request);
+      case InstallSnapshotRequest request -> install(request, response);
+      case GetFileRequest request -> FileService.getInstance().handleGetFile(request, response);
+      default -> throw new IOException("the message is no request");
+    };
+  }
+
+  private Message vote(RequestVoteRequest request) throws IOException {
+    checkAddressee(request.getGroupId(), request.getPeerId(), request.getServerId());
+    if (!options.maySupport(request)) {
+      throw new IOException("the candidate lacks entries that this node may have acknowledged");
+    }
+    return request.getPreVote()
+        ? node.handlePreVoteRequest(request)
+        : node.handleRequestVoteRequest(request);
+  }
+
+  private @Nullable Message install(InstallSnapshotRequest request, Response response)
+      throws IOException {
+    checkAddressee(request.getGroupId(), request.getPeerId(), request.getServerId());
+    if (node.getLastAppliedLogIndex() < node.getLastCommittedIndex()) {
+      throw new IOException("the state machine may still need its old snapshot");
+    }
+    return node.handleInstallSnapshot(request, response);
+  }
+
+  private void checkAddressee(String groupId, String receiver, String sender) throws IOException {
+    if (!groupId.equals(node.getGroupId())) {
+      throw refuse(
+          sender,
+          "one of the two nodes has another cluster's data ("
+              + groupId
+              + " there, "
+              + node.getGroupId()
+              + " here)");
+    }
+    if (!receiver.equals(node.getServerId().toString())) {
+      throw refuse(sender, "they are meant for " + Peers.address(receiver));
+    }
+  }
+
+  private IOException refuse(String sender, String reason) {
+    warnings.warn("Refused Raft messages from " + Peers.address(sender) + ": " + reason);
+    return new IOException(reason);
+  }
+}

@@ -1,0 +1,235 @@
+package io.miniredis.cluster.raft;
+
+import static java.util.Objects.requireNonNull;
+
+import com.alipay.sofa.jraft.Closure;
+import com.alipay.sofa.jraft.Iterator;
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.StateMachineAdapter;
+import com.alipay.sofa.jraft.entity.LeaderChangeContext;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.entity.UserLog;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.error.RaftException;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import io.miniredis.server.cluster.spi.CommittedEntry;
+import io.miniredis.server.cluster.spi.CommittedEntry.SnapshotSource;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.spi.StateMachine;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Passes SOFAJRaft's events to the server's state machine, and keeps its snapshots. */
+final class RaftStateMachine extends StateMachineAdapter {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftStateMachine.class);
+  private static final String SNAPSHOT_FILE = "state";
+
+  private interface Event {
+    void run() throws IOException;
+  }
+
+  final AtomicLong leaderChanges = new AtomicLong();
+  final AtomicLong snapshotsSaved = new AtomicLong();
+  final AtomicLong snapshotsLoaded = new AtomicLong();
+  volatile long appliedIndex;
+  volatile LogId loadedSnapshot = new LogId();
+
+  private final StateMachine machine;
+  private final NodeImpl node;
+  private final MemberOptions options;
+  private final Executor workers;
+  private final Consumer<IOException> failed;
+  private @Nullable SnapshotSource offered;
+  private volatile boolean stopped;
+
+  RaftStateMachine(
+      StateMachine machine,
+      NodeImpl node,
+      MemberOptions options,
+      Executor workers,
+      Consumer<IOException> failed) {
+    this.machine = machine;
+    this.node = node;
+    this.options = options;
+    this.workers = workers;
+    this.failed = failed;
+  }
+
+  /** Passes no further event on. */
+  void stop() {
+    stopped = true;
+  }
+
+  private boolean deliver(Event event) {
+    try {
+      if (!stopped) {
+        event.run();
+        return true;
+      }
+    } catch (IOException e) {
+      failed.accept(e);
+    } catch (RuntimeException e) {
+      LOG.error("The state machine has failed", e);
+      failed.accept(new IOException(e));
+    }
+    stopped = true;
+    return false;
+  }
+
+  @Override
+  public void onApply(Iterator entries) {
+    CommittedEntry current = new CurrentEntry(entries);
+    while (entries.hasNext()) {
+      if (deliver(() -> machine.apply(current))) {
+        appliedIndex = entries.getIndex();
+      }
+      entries.next();
+    }
+  }
+
+  private final class CurrentEntry implements CommittedEntry {
+    private final Iterator entries;
+
+    CurrentEntry(Iterator entries) {
+      this.entries = entries;
+    }
+
+    @Override
+    public ByteBuffer data() {
+      return entries.getData().duplicate();
+    }
+
+    @Override
+    public void saveSnapshot(SnapshotSource source) {
+      long index = entries.getIndex();
+      offered = source;
+      entries.commitAndSnapshotSync(
+          status -> {
+            if (status.isOk()) {
+              snapshotsSaved.incrementAndGet();
+              LOG.info("Saved a snapshot of the Raft log up to entry {}", index);
+            }
+          });
+      if (offered != null) { // skipped, since another snapshot is being saved or received
+        offered = null;
+        source.close();
+      }
+    }
+
+    @Override
+    public void readHistory(History reader) throws IOException {
+      entries.commit(); // makes the entries of this batch readable
+      UserLog entry = node.readCommittedUserLog(readSnapshot(reader) + 1);
+      while (entry.getIndex() < entries.getIndex()) {
+        reader.entry(entry.getData().duplicate());
+        entry = node.readCommittedUserLog(entry.getIndex() + 1);
+      }
+    }
+
+    private long readSnapshot(History reader) throws IOException {
+      try (SnapshotReader snapshot = options.snapshots.open()) {
+        if (snapshot == null) {
+          return 0;
+        }
+        try (FileChannel in = FileChannel.open(Path.of(snapshot.getPath(), SNAPSHOT_FILE))) {
+          reader.snapshot(in);
+        }
+        return snapshot.load().getLastIncludedIndex();
+      }
+    }
+  }
+
+  @Override
+  public void onSnapshotSave(SnapshotWriter writer, Closure done) {
+    SnapshotSource source = requireNonNull(offered);
+    offered = null;
+    workers.execute(() -> done.run(save(source, writer)));
+  }
+
+  private static Status save(SnapshotSource source, SnapshotWriter writer) {
+    try (source;
+        FileChannel out =
+            FileChannel.open(
+                Path.of(writer.getPath(), SNAPSHOT_FILE),
+                StandardOpenOption.CREATE_NEW,
+                StandardOpenOption.WRITE)) {
+      source.writeTo(out);
+      out.force(true);
+      writer.addFile(SNAPSHOT_FILE);
+      return Status.OK();
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("A snapshot was not saved, so the Raft log keeps its entries: {}", e.getMessage());
+      return new Status(RaftError.ECANCELED, "not saved");
+    }
+  }
+
+  @Override
+  public boolean onSnapshotLoad(SnapshotReader snapshot) {
+    return deliver(() -> load(snapshot));
+  }
+
+  private void load(SnapshotReader snapshot) throws IOException {
+    SnapshotMeta meta = snapshot.load();
+    loadedSnapshot = new LogId(meta.getLastIncludedIndex(), meta.getLastIncludedTerm());
+    try (FileChannel in = FileChannel.open(Path.of(snapshot.getPath(), SNAPSHOT_FILE))) {
+      machine.restore(in);
+    }
+    if (meta.getOldPeersCount() > 0) { // SOFAJRaft reports the members of all other snapshots
+      machine.membersChanged(meta.getPeersList().stream().map(Peers::address).toList());
+    }
+    appliedIndex = meta.getLastIncludedIndex();
+    snapshotsLoaded.incrementAndGet();
+    LOG.info("Loaded a snapshot of the Raft log up to entry {}", appliedIndex);
+  }
+
+  @Override
+  public void onLeaderStart(long term) {
+    LeaderLease.awaitPredecessor(); // its setting may differ from this node's
+    leaderChanges.incrementAndGet();
+    deliver(() -> machine.leads(term));
+  }
+
+  @Override
+  public void onStartFollowing(LeaderChangeContext change) {
+    NodeAddress leader = Peers.address(change.getLeaderId().getEndpoint());
+    MemberStatus.request(options.bus, leader); // opens the connection that FastFailover watches
+    leaderChanges.incrementAndGet();
+    deliver(() -> machine.follows(leader, change.getTerm()));
+  }
+
+  @Override
+  public void onLeaderStop(Status status) {
+    if (status.getRaftError() == RaftError.ERAFTTIMEDOUT) {
+      LOG.warn("No majority of the group answers: this node stops leading");
+    }
+    deliver(machine::leaderLost);
+  }
+
+  @Override
+  public void onStopFollowing(LeaderChangeContext change) {
+    deliver(machine::leaderLost);
+  }
+
+  @Override
+  public void onConfigurationCommitted(Configuration members) {
+    deliver(() -> machine.membersChanged(Peers.addresses(members)));
+  }
+
+  @Override
+  public void onError(RaftException error) {
+    failed.accept(new IOException(error.getStatus().getErrorMsg()));
+  }
+}

@@ -1,0 +1,5 @@
+/** A group's log on SOFAJRaft, with admission of empty nodes, leases and fast failover. */
+@NullMarked
+package io.miniredis.cluster.raft;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,136 @@
+package io.miniredis.cluster.storage;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
+import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.config.AtomicFileWriter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Properties;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A member's identity, term and vote: a text file that is replaced atomically. */
+public final class MemberFile implements RaftMetaStorage {
+  private static final String FORMAT = "1";
+
+  private final Path file;
+  private final MemberIdentity identity;
+  private final Consumer<IOException> failed;
+  private volatile long term;
+  private volatile PeerId vote = PeerId.emptyPeer();
+
+  /** Creates the state of a new member. The first term or vote writes the file. */
+  public MemberFile(Path file, MemberIdentity identity, Consumer<IOException> failed) {
+    this.file = file;
+    this.identity = identity;
+    this.failed = failed;
+  }
+
+  /** Reads an existing file; {@code failed} gets the errors of later writes. */
+  public static MemberFile read(Path file, Consumer<IOException> failed) throws IOException {
+    try (var in = Files.newBufferedReader(file)) {
+      Properties fields = new Properties();
+      fields.load(in);
+      if (!field(fields, "format").equals(FORMAT)) {
+        throw new IllegalArgumentException("unknown format");
+      }
+      MemberFile member = new MemberFile(file, identity(fields), failed);
+      member.term = Long.parseLong(field(fields, "term"));
+      if (!member.vote.parse(field(fields, "vote"))) {
+        throw new IllegalArgumentException("invalid vote");
+      }
+      return member;
+    } catch (IllegalArgumentException e) {
+      throw new IOException(file + " is damaged, or of a newer version: " + e.getMessage(), e);
+    }
+  }
+
+  private static MemberIdentity identity(Properties fields) {
+    return new MemberIdentity(
+        NodeAddress.parse(field(fields, "address")),
+        field(fields, "group"),
+        Stream.of(field(fields, "initial-members").split(","))
+            .filter(text -> !text.isEmpty())
+            .map(NodeAddress::parse)
+            .toList(),
+        new LogId(
+            Long.parseLong(field(fields, "floor-index")),
+            Long.parseLong(field(fields, "floor-term"))));
+  }
+
+  private static String field(Properties fields, String name) {
+    String value = fields.getProperty(name);
+    if (value == null) {
+      throw new IllegalArgumentException("no " + name);
+    }
+    return value;
+  }
+
+  public MemberIdentity identity() {
+    return identity;
+  }
+
+  @Override
+  public boolean setTermAndVotedFor(long newTerm, PeerId newVote) {
+    term = newTerm;
+    vote = newVote.copy();
+    try {
+      AtomicFileWriter.replace(file, text().getBytes(UTF_8));
+      return true;
+    } catch (IOException e) {
+      failed.accept(e);
+      return false;
+    }
+  }
+
+  private String text() {
+    return String.join(
+        "\n",
+        "format " + FORMAT,
+        "address " + identity.address(),
+        "group " + identity.groupId(),
+        "initial-members "
+            + identity.initialMembers().stream()
+                .map(NodeAddress::toString)
+                .collect(Collectors.joining(",")),
+        "floor-index " + identity.voteFloor().getIndex(),
+        "floor-term " + identity.voteFloor().getTerm(),
+        "term " + term,
+        "vote " + vote + "\n");
+  }
+
+  @Override
+  public boolean setTerm(long newTerm) {
+    return setTermAndVotedFor(newTerm, vote);
+  }
+
+  @Override
+  public boolean setVotedFor(PeerId candidate) {
+    return setTermAndVotedFor(term, candidate);
+  }
+
+  @Override
+  public long getTerm() {
+    return term;
+  }
+
+  @Override
+  public PeerId getVotedFor() {
+    return vote;
+  }
+
+  @Override
+  public boolean init(RaftMetaStorageOptions options) {
+    return true;
+  }
+
+  @Override
+  public void shutdown() {}
+}

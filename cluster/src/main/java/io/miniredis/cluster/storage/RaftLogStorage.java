@@ -1,0 +1,165 @@
+package io.miniredis.cluster.storage;
+
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
+import com.alipay.sofa.jraft.conf.ConfigurationManager;
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.codec.LogEntryCodecFactory;
+import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
+import com.alipay.sofa.jraft.option.LogStorageOptions;
+import com.alipay.sofa.jraft.storage.LogStorage;
+import io.miniredis.server.persistence.disk.Disk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** SOFAJRaft's log entries in a {@code SegmentedLog}, instead of RocksDB. */
+public final class RaftLogStorage implements LogStorage {
+  private static final int SEGMENT_BYTES = 8 << 20;
+  private static final int RECENT_ENTRIES = 8;
+
+  private interface Change {
+    void run() throws IOException;
+  }
+
+  private final LogEntryCodecFactory codec = LogEntryV2CodecFactory.getInstance();
+  private final SegmentedLog log;
+  private final Consumer<IOException> failed;
+  private volatile LogId lastId = new LogId();
+  // SOFAJRaft reads one of the last entries for each message, to learn its term.
+  private volatile AtomicReferenceArray<@Nullable LogEntry> recent =
+      new AtomicReferenceArray<>(RECENT_ENTRIES);
+
+  /** Creates the storage in an existing directory; {@code failed} gets each error of the disk. */
+  public RaftLogStorage(Disk disk, Path directory, Consumer<IOException> failed) {
+    this.log = new SegmentedLog(disk, directory, SEGMENT_BYTES);
+    this.failed = failed;
+  }
+
+  @Override
+  public boolean init(LogStorageOptions options) {
+    return attempt(() -> log.open(bytes -> loadMembers(bytes, options.getConfigurationManager())));
+  }
+
+  private void loadMembers(byte[] bytes, ConfigurationManager configurations) {
+    LogEntry entry = codec.decoder().decode(bytes);
+    if (entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION) {
+      var old =
+          entry.getOldPeers() == null
+              ? new Configuration()
+              : new Configuration(entry.getOldPeers());
+      configurations.add(
+          new ConfigurationEntry(entry.getId(), new Configuration(entry.getPeers()), old));
+    }
+  }
+
+  @Override
+  public long getFirstLogIndex() {
+    return log.firstIndex();
+  }
+
+  @Override
+  public long getLastLogIndex() {
+    return log.lastIndex();
+  }
+
+  /** The index and term of the last entry; zeros if there is none. */
+  public LogId lastId() {
+    return lastId;
+  }
+
+  @Override
+  public @Nullable LogEntry getEntry(long index) {
+    LogEntry entry = recent.get(Math.floorMod(index, RECENT_ENTRIES));
+    return entry != null && entry.getId().getIndex() == index ? entry : read(index);
+  }
+
+  private @Nullable LogEntry read(long index) {
+    try {
+      byte[] bytes = log.read(index);
+      return bytes == null ? null : codec.decoder().decode(bytes);
+    } catch (IOException e) {
+      failed.accept(e);
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  @SuppressWarnings("deprecation") // the interface still demands it
+  public long getTerm(long index) {
+    LogEntry entry = getEntry(index);
+    return entry == null ? 0 : entry.getId().getTerm();
+  }
+
+  @Override
+  public boolean appendEntry(LogEntry entry) {
+    return appendEntries(List.of(entry)) == 1;
+  }
+
+  @Override
+  public int appendEntries(List<LogEntry> entries) {
+    return attempt(() -> append(entries)) ? entries.size() : 0;
+  }
+
+  private void append(List<LogEntry> entries) throws IOException {
+    List<byte[]> records = new ArrayList<>(entries.size());
+    long last = log.lastIndex();
+    for (LogEntry entry : entries) {
+      if (entry.getId().getIndex() != last + 1) {
+        throw new IOException(
+            "Entry " + entry.getId().getIndex() + " does not follow entry " + last);
+      }
+      records.add(codec.encoder().encode(entry));
+      recent.set(Math.floorMod(++last, RECENT_ENTRIES), entry);
+    }
+    log.append(records);
+  }
+
+  @Override
+  public boolean truncatePrefix(long firstIndexKept) {
+    return truncate(() -> log.dropBefore(firstIndexKept));
+  }
+
+  @Override
+  public boolean truncateSuffix(long lastIndexKept) {
+    return truncate(() -> log.dropAfter(lastIndexKept));
+  }
+
+  @Override
+  public boolean reset(long nextLogIndex) {
+    return truncate(() -> log.reset(nextLogIndex));
+  }
+
+  @Override
+  public void shutdown() {
+    try {
+      log.close();
+    } catch (IOException e) {
+      failed.accept(e);
+    }
+  }
+
+  private boolean truncate(Change change) {
+    recent = new AtomicReferenceArray<>(RECENT_ENTRIES);
+    return attempt(change);
+  }
+
+  private boolean attempt(Change change) {
+    try {
+      change.run();
+      LogEntry last = getEntry(log.lastIndex());
+      lastId = last == null ? new LogId() : last.getId().copy();
+      return true;
+    } catch (IOException e) {
+      failed.accept(e);
+      return false;
+    }
+  }
+}

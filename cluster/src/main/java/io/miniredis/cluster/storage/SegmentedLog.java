@@ -1,0 +1,164 @@
+package io.miniredis.cluster.storage;
+
+import static java.util.Objects.requireNonNull;
+
+import io.miniredis.server.persistence.disk.Disk;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Numbered records in a row of files. Each change is durable when its method returns, and a power
+ * cut during it leaves a log without gaps. One thread changes the log; any may read it, also during
+ * the fsync of an append.
+ */
+final class SegmentedLog implements Closeable {
+  static final int IO_BYTES = 256 << 10;
+
+  private final Disk disk;
+  private final Path directory;
+  private final int segmentBytes;
+  private final NavigableMap<Long, Segment> segments = new TreeMap<>();
+  private Disk.@Nullable Appender appender;
+  private @Nullable SeekableByteChannel reader;
+  private @Nullable Segment readerSegment;
+
+  SegmentedLog(Disk disk, Path directory, int segmentBytes) {
+    this.disk = disk;
+    this.directory = directory;
+    this.segmentBytes = segmentBytes;
+  }
+
+  /** Reads and checks all records, and cuts off a torn write. */
+  synchronized void open(Consumer<byte[]> records) throws IOException {
+    for (Segment segment : Segment.list(disk, directory)) {
+      if (!segments.isEmpty() && tail().nextIndex() != segment.firstIndex) {
+        throw tail().damagedAt(tail().size());
+      }
+      try (SeekableByteChannel in = disk.read(segment.file)) {
+        segment.load(in, records);
+      }
+      segments.put(segment.firstIndex, segment);
+    }
+    appendTo(segments.isEmpty() ? new Segment(directory, 1) : tail());
+  }
+
+  synchronized long firstIndex() {
+    return segments.firstKey();
+  }
+
+  /** One less than {@link #firstIndex} if the log is empty. */
+  synchronized long lastIndex() {
+    return tail().nextIndex() - 1;
+  }
+
+  synchronized byte @Nullable [] read(long index) throws IOException {
+    var floor = segments.floorEntry(index);
+    if (floor == null || index > lastIndex()) {
+      return null;
+    }
+    Segment segment = floor.getValue();
+    if (reader == null || readerSegment != segment) {
+      closeReader();
+      reader = disk.read(segment.file);
+      readerSegment = segment;
+    }
+    return segment.read(reader, index);
+  }
+
+  /** Appends records, none of them empty, with one fsync. */
+  void append(List<byte[]> records) throws IOException {
+    if (tail().size() >= segmentBytes) {
+      appendTo(new Segment(directory, tail().nextIndex()));
+    }
+    Disk.Appender out = requireNonNull(appender);
+    ByteBuffer batch = tail().encode(records);
+    for (int at = 0; at < batch.limit(); at += IO_BYTES) {
+      out.write(batch.slice(at, Math.min(IO_BYTES, batch.limit() - at)));
+    }
+    out.force();
+    synchronized (this) {
+      records.forEach(tail()::add);
+    }
+  }
+
+  /** Deletes the files that have only records before an index. */
+  void dropBefore(long index) throws IOException {
+    if (index > lastIndex() + 1) {
+      reset(index);
+    }
+    while (head() != tail() && head().nextIndex() <= index) {
+      delete(head());
+    }
+  }
+
+  synchronized void dropAfter(long index) throws IOException {
+    close();
+    while (head() != tail() && tail().firstIndex > index) {
+      delete(tail());
+    }
+    tail().dropAfter(index);
+    appendTo(tail());
+  }
+
+  /** Deletes all records. */
+  synchronized void reset(long nextIndex) throws IOException {
+    close();
+    while (!segments.isEmpty()) {
+      delete(tail());
+    }
+    appendTo(new Segment(directory, nextIndex));
+  }
+
+  private synchronized Segment head() {
+    return segments.firstEntry().getValue();
+  }
+
+  private synchronized Segment tail() {
+    return segments.lastEntry().getValue();
+  }
+
+  /** Also syncs records that a killed process has left in the page cache. */
+  private void appendTo(Segment segment) throws IOException {
+    close();
+    appender = disk.append(segment.file);
+    appender.truncate(segment.size());
+    appender.force();
+    disk.forceDirectory(directory);
+    synchronized (this) {
+      segments.put(segment.firstIndex, segment);
+    }
+  }
+
+  private void delete(Segment segment) throws IOException {
+    synchronized (this) {
+      segments.remove(segment.firstIndex);
+      closeReader();
+    }
+    disk.delete(segment.file);
+    disk.forceDirectory(directory);
+  }
+
+  private void closeReader() throws IOException {
+    if (reader != null) {
+      reader.close();
+      reader = null;
+    }
+  }
+
+  @Override
+  public synchronized void close() throws IOException {
+    closeReader();
+    if (appender != null) {
+      appender.close();
+      appender = null;
+    }
+  }
+}

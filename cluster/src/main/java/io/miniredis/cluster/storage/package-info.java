@@ -1,0 +1,5 @@
+/** The files of a Raft member: its log, identity, term and vote. */
+@NullMarked
+package io.miniredis.cluster.storage;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,167 @@
+package io.miniredis.cluster.bus;
+
+import static io.miniredis.cluster.testing.Await.until;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.miniredis.cluster.testing.Ports;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class TcpBusTest {
+  private static final byte[] MESSAGE = {1, 2, 3};
+
+  @TempDir Path directory;
+  private final NodeAddress address = Ports.address();
+  private final List<TcpBus> buses = new ArrayList<>();
+  private final AtomicInteger handled = new AtomicInteger();
+
+  @AfterEach
+  void closeBuses() {
+    buses.forEach(TcpBus::close);
+  }
+
+  @Test
+  void nodesWithTheSameSecretExchangeLargeMessages() throws IOException {
+    echo(address, secret("same"));
+    byte[] large = new byte[3 << 20];
+    new Random(1).nextBytes(large);
+    assertThat(ask(secret("same"), large)).isEqualTo(large);
+  }
+
+  @Test
+  void anotherSecretIsRefused() throws IOException {
+    assertRefused(secret("ours"), secret("theirs"));
+  }
+
+  @Test
+  void requirepassIsTheDefaultSecret() throws IOException {
+    Config config = new Config();
+    config.put(Settings.REQUIREPASS, "password");
+    assertRefused(config, new Config());
+    assertThat(ask(secret("password"), MESSAGE)).isEqualTo(MESSAGE);
+  }
+
+  @Test
+  void withoutASecretOnlyKnownHostsAreAdmitted() throws IOException {
+    BusSecurity security = new BusSecurity(new Config());
+    security.addKnownHost(InetAddress.getByName("192.0.2.1"));
+    assertThat(security.admits(InetAddress.getByName("192.0.2.1"))).isTrue();
+    assertThat(security.admits(InetAddress.getByName("192.0.2.2"))).isFalse();
+  }
+
+  @Test
+  void aStrangerGetsNoByte() throws IOException {
+    TcpBus bus = echo(address, new Config());
+    try (Socket stranger = new Socket(address.host(), address.busPort())) {
+      stranger.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(UTF_8));
+      assertThat(stranger.getInputStream().read()).isEqualTo(-1);
+    }
+    assertThat(bus.refusedConnections()).isEqualTo(1);
+  }
+
+  @Test
+  void tlsDemandsATrustedCertificateEvenIfClientsNeedNone() throws Exception {
+    X509Bundle ours = authority("ours");
+    assertRefused(tls(ours, ours), tls(authority("theirs"), ours));
+    assertThatThrownBy(() -> ask(new Config(), MESSAGE)).hasCauseInstanceOf(IOException.class);
+    assertThatThrownBy(() -> ask(tls(ours, authority("theirs")), MESSAGE))
+        .hasCauseInstanceOf(IOException.class);
+    assertThat(ask(tls(ours, ours), MESSAGE)).isEqualTo(MESSAGE);
+  }
+
+  @Test
+  void aRequestFailsWithItsHandlerOrItsTimeout() throws IOException {
+    TcpBus bus = echo(address, new Config());
+    bus.serve(
+        BusService.NODE,
+        message -> {
+          throw new IllegalStateException("out of order");
+        });
+    assertThatThrownBy(() -> ask(new Config(), MESSAGE)).hasMessageContaining("out of order");
+
+    bus.serve(BusService.RAFT, message -> new CompletableFuture<>());
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
+    bus.send(address, BusService.RAFT, MESSAGE, 1, response);
+    assertThatThrownBy(response::join).hasMessageContaining("no response in time");
+  }
+
+  @Test
+  void aTakenPortIsReported() throws IOException {
+    echo(address, new Config());
+    assertThatThrownBy(() -> echo(address, new Config()))
+        .hasMessageStartingWith("The cluster bus cannot listen on 127.0.0.1:" + address.busPort());
+  }
+
+  private void assertRefused(Config acceptor, Config stranger) throws IOException {
+    TcpBus bus = echo(address, acceptor);
+    assertThatThrownBy(() -> ask(stranger, MESSAGE)).hasCauseInstanceOf(IOException.class);
+    assertThat(handled).hasValue(0);
+    until("the refusal is counted", () -> bus.refusedConnections() == 1);
+  }
+
+  private byte[] ask(Config config, byte[] message) throws IOException {
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
+    echo(Ports.address(), config).send(address, BusService.NODE, message, 60_000, response);
+    return response.join();
+  }
+
+  private TcpBus echo(NodeAddress self, Config config) throws IOException {
+    TcpBus bus = new TcpBus(config, self);
+    buses.add(bus);
+    bus.start(
+        message -> {
+          handled.incrementAndGet();
+          return CompletableFuture.completedFuture(message);
+        });
+    return bus;
+  }
+
+  private static Config secret(String secret) {
+    Config config = new Config();
+    config.put(Settings.CLUSTER_SECRET, secret);
+    return config;
+  }
+
+  private static X509Bundle authority(String name) throws Exception {
+    return new CertificateBuilder()
+        .ecp256()
+        .subject("CN=" + name)
+        .setIsCertificateAuthority(true)
+        .buildSelfSigned();
+  }
+
+  private Config tls(X509Bundle issuer, X509Bundle trusted) throws Exception {
+    X509Bundle node = new CertificateBuilder().ecp256().subject("CN=node").buildIssuedBy(issuer);
+    Config config = new Config();
+    config.put(Settings.TLS_CLUSTER, true);
+    config.put(Settings.TLS_AUTH_CLIENTS, "no");
+    config.put(Settings.TLS_CERT_FILE, file(node.getCertificatePEM()));
+    config.put(Settings.TLS_KEY_FILE, file(node.getPrivateKeyPEM()));
+    config.put(Settings.TLS_CA_CERT_FILE, file(trusted.getCertificatePEM()));
+    return config;
+  }
+
+  private String file(String pem) throws IOException {
+    return Files.writeString(Files.createTempFile(directory, "", ".pem"), pem).toString();
+  }
+}

@@ -1,0 +1,145 @@
+package io.miniredis.cluster.chaos;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import io.miniredis.cluster.bus.BusService;
+import io.miniredis.cluster.raft.RaftCodec;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import java.io.BufferedInputStream;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Proxies in front of the bus ports, which cut a node off from the others but not from clients. */
+final class FaultyNetwork implements Closeable {
+  private record Frame(long id, byte[] payload) {
+    static Frame read(DataInputStream in) throws IOException {
+      byte[] payload = new byte[in.readInt()];
+      long id = in.readLong();
+      in.readFully(payload);
+      return new Frame(id, payload);
+    }
+
+    void write(Socket to) throws IOException {
+      synchronized (to) {
+        to.getOutputStream()
+            .write(
+                ByteBuffer.allocate(12 + payload.length)
+                    .putInt(payload.length)
+                    .putLong(id)
+                    .put(payload)
+                    .array());
+      }
+    }
+  }
+
+  private record Route(NodeAddress sender, NodeAddress receiver, boolean carriesRaftRequests) {}
+
+  final AtomicInteger forgedEntries = new AtomicInteger();
+  private final List<ServerSocket> listeners = new ArrayList<>();
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
+  private volatile NodeAddress isolated;
+  private volatile boolean forging;
+
+  /** Forwards the announced bus port of a node to the port that it listens on. */
+  void proxy(NodeAddress node, int realPort) throws IOException {
+    ServerSocket listener = new ServerSocket(node.busPort(), 50, InetAddress.getLoopbackAddress());
+    listeners.add(listener);
+    threads.submit(
+        () -> {
+          while (true) {
+            Socket accepted = listener.accept();
+            threads.submit(() -> connect(accepted, node, realPort));
+          }
+        });
+  }
+
+  /** Holds back all frames from and to a node. As with TCP, they arrive late after the cut. */
+  void isolate(NodeAddress node) {
+    isolated = node;
+  }
+
+  /** Also acknowledges a leader's entries, so that its replies leave without a commit. */
+  void isolateAndAcknowledge(NodeAddress leader) {
+    forgedEntries.set(0);
+    forging = true;
+    isolated = leader;
+  }
+
+  void heal() {
+    isolated = null;
+    forging = false;
+  }
+
+  private Void connect(Socket accepted, NodeAddress receiver, int realPort) throws Exception {
+    try (accepted;
+        Socket target = new Socket(InetAddress.getLoopbackAddress(), realPort)) {
+      Frame greeting = Frame.read(new DataInputStream(accepted.getInputStream()));
+      greeting.write(target);
+      String[] words = new String(greeting.payload, UTF_8).split(" ");
+      NodeAddress sender = NodeAddress.parse(words[2]);
+      threads.submit(() -> forward(target, accepted, new Route(receiver, sender, false)));
+      return forward(
+          accepted, target, new Route(sender, receiver, words[1].equals(BusService.RAFT.name())));
+    }
+  }
+
+  private Void forward(Socket from, Socket to, Route route) throws Exception {
+    try (from;
+        to) {
+      to.setTcpNoDelay(true);
+      DataInputStream in = new DataInputStream(new BufferedInputStream(from.getInputStream()));
+      try {
+        while (true) {
+          Frame frame = Frame.read(in);
+          if (!forge(frame, from, route)) {
+            awaitHealing(route);
+            frame.write(to);
+          }
+        }
+      } finally {
+        awaitHealing(route); // a close does not cross the cut either
+      }
+    }
+  }
+
+  private void awaitHealing(Route route) throws InterruptedException {
+    while (!(forging && route.sender.equals(isolated) && route.carriesRaftRequests)
+        && (route.sender.equals(isolated) || route.receiver.equals(isolated))) {
+      Thread.sleep(20);
+    }
+  }
+
+  private boolean forge(Frame frame, Socket leader, Route route) throws IOException {
+    if (!forging || !route.sender.equals(isolated) || !route.carriesRaftRequests || frame.id == 0) {
+      return false;
+    }
+    if (RaftCodec.decode(frame.payload) instanceof AppendEntriesRequest request) {
+      var success =
+          AppendEntriesResponse.newBuilder().setTerm(request.getTerm()).setSuccess(true).build();
+      new Frame(frame.id, RaftCodec.encode(success)).write(leader);
+      forgedEntries.addAndGet(request.getEntriesCount());
+    }
+    return true;
+  }
+
+  @Override
+  public void close() throws IOException {
+    threads.shutdownNow();
+    for (ServerSocket listener : listeners) {
+      listener.close();
+    }
+  }
+}

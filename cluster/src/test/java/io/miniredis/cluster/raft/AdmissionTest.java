@@ -1,0 +1,82 @@
+package io.miniredis.cluster.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.alipay.sofa.jraft.entity.LogId;
+import io.miniredis.cluster.storage.MemberIdentity;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class AdmissionTest {
+  private static final NodeAddress A = new NodeAddress("a", 7000);
+  private static final NodeAddress B = new NodeAddress("b", 7000);
+  private static final NodeAddress C = new NodeAddress("c", 7000);
+  private static final NodeAddress D = new NodeAddress("d", 7000);
+  private static final List<NodeAddress> GROUP = List.of(A, B, C);
+  private static final MemberStatus EMPTY = MemberStatus.empty(GROUP);
+  private static final MemberStatus CURRENT = member("g", 4, new LogId(90, 4));
+
+  @Test
+  void onlyTheFirstNodeFoundsAGroup() {
+    assertThat(decide(A, Map.of(B, EMPTY, C, EMPTY))).isInstanceOf(Admission.Enter.class);
+    assertWaits(decide(B, Map.of(A, EMPTY, C, EMPTY)), "has not founded");
+  }
+
+  @Test
+  void anEmptyMajorityFoundsNothingWhileAMemberIsSilent() {
+    assertWaits(decide(A, Map.of(B, EMPTY)), "no answer from [c:7000@17000]");
+  }
+
+  @Test
+  void nodesThatNameDifferentMembersFoundNothing() {
+    assertWaits(
+        decide(A, Map.of(B, EMPTY, C, MemberStatus.empty(List.of(A, C, D)))),
+        "cluster-nodes differs: c:7000");
+  }
+
+  @Test
+  void anEmptiedMemberTakesTheHighestTermAndTheNewestEntry() {
+    assertThat(decide(A, Map.of(B, CURRENT, C, member("g", 5, new LogId(99, 3)))))
+        .isEqualTo(new Admission.Enter(new MemberIdentity(A, "g", GROUP, new LogId(90, 4)), 5));
+  }
+
+  @Test
+  void anEmptiedMemberAsksTheMembersOfTheLogRatherThanOfItsSettings() {
+    assertWaits(
+        new Admission(A, List.of(A, B), Map.of(B, CURRENT)).decide(false), "no answer from [c:");
+  }
+
+  @Test
+  void aLostMajorityNeedsTheOperator() {
+    var catchingUp = new MemberStatus("g", 4, new LogId(7, 1), new LogId(95, 4), GROUP);
+    for (MemberStatus lost : List.of(EMPTY, catchingUp)) {
+      Admission admission = new Admission(A, GROUP, Map.of(B, CURRENT, C, lost));
+      assertWaits(admission.decide(false), "a majority of the group has lost its data");
+      assertThat(admission.decide(true))
+          .isEqualTo(
+              new Admission.Enter(new MemberIdentity(A, "g", GROUP, CURRENT.lastEntry()), 4));
+    }
+  }
+
+  @Test
+  void theDataOfTwoClustersIsNotMixed() {
+    assertWaits(
+        decide(A, Map.of(B, CURRENT, C, member("other", 9, new LogId(9, 9)))),
+        "different clusters");
+  }
+
+  private static MemberStatus member(String groupId, long term, LogId last) {
+    return new MemberStatus(groupId, term, last, new LogId(), GROUP);
+  }
+
+  private static Admission.Decision decide(
+      NodeAddress self, Map<NodeAddress, MemberStatus> reports) {
+    return new Admission(self, GROUP, reports).decide(false);
+  }
+
+  private static void assertWaits(Admission.Decision decision, String reason) {
+    assertThat(decision).isInstanceOf(Admission.Wait.class).asString().contains(reason);
+  }
+}

@@ -1,0 +1,294 @@
+package io.miniredis.cluster.raft;
+
+import static io.miniredis.cluster.testing.Await.until;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import io.miniredis.cluster.bus.BusService;
+import io.miniredis.cluster.storage.MemberFile;
+import io.miniredis.cluster.storage.MemberIdentity;
+import io.miniredis.cluster.testing.Directories;
+import io.miniredis.server.config.table.Settings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Real members in one JVM. A busy machine may cause an election at any time, so all steps retry.
+ */
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class RaftGroupLogTest {
+  @TempDir Path directory;
+  private TestMember a;
+  private TestMember b;
+  private TestMember c;
+  private TestMember spare;
+  private List<TestMember> group;
+
+  @BeforeEach
+  void createMembers() throws IOException {
+    a = new TestMember(directory);
+    b = new TestMember(directory);
+    c = new TestMember(directory);
+    spare = new TestMember(directory);
+    group = List.of(a, b, c);
+  }
+
+  @AfterEach
+  void stopMembers() {
+    List.of(a, b, c, spare).forEach(TestMember::stop);
+  }
+
+  @Test
+  void snapshotAndEntriesSurviveARestartOfAllMembers() throws IOException {
+    startGroup();
+    commit(group, "one");
+    snapshot(1);
+    commit(group, "two");
+    group.forEach(TestMember::stop);
+
+    startGroup();
+    commit(group, "history");
+
+    for (TestMember member : group) {
+      assertThat(member.words).containsExactly("one", "snapshot1", "two", "history");
+      assertThat(member.history).containsExactly("one", "snapshot1", "two");
+      assertThat(member.statistic("snapshots_loaded")).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void anEmptiedMemberCopiesTheSnapshot() throws IOException {
+    startGroup();
+    snapshot(1);
+    snapshot(2);
+    empty(a);
+
+    a.start(group);
+    commit(group, "one");
+
+    assertThat(a.statistic("snapshots_loaded")).isEqualTo(1);
+    a.stop();
+    a.start(group);
+    commit(group, "two");
+    assertThat(a.words).containsExactly("snapshot1", "snapshot2", "one", "two");
+  }
+
+  @Test
+  void anEmptiedMemberVotesOnlyForALogThatHasItsLostEntries() throws IOException {
+    Files.createDirectories(a.files.resolve("log"));
+    var identity =
+        new MemberIdentity(a.address, "g", TestMember.addresses(group), new LogId(50, 3));
+    new MemberFile(a.files.resolve("member"), identity, error -> {}).setTerm(3);
+    a.start(group);
+
+    assertThatThrownBy(() -> requestVote("g", b, 49)).hasMessageContaining("lacks entries");
+    assertThatThrownBy(() -> requestVote("other", b, 50))
+        .hasMessageContaining("another cluster's data");
+    assertThat(requestVote("g", b, 50)).isTrue();
+    a.stop();
+    a.start(group);
+    assertThat(requestVote("g", c, 50)).as("a second vote in the term").isFalse();
+  }
+
+  @Test
+  void aLeaderWithoutAMajorityConfirmsNothing() throws IOException {
+    startGroup();
+    long term = makeLeader(a);
+    assertThat(a.confirms(term - 1)).isFalse();
+    assertThat(b.confirms(term)).isFalse();
+    b.stop();
+    c.stop();
+    assertThat(a.confirms(term)).isFalse();
+  }
+
+  @Test
+  void aClosedConnectionStartsAnElectionBeforeTheTimeout() throws IOException {
+    b.config.put(Settings.CLUSTER_ELECTION_TIMEOUT, 600_000);
+    a.config.put(Settings.CLUSTER_ELECTION_TIMEOUT, 600_000);
+    group = List.of(a, b);
+    a.start(List.of(a));
+    b.start(group);
+    until(
+        "the newcomer is ready",
+        () ->
+            MemberStatus.request(a.bus, b.address)
+                .thenApply(status -> status.term() > 0)
+                .exceptionally(error -> false)
+                .join());
+    changeMembers();
+    commit(group, "one");
+    MemberStatus.request(b.bus, a.address).join();
+    long term = b.statistic("term");
+
+    a.bus.close();
+
+    until("the follower is a candidate", () -> b.statistic("term") > term);
+  }
+
+  @Test
+  void aNodeAtANewAddressReplacesADeadOne() throws IOException {
+    startGroup();
+    commit(group, "one");
+    c.stop();
+    group = List.of(a, b);
+    changeMembers();
+    group = List.of(a, b, spare);
+    spare.start(group);
+    changeMembers();
+    commit(group, "two");
+    a.stop();
+
+    commit(List.of(b, spare), "three");
+
+    assertThat(spare.words).containsExactly("one", "two", "three");
+    assertThat(spare.members).containsExactlyInAnyOrder(a.address, b.address, spare.address);
+  }
+
+  @Test
+  void forcedRecoveryGoesOnWithTheLastCopy() throws IOException {
+    startGroup();
+    commit(group, "one");
+    empty(a);
+    empty(b);
+    for (TestMember member : List.of(a, b)) {
+      member.config.put(Settings.CLUSTER_FORCE_RECOVERY, true);
+      member.start(group);
+    }
+    commit(group, "two");
+    assertThat(a.words).containsExactly("one", "two");
+  }
+
+  @Test
+  void aLeaderWithAFullDiskLeavesAndTheOthersGoOn() throws IOException {
+    startGroup();
+    makeLeader(a);
+    a.disk.beforeEachOperation(
+        () -> {
+          throw new IOException("No space left on device");
+        });
+
+    commit(List.of(b, c), "one");
+    until("the failure is reported", () -> a.failure != null);
+    commit(List.of(b, c), "two");
+
+    assertThat(a.failure).isEqualTo("Cannot use " + a.files + ": No space left on device");
+  }
+
+  @Test
+  void foreignIncompleteOrDamagedFilesStopTheStart() throws IOException {
+    group = List.of(a);
+    startGroup();
+    commit(group, "one");
+    b.config.put(Settings.DIR, a.files.getParent());
+    assertStartFails(b, "another server");
+    a.stop();
+    assertStartFails(b, "has the data of the node " + a.address);
+    Files.write(
+        a.files.resolve("log/0000000000000000001.log"), new byte[8], StandardOpenOption.WRITE);
+    assertStartFails(a, "The Raft log is damaged");
+    Files.writeString(a.files.resolve("member"), "format 1");
+    assertStartFails(a, "member is damaged");
+    Files.delete(a.files.resolve("member"));
+    assertStartFails(a, "member is missing");
+  }
+
+  private static void assertStartFails(TestMember member, String reason) {
+    assertThatThrownBy(() -> member.start(List.of(member)))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining(reason);
+    member.stop();
+  }
+
+  private void startGroup() throws IOException {
+    for (TestMember member : group) {
+      member.start(group);
+    }
+    until(
+        "all have entered",
+        () -> group.stream().allMatch(member -> member.statistic("caught_up") == 1));
+  }
+
+  private static void empty(TestMember member) throws IOException {
+    member.stop();
+    Directories.delete(member.files);
+  }
+
+  private Stream<TestMember> leaders() {
+    return group.stream().filter(member -> member.leaderTerm > 0);
+  }
+
+  private void commit(List<TestMember> appliers, String word) {
+    until(
+        word + " is applied",
+        () -> {
+          leaders()
+              .forEach(
+                  leader -> leader.log.propose(leader.leaderTerm, word.getBytes(UTF_8), () -> {}));
+          return appliers.stream().allMatch(member -> member.words.contains(word));
+        });
+  }
+
+  private void snapshot(int number) {
+    commit(group, "snapshot" + number);
+    until(
+        "all have saved",
+        () -> group.stream().allMatch(member -> member.statistic("snapshots_saved") == number));
+  }
+
+  private long makeLeader(TestMember successor) {
+    AtomicLong term = new AtomicLong();
+    until(
+        "the successor leads",
+        () -> {
+          leaders().forEach(leader -> leader.log.transferLeadership(successor.address));
+          term.set(successor.leaderTerm);
+          return successor.confirms(term.get());
+        });
+    return term.get();
+  }
+
+  private void changeMembers() {
+    until(
+        "the members have changed",
+        () ->
+            leaders()
+                .anyMatch(
+                    leader ->
+                        leader
+                            .log
+                            .changeMembers(TestMember.addresses(group))
+                            .handle((done, error) -> error == null)
+                            .join()));
+  }
+
+  private boolean requestVote(String groupId, TestMember candidate, long lastIndex) {
+    var request =
+        RequestVoteRequest.newBuilder()
+            .setGroupId(groupId)
+            .setServerId(Peers.peer(candidate.address).toString())
+            .setPeerId(Peers.peer(a.address).toString())
+            .setPreVote(false)
+            .setTerm(4)
+            .setLastLogTerm(3)
+            .setLastLogIndex(lastIndex)
+            .build();
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
+    a.bus.send(a.address, BusService.RAFT, RaftCodec.encode(request), 60_000, response);
+    return ((RequestVoteResponse) RaftCodec.decode(response.join())).getGranted();
+  }
+}
