@@ -1,5 +1,5 @@
 """Starts this server beside a redis-server, and sends them commands. For the benchmarks of this folder."""
-import contextlib, os, pathlib, shlex, signal, socket, subprocess, sys, tempfile, time
+import array, contextlib, os, pathlib, shlex, signal, socket, subprocess, sys, tempfile, time
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 MARK = b"$17\r\nend-of-the-batch!\r\n"
@@ -10,7 +10,7 @@ class Server:
     """A server process and its CPU time."""
 
     def __init__(self, name, command, folder):
-        folder.mkdir()
+        folder.mkdir(exist_ok=True)
         with socket.socket() as s:
             s.bind(("127.0.0.1", 0))
             self.port = s.getsockname()[1]
@@ -101,3 +101,49 @@ def both_servers(redis, *settings):
             servers.append(Server(name, [*program, *settings], pathlib.Path(scratch) / name))
             stops.callback(servers[-1].stop)
         yield servers
+
+
+def resident(server):
+    """The resident memory in bytes, with the pages that only a forked child has."""
+    def kilobytes(path, field):
+        return sum(int(line.split()[1]) for line in open(path) if line.startswith(field))
+
+    pid = server.process.pid
+    total = kilobytes(f"/proc/{pid}/status", "VmRSS:")
+    for child in subprocess.run(["pgrep", "-P", str(pid)], capture_output=True, text=True).stdout.split():
+        with contextlib.suppress(OSError):
+            total += kilobytes(f"/proc/{child}/smaps_rollup", "Private_")
+    return total * 1024
+
+
+def info(server, field):
+    """A field of INFO, as text."""
+    with socket.create_connection(("127.0.0.1", server.port), timeout=ANSWER_LIMIT) as s, s.makefile("rb") as replies:
+        s.sendall(command("INFO"))
+        text = replies.read(int(replies.readline()[1:])).decode()
+    return text.split(f"\n{field}:")[1].split()[0]
+
+
+def paced(server, batch, seconds, stop=lambda: False):
+    """Sends batch() every millisecond: a list of commands whose replies are one line each.
+
+    Returns the sorted milliseconds from the moment when a batch was due to its last reply. So a stall
+    counts for all batches that it delays.
+    """
+    with contextlib.closing(Connection(server).socket) as s:
+        times, begin = array.array("f"), time.perf_counter()
+        while time.perf_counter() < begin + seconds and not stop():
+            commands = batch()
+            request, lines = b"".join(commands), len(commands)
+            due = begin + len(times) / 1000
+            if (early := due - time.perf_counter()) > 0:
+                time.sleep(early)
+                due = time.perf_counter()  # a late wake-up of this client is not the server's
+            s.sendall(request)
+            while lines:
+                replies = s.recv(65536)
+                if not replies or b"-" in replies:
+                    sys.exit(f"{server.name} replied {replies[:200]}")
+                lines -= replies.count(b"\n")
+            times.append((time.perf_counter() - due) * 1000)
+    return sorted(times)

@@ -7,9 +7,11 @@ import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.keyspace.DatabaseShard;
 import io.miniredis.server.engine.keyspace.Shard;
 import io.miniredis.server.engine.keyspace.Shards;
+import io.miniredis.server.engine.memory.HeapSizer;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Periodic work, about every 100 ms and in bounded steps: ends pauses, closes idle clients, expires
@@ -32,6 +34,8 @@ public final class ServerCron {
   private volatile boolean activeExpiry = true;
   private volatile boolean paused;
   private final List<Runnable> others = new CopyOnWriteArrayList<>();
+  private final @Nullable HeapSizer heapSizer =
+      Boolean.getBoolean(HeapSizer.PROPERTY) ? new HeapSizer() : null;
   private long sampledMillis;
   private int expiringShard; // next shard to expire keys in
   private boolean expiryIsBehind;
@@ -264,6 +268,9 @@ public final class ServerCron {
     engine.memory().recount();
     engine.clientEviction().enforceLimit();
     engine.stats().sample(calls, batches, worked, engine.memory().used(), now);
+    if (heapSizer != null) {
+      heapSizer.update(engine.memory().used(), engine.databases().flatBytes());
+    }
   }
 
   /** Continues resizes and defragmentation where no changes do. Returns whether there is more. */

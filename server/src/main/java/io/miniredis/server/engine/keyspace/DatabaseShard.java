@@ -107,6 +107,11 @@ public final class DatabaseShard {
     return bytes + table.heapBytes() + indexBytes();
   }
 
+  /** The part of {@link #heapBytes} that lies in arrays without references. */
+  long flatBytes() {
+    return records.arena.used() + table.heapBytes() + expiries.heapBytes();
+  }
+
   /** Bytes of heap of the expiry indexes. */
   long indexBytes() {
     return expiries.heapBytes()

@@ -158,6 +158,11 @@ public final class Databases {
     return sumOfAll(DatabaseShard::entryBytes);
   }
 
+  /** The part of {@link #heapBytes} that lies in arrays without references. Needs no lock. */
+  public long flatBytes() {
+    return sumOfAll(DatabaseShard::flatBytes);
+  }
+
   /** Bytes of the arenas that no key uses, in all databases. */
   public long gapBytes() {
     return sumOfAll(k -> k.records.arena.gaps());
@@ -184,7 +189,7 @@ public final class Databases {
 
   private long sumOfAll(ToLongFunction<DatabaseShard> figure) {
     long n = 0;
-    for (int database = 0; database < count; database++) {
+    for (int database = used() - 1; database >= 0; database--) {
       n += sum(database, figure);
     }
     return n;

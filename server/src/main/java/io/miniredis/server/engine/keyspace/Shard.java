@@ -68,7 +68,7 @@ public final class Shard {
     if (busy.on) {
       return false;
     }
-    while (!lock.tryLock()) {
+    while (!tryLock()) {
       try {
         if (lock.tryLock(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)) {
           return true;

@@ -89,9 +89,9 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
     }
   }
 
-  private static final long STEP_BYTES = 16 * 1024;
+  private static final int STEP_BYTES = 16 * 1024;
   private static final int STEP_KEYS = 512;
-  private static final long CROWDED = 1 << 20;
+  private static final long CROWDED = 2 * STEP_BYTES;
 
   private final Shards shards;
   private final Supplier<I> images;
@@ -99,6 +99,7 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
   private final List<SnapshotShard> parts = new ArrayList<>();
   private final long[] keys;
   private final long[] expiring;
+  private @Nullable Images spare; // written and empty
   private volatile boolean cancelled;
   private volatile long held;
   private volatile long peak;
@@ -161,6 +162,7 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
    */
   public void write(Sink<I> sink) throws IOException {
     I walked = images.get();
+    StagedImages staged = new StagedImages(walked, 2 * STEP_BYTES);
     parts.sort(Comparator.comparingInt(SnapshotShard::database)); // while no thread waits
     for (SnapshotShard part : parts) {
       boolean complete = false;
@@ -170,12 +172,13 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
         part.shard().yieldLock();
         part.shard().lock();
         try {
-          part.advance(walked, STEP_BYTES, STEP_KEYS);
+          part.advance(staged, STEP_BYTES, STEP_KEYS);
           complete = part.isComplete();
-          early = part.takeEarly();
+          early = complete ? part.takeEarly(null) : null;
         } finally {
           part.shard().unlock();
         }
+        staged.flush();
         sink.write(part.database(), walked);
         write(sink, part, early);
         relieve(sink);
@@ -193,7 +196,8 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
   /** Writes the keys that were saved early, before they take much memory, and large values. */
   private void relieve(Sink<I> sink) throws IOException {
     long all = 0;
-    for (SnapshotShard part : parts) {
+    for (int i = 0; i < parts.size(); i++) {
+      SnapshotShard part = parts.get(i);
       long bytes = part.earlyBytes();
       all += bytes;
       if (bytes > CROWDED || part.hasLarge()) {
@@ -201,12 +205,13 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
         Large large;
         part.shard().lock();
         try {
-          early = part.takeEarly();
+          early = part.takeEarly(spare);
           large = part.nextLarge();
         } finally {
           part.shard().unlock();
         }
         write(sink, part, early);
+        spare = early;
         while (large != null) {
           write(sink, part, large);
           large = next(part);

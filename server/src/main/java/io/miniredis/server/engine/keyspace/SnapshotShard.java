@@ -78,10 +78,14 @@ final class SnapshotShard {
     return images == null ? 0 : images.size();
   }
 
-  /** The keys that were saved early since the last call; null if there are none. */
-  Snapshot.@Nullable Images takeEarly() {
+  /**
+   * The keys that were saved early since the last call; null if there are none.
+   *
+   * @param empty collects the next ones, if it is not null
+   */
+  Snapshot.@Nullable Images takeEarly(Snapshot.@Nullable Images empty) {
     Snapshot.Images taken = early;
-    early = null;
+    early = empty;
     return taken;
   }
 

@@ -65,6 +65,11 @@ public final class Arena {
     return Math.max(MIN_BLOCK, (length + ALIGNMENT - 1) & -ALIGNMENT);
   }
 
+  /** The bytes of the blocks in use. */
+  public long used() {
+    return used;
+  }
+
   /** The bytes of chunks that no block uses. */
   public long gaps() {
     return capacity - used;

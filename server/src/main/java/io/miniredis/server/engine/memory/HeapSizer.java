@@ -1,0 +1,100 @@
+package io.miniredis.server.engine.memory;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Makes G1's heap follow the data, in a JVM that runs nothing but the server.
+ *
+ * <p>G1 keeps 40 % of the heap free, and commits that memory during a pause. Arenas make no garbage
+ * and need no such room, so the share is lowered as they grow. And G1 shrinks the heap only in a
+ * marking cycle, which a server that allocates nothing never begins, so large deletions start one.
+ */
+public final class HeapSizer {
+  /** The system property that turns it on; {@code bin/mini-redis} sets it. */
+  public static final String PROPERTY = "mini-redis.size-heap";
+
+  private static final long SMALL_BYTES = 64 << 20;
+  private static final int USUAL_FREE_PERCENT = 40;
+
+  /** The controls of the garbage collector. They return at once. */
+  interface Collector {
+    void keepFree(int percent);
+
+    void collect();
+  }
+
+  private final Collector collector;
+  private int freePercent = USUAL_FREE_PERCENT;
+  private long peak; // since the last collection
+
+  public HeapSizer() {
+    this(new G1());
+  }
+
+  HeapSizer(Collector collector) {
+    this.collector = collector;
+  }
+
+  /**
+   * Adapts the heap. To be called now and then, by one thread at a time.
+   *
+   * @param used bytes of all data
+   * @param flat bytes of it in arrays without references
+   */
+  public void update(long used, long flat) {
+    long objects = Math.max(used - flat, SMALL_BYTES);
+    int percent =
+        Math.clamp(USUAL_FREE_PERCENT * objects / Math.max(used, 1), 1, USUAL_FREE_PERCENT);
+    if (percent != freePercent) {
+      freePercent = percent;
+      collector.keepFree(percent);
+    }
+    peak = Math.max(peak, used);
+    if (peak - used >= Math.max(SMALL_BYTES, peak / 5)) {
+      peak = used;
+      collector.collect();
+    }
+  }
+
+  /** Acts in the background, and only if G1 collects concurrently on request. */
+  private static final class G1 implements Collector {
+    private static final int SLACK_PERCENT = 15;
+
+    private CompletableFuture<?> last = CompletableFuture.allOf();
+
+    @Override
+    public void keepFree(int percent) {
+      submit(
+          () -> {
+            jvm().setVMOption("MaxHeapFreeRatio", "100"); // it must never be below the minimum
+            jvm().setVMOption("MinHeapFreeRatio", Integer.toString(percent));
+            jvm().setVMOption("MaxHeapFreeRatio", Integer.toString(percent + SLACK_PERCENT));
+          });
+    }
+
+    @Override
+    public void collect() {
+      submit(System::gc);
+    }
+
+    private void submit(Runnable action) {
+      last =
+          last.thenRunAsync(
+              () -> {
+                if (isOn("UseG1GC") && isOn("ExplicitGCInvokesConcurrent")) {
+                  action.run();
+                }
+              });
+    }
+
+    private static boolean isOn(String flag) {
+      return Boolean.parseBoolean(jvm().getVMOption(flag).getValue());
+    }
+
+    private static HotSpotDiagnosticMXBean jvm() {
+      return ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    }
+  }
+}
