@@ -9,6 +9,7 @@ import io.miniredis.server.command.generic.GenericCommands;
 import io.miniredis.server.command.geo.GeoCommands;
 import io.miniredis.server.command.hash.HashCommands;
 import io.miniredis.server.command.hyperloglog.HyperLogLogCommands;
+import io.miniredis.server.command.json.JsonCommands;
 import io.miniredis.server.command.latency.LatencyCommands;
 import io.miniredis.server.command.list.ListCommands;
 import io.miniredis.server.command.memory.MemoryCommands;
@@ -65,6 +66,7 @@ public final class Commands {
             ClusterCommands.all(),
             GeoCommands.all(),
             HyperLogLogCommands.all(),
+            JsonCommands.all(),
             ListCommands.all(),
             ProbabilisticCommands.all(),
             PubSubCommands.all(),

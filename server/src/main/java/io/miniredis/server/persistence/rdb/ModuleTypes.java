@@ -1,5 +1,6 @@
 package io.miniredis.server.persistence.rdb;
 
+import io.miniredis.server.value.json.JsonRdbReader;
 import io.miniredis.server.value.module.ModuleTypeProvider;
 import io.miniredis.server.value.module.ModuleValue;
 import io.miniredis.server.value.probabilistic.BloomFilter;
@@ -27,6 +28,7 @@ final class ModuleTypes {
       case "CMSk-TYPE" -> CountMinSketch.read(in);
       case "TopK-TYPE" -> TopK.read(in);
       case "TDIS-TYPE" -> TDigest.read(in);
+      case "ReJSON-RL" -> JsonRdbReader.read(in);
       default -> readProvided(in);
     };
   }

@@ -12,7 +12,7 @@ public enum FloatPrecision {
   FP64;
 
   /**
-   * Rounds all arrays in a value that hold only numbers, not all of them integers.
+   * Rounds all arrays in a value that hold only numbers.
    *
    * @throws JsonException if a number is out of range
    */
@@ -22,10 +22,7 @@ public enum FloatPrecision {
     }
     List<JsonNode> values = JsonNodes.toList(value.values());
     boolean isArray = value.kind() == JsonKind.ARRAY;
-    boolean isRounded =
-        isArray
-            && values.stream().allMatch(v -> v.kind() == JsonKind.NUMBER)
-            && !values.stream().allMatch(JsonNode::isInteger);
+    boolean isRounded = isArray && values.stream().allMatch(v -> v.kind() == JsonKind.NUMBER);
     values.replaceAll(v -> isRounded ? number(v.asDouble()) : roundArrays(v));
     return isArray
         ? JsonNodes.array(values)

@@ -3,6 +3,7 @@ package io.miniredis.server.value.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.server.value.bytes.Slice;
+import java.math.BigInteger;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
@@ -93,9 +94,15 @@ public abstract sealed class JsonNode permits PackedJson, ChunkedJson {
     return text().asLong();
   }
 
+  /** The value of a number for which {@link #isInteger} holds. */
+  public final BigInteger asBigInteger() {
+    return isLong() ? BigInteger.valueOf(asLong()) : new BigInteger(toString());
+  }
+
   /** The value of a number. */
   public final double asDouble() {
-    return text().asDouble();
+    Slice text = text();
+    return text.isDouble() ? text.asDouble() : Double.parseDouble(toString());
   }
 
   /** The content of a string in UTF-8. It must not be changed. */
@@ -160,5 +167,17 @@ public abstract sealed class JsonNode permits PackedJson, ChunkedJson {
       throw new JsonException("ERR JSON exceeds the maximum allowed size (512 MB)");
     }
     return (int) length;
+  }
+
+  /**
+   * Returns a depth that is within {@link #MAX_DEPTH}.
+   *
+   * @throws JsonException for any other
+   */
+  public static int checkDepth(int depth) {
+    if (depth > MAX_DEPTH) {
+      throw new JsonException("ERR recursion limit exceeded");
+    }
+    return depth;
   }
 }

@@ -1,7 +1,6 @@
 package io.miniredis.server.value.json;
 
 import java.math.BigDecimal;
-import java.math.BigInteger;
 
 /** Spells and compares numbers as Redis's JSON commands do. */
 public final class JsonNumbers {
@@ -35,7 +34,7 @@ public final class JsonNumbers {
     }
     int order = Double.compare(a.asDouble() + 0.0, b.asDouble() + 0.0); // -0.0 is 0.0
     return order == 0 && a.isInteger() && b.isInteger()
-        ? new BigInteger(a.toString()).compareTo(new BigInteger(b.toString()))
+        ? a.asBigInteger().compareTo(b.asBigInteger())
         : order;
   }
 }

@@ -28,6 +28,12 @@ final class JsonStrings {
     return MEANINGS.indexOf(b) >= 0 ? 2 : 6;
   }
 
+  /** As {@link #quote}, for content that may not be UTF-8. */
+  static JsonNode quoteChecked(byte[] content) {
+    JsonParser.checkUtf8(Slice.of(content));
+    return quote(content);
+  }
+
   static JsonNode quote(byte[] content) {
     long length = 2;
     for (byte b : content) {

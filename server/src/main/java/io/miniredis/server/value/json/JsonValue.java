@@ -2,10 +2,12 @@ package io.miniredis.server.value.json;
 
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueType;
+import io.miniredis.server.value.module.ModuleOutput;
+import io.miniredis.server.value.module.ModuleValue;
 import io.miniredis.server.value.table.CopyOnWriteMark;
 
 /** The value of a key that holds a JSON document. */
-public final class JsonValue extends Value {
+public final class JsonValue extends ModuleValue {
   public static final ValueType<JsonValue> TYPE =
       new ValueType<>("ReJSON-RL", JsonValue.class, limits -> new JsonValue(JsonNodes.NULL));
 
@@ -33,18 +35,18 @@ public final class JsonValue extends Value {
   }
 
   @Override
-  public String encoding() {
-    return "raw";
+  public int encodingVersion() {
+    return JsonRdbReader.TEXT_VERSION;
+  }
+
+  @Override
+  public void write(ModuleOutput out) {
+    out.writeString(root.text());
   }
 
   @Override
   public long bytes() {
     return OVERHEAD + root.heapBytes();
-  }
-
-  @Override
-  public boolean isEmpty() {
-    return false;
   }
 
   @Override

@@ -40,12 +40,18 @@ public final class JsonPath {
     if (text.equals("$") || text.equals(".")) {
       return text.equals("$") ? ROOT : LEGACY_ROOT;
     }
-    boolean isRooted = text.startsWith("$") && ".[~".indexOf(text.charAt(1)) >= 0;
-    if (isRooted || PREFIXED.matcher(text).lookingAt()) {
+    if (!hasLegacySyntax(text)) {
       return new JsonPath(JsonPathParser.parse(text), false);
     }
     PathExpression expression = JsonPathParser.parse((text.startsWith(".") ? "$" : "$.") + text);
     return new JsonPath(expression, expression instanceof PathQuery);
+  }
+
+  /** Whether a path is of the legacy dialect, in which {@code $a} is the name of a member. */
+  public static boolean hasLegacySyntax(String text) {
+    return text.startsWith("$")
+        ? text.length() > 1 && ".[~".indexOf(text.charAt(1)) < 0
+        : !PREFIXED.matcher(text).lookingAt();
   }
 
   /** Whether commands reply with one value for this path, not with an array of all matches. */
