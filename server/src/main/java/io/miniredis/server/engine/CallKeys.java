@@ -172,10 +172,11 @@ public abstract class CallKeys extends Arguments {
 
   /** Updates the LRU or LFU bits, even under CLIENT NO-TOUCH. */
   final void use(int arg, int address) {
+    KeyRecords records = records(arg);
     if (dispatcher.access.ignoresReads() && !spec.is(CommandFlag.WRITE)) {
       return;
     }
-    KeyRecords records = records(arg);
+
     int before = records.access(address);
     int bits = dispatcher.access.used(before);
     if (bits != before) {
@@ -202,8 +203,9 @@ public abstract class CallKeys extends Arguments {
     if (located == arg) {
       return locatedAddress;
     }
-    boolean reads = spec.is(CommandFlag.READONLY);
-    int address = keyspace(arg).locate(buffer(), offset(arg), length(arg), hash(arg), now, reads);
+    boolean reads = spec.readOnly;
+    long hash = hash(arg);
+    int address = keyspace(arg).locate(buffer(), offset(arg), length(arg), hash, now, reads);
     if (address >= 0
         && !reads
         && conditions.has(ServerConditions.LOGGED | ServerConditions.SNAPSHOT)) {

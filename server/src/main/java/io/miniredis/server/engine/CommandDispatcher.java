@@ -1,5 +1,7 @@
 package io.miniredis.server.engine;
 
+import static io.miniredis.server.engine.stats.SlowCommandRecorder.MOST_OVERHEAD;
+
 import io.miniredis.protocol.CommandDecoder;
 import io.miniredis.protocol.ProtocolException;
 import io.miniredis.protocol.ReplyWriter;
@@ -22,7 +24,6 @@ import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.memory.MemoryLimiter;
 import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandError;
-import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyFinder;
 import io.miniredis.server.engine.stats.CommandStats;
@@ -240,23 +241,24 @@ public final class CommandDispatcher {
    * Runs a decoded command. Ordinary commands of ordinary clients skip the checks that cannot fail.
    */
   public Outcome execute(Session session, int index) {
-    batch.show(index, call);
     reply.protocol(session.protocol());
     CommandTable.Row row = batch.rows[index];
     int unusual = conditions.bits();
+    batch.show(index, call);
+    int argc = call.argc();
     int bytes = call.bytes();
     if (row != null
         && row.runsItself
         && (unusual & ServerConditions.HOLDING) == 0
         && session.isOrdinary()
-        && row.spec.acceptsCount(call.argc())
+        && row.spec.acceptsCount(argc)
         && memory.hasCredit(bytes)
         && ((unusual & ServerConditions.LOGGED) == 0 || !engine.changeLog().isOverloaded())) {
       Outcome outcome = run(row, session, reply.mark(), index, bytes);
       if ((unusual & ServerConditions.SUBSCRIBED) != 0) {
         pushMessages.follow();
       }
-      return session.closing() && outcome == Outcome.DONE ? Outcome.CLOSE : outcome;
+      return outcome == Outcome.DONE && session.closing() ? Outcome.CLOSE : outcome;
     }
     return executeUnusual(session, index);
   }
@@ -283,21 +285,10 @@ public final class CommandDispatcher {
       session.slowWork = null; // of a command that was refused when it ran again
     }
     pushMessages.follow();
-    TrackingState tracking = session.tracking;
-    if (tracking != null && tracking.caching && outcome == Outcome.DONE) {
-      endCaching(session, tracking);
+    if (outcome == Outcome.DONE) {
+      session.endCaching();
     }
-    return session.closing() && outcome == Outcome.DONE ? Outcome.CLOSE : outcome;
-  }
-
-  /**
-   * Ends CLIENT CACHING, which applies only to the next command that is not a CLIENT subcommand.
-   */
-  private static void endCaching(Session session, TrackingState tracking) {
-    CommandSpec last = session.lastCommand;
-    if (!session.isInTransaction() && (last == null || !last.keepsCaching())) {
-      tracking.caching = false;
-    }
+    return outcome == Outcome.DONE && session.closing() ? Outcome.CLOSE : outcome;
   }
 
   private Outcome dispatch(Session session, long mark, int index) {
@@ -341,6 +332,8 @@ public final class CommandDispatcher {
    */
   private Outcome run(CommandTable.Row row, Session session, long mark, int index, int bytes) {
     CommandSpec spec = row.spec;
+    int sole = spec.singleKey;
+    long hash = sole > 0 ? hash(row, sole, index) : 0;
     commandTimer.flush(row.id, stats);
     long nanos = commandTimer.nanos();
     if (nanos - millisAt >= NANOS_A_MILLI) {
@@ -352,8 +345,7 @@ public final class CommandDispatcher {
     session.lastCommand = spec;
     session.commands++;
     call.begin(session, spec, millis);
-    int sole = spec.singleKey;
-    long own = sole > 0 ? call.declareSole(sole, hash(row, sole, index)) : declare(call, spec);
+    long own = sole > 0 ? call.declareSole(sole, hash) : declare(call, spec);
     long locked = own;
     if (!shards.lockUnless(busy, own)) {
       return rejectAsBusy(session, row);
@@ -395,9 +387,12 @@ public final class CommandDispatcher {
       session.commands--;
       return outcome;
     }
-    slowCommandRecorder.sized(session, spec, call, bytes, reply.sizeSince(mark));
+    long replied = reply.sizeSince(mark);
+    if (bytes + replied + MOST_OVERHEAD * (call.argc() + 1) >= slowCommandRecorder.large) {
+      slowCommandRecorder.sized(session, spec, call, bytes, replied);
+    }
     boolean again = batch.repeats(index) && outcome == Outcome.DONE;
-    if (commandTimer.defer(row.id, spec, again, bytes + reply.sizeSince(mark))) {
+    if (commandTimer.defer(row.id, spec, again, bytes + replied)) {
       return outcome;
     }
     long took = commandTimer.count(row.id, stats);
@@ -419,7 +414,7 @@ public final class CommandDispatcher {
     if (spec.locks() == CommandSpec.Locks.TRANSACTION || spec.followsLinks) {
       return true;
     }
-    if (spec.is(CommandFlag.READONLY)) {
+    if (spec.readOnly) {
       return false;
     }
     if (sole > 0) {

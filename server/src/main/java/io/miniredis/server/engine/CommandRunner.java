@@ -189,7 +189,7 @@ public final class CommandRunner {
 
   private CommandDispatcher.Outcome attempt(
       Call call, CommandTable.Row row, ReplyWriter reply, long mark) {
-    reply.bounded(!row.spec.is(CommandFlag.WRITE)); // a write must not stop half-way
+    reply.bounded(!row.spec.writes); // a write must not stop half-way
     try {
       if (row.spec.gathers && engine.memory().isTight()) {
         executeWithCopy(call, row);

@@ -77,6 +77,8 @@ final class Connection extends AbstractConnection {
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     ByteBuf in = (ByteBuf) message;
     try {
+      boolean ready = mayRun();
+      long queued = session.queuedBytes();
       int n = in.readableBytes();
       input.count(n);
       session.readEvents++;
@@ -84,12 +86,11 @@ final class Connection extends AbstractConnection {
         return;
       }
       int kept = input.size();
-      long queued = session.queuedBytes();
       if (queued > 0 && input.isTooMuch(queued + kept + n)) {
         closeForInput(TOO_MUCH_INPUT);
         return;
       }
-      if (mayRun() && (kept == 0 || EventLoopContext.hasRoomFor(kept + n))) {
+      if (ready && (kept == 0 || EventLoopContext.hasRoomFor(kept + n))) {
         byte[] buffer = loop.readBuffer(kept + n);
         if (kept > 0) {
           input.moveTo(buffer);
@@ -198,14 +199,15 @@ final class Connection extends AbstractConnection {
     CommandDispatcher dispatcher = loop.active();
     by = dispatcher;
     loop.running(this);
+    ReplyWriter reply = dispatcher.reply();
     dispatcher.beginBatch(session);
     int at;
     try {
       at = execute(d, dispatcher, buffer, from, to);
       dispatcher.endBatch();
-      write(dispatcher.reply());
+      write(reply);
     } catch (RuntimeException | Error e) {
-      dispatcher.reply().clear(); // otherwise the loop's next client would get it
+      reply.clear(); // otherwise the loop's next client would get it
       dispatcher.endBatch();
       throw e;
     }

@@ -117,8 +117,8 @@ final class ConnectionOutput {
         send(out);
       }
     }
-    reply.clear();
     count(size);
+    reply.clear();
   }
 
   /** Whether the direct memory has room for the collected replies. */

@@ -279,6 +279,15 @@ public final class Session implements Subscriber {
     authenticated = !users.needPassword();
   }
 
+  /** Ends CLIENT CACHING, which applies to the next command that is not a CLIENT subcommand. */
+  public void endCaching() {
+    if (tracking != null
+        && !isInTransaction()
+        && (lastCommand == null || !lastCommand.keepsCaching())) {
+      tracking.caching = false;
+    }
+  }
+
   /** Whether nothing about the client calls for a closer look at its commands. */
   public boolean isOrdinary() {
     return authenticated

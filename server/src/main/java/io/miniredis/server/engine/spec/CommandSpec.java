@@ -76,6 +76,8 @@ public final class CommandSpec {
   /** Whether it may send messages, by itself or by keyspace notifications. */
   public final boolean publishes;
 
+  public final boolean readOnly;
+  public final boolean writes;
   public final boolean refusedOnMisconf;
 
   /** Whether it may change keys that the values of its keys are linked to. */
@@ -126,18 +128,18 @@ public final class CommandSpec {
     runsScripts = b.runsScripts;
     followsLinks = b.followsLinks;
     refusedOnMisconf = b.refusedOnMisconf;
-    publishes = b.publishes || b.flags.contains(CommandFlag.WRITE);
+    readOnly = b.flags.contains(CommandFlag.READONLY);
+    writes = b.flags.contains(CommandFlag.WRITE);
+    publishes = b.publishes || writes;
     deprecatedSince = b.deprecatedSince;
     replacement = b.replacement;
     allowedToListeners = b.allowedToListeners;
     countsLookups =
-        b.countsLookups
-            || !b.flags.contains(CommandFlag.WRITE)
-            || keys.stream().anyMatch(key -> key.access() == KeySpec.Access.RO);
+        b.countsLookups || !writes || keys.stream().anyMatch(k -> k.access() == KeySpec.Access.RO);
     channels = b.channels;
     secrets = b.secrets;
     remembersKeys =
-        b.flags.contains(CommandFlag.READONLY)
+        readOnly
             && !b.flags.contains(CommandFlag.PUBSUB)
             && !b.flags.contains(CommandFlag.NO_MANDATORY_KEYS) // scripts: their commands count
             && keys.stream().anyMatch(KeySpec::isKey);
@@ -346,8 +348,7 @@ public final class CommandSpec {
       set.add(AclCategory.READ);
     }
     if (b.flags.contains(CommandFlag.ADMIN)) {
-      set.add(AclCategory.ADMIN);
-      set.add(AclCategory.DANGEROUS);
+      set.addAll(EnumSet.of(AclCategory.ADMIN, AclCategory.DANGEROUS));
     }
     if (b.flags.contains(CommandFlag.PUBSUB)) {
       set.add(AclCategory.PUBSUB);

@@ -31,6 +31,7 @@ public final class CommandTimer {
   private long nanos; // the end of the last counted command
   private int id = NONE; // of the commands that are counted later
   private int putOff;
+  private boolean tracksCpu; // off-cpu-tracking, as of the last restart
 
   public CommandTimer(
       Clock clock, SlowCommandRecorder slowCommandRecorder, CachedSettings settings) {
@@ -48,13 +49,16 @@ public final class CommandTimer {
   /** Restarts the measurement: the next command begins now. */
   public long restart() {
     nanos = clock.nanos();
-    cpuTimeEstimator.update(nanos, settings.offCpuTracking);
+    tracksCpu = settings.offCpuTracking;
+    if (tracksCpu) {
+      cpuTimeEstimator.update(nanos);
+    }
     return nanos;
   }
 
   /** The CPU time of a command that has just taken so many nanoseconds; 0 if it is not known. */
   public long cpuNanos(long took) {
-    return cpuTimeEstimator.estimate(took);
+    return tracksCpu ? cpuTimeEstimator.estimate(took) : 0;
   }
 
   /**

@@ -24,17 +24,13 @@ public final class CpuTimeEstimator {
     this.clock = clock;
   }
 
-  /**
-   * Reads the CPU time, before commands run, unless it was read a moment ago.
-   *
-   * @param enabled whether CPU times are measured at all
-   */
-  public void update(long now, boolean enabled) {
-    if (enabled && (!running || now - nanos >= INTERVAL_NANOS)) {
+  /** Reads the CPU time, before commands run, unless it was read a moment ago. */
+  public void update(long now) {
+    if (!running || now - nanos >= INTERVAL_NANOS) {
       nanos = now;
       cpuNanos = clock.threadCpuNanos();
     }
-    running = enabled;
+    running = true;
   }
 
   /**

@@ -23,7 +23,9 @@ public final class SlowCommandRecorder {
   private static final long NANOS_A_MICRO = 1000;
   private static final long NANOS_A_MILLI = 1_000_000;
   private static final long MILLIS_A_SECOND = 1000;
-  private static final long MOST_OVERHEAD = 15; // bytes of the protocol around an argument
+
+  /** The most bytes of the protocol around an argument. */
+  public static final long MOST_OVERHEAD = 15;
 
   private final Config config;
   private final Clock clock;
@@ -35,7 +37,10 @@ public final class SlowCommandRecorder {
   private volatile long eventNanos = Long.MAX_VALUE; // LATENCY records events from here on
   private volatile long largeRequest = Long.MAX_VALUE; // bytes that COMMANDLOG records
   private volatile long largeReply = Long.MAX_VALUE;
-  private volatile long large = Long.MAX_VALUE; // the lesser of the two
+
+  /** The lesser of the two limits, in bytes of the protocol. */
+  public volatile long large = Long.MAX_VALUE;
+
   volatile long longNanos = Long.MAX_VALUE; // the lesser of the two
 
   public SlowCommandRecorder(Config config, Clock clock) {

@@ -31,21 +31,21 @@ class CpuTimeEstimatorTest {
 
   @Test
   void aCommandThatRanAllTheTimeHasItsDuration() {
-    cpuTimeEstimator.update(now, true);
+    cpuTimeEstimator.update(now);
     pass(50, 50);
     assertThat(cpuTimeEstimator.estimate(50 * MILLI)).isEqualTo(50 * MILLI);
   }
 
   @Test
   void timeWithoutCpuIsLeftOut() {
-    cpuTimeEstimator.update(now, true);
+    cpuTimeEstimator.update(now);
     pass(50, 20);
     assertThat(cpuTimeEstimator.estimate(50 * MILLI)).isEqualTo(20 * MILLI);
   }
 
   @Test
   void idleTimeBeforeTheCommandIsNotTheCommands() {
-    cpuTimeEstimator.update(now, true);
+    cpuTimeEstimator.update(now);
     pass(5, 0);
     pass(50, 50);
     assertThat(cpuTimeEstimator.estimate(50 * MILLI)).isEqualTo(50 * MILLI);
@@ -53,10 +53,13 @@ class CpuTimeEstimatorTest {
 
   @Test
   void shortCommandsAreNotMeasured() {
-    cpuTimeEstimator.update(now, true);
+    cpuTimeEstimator.update(now);
     pass(9, 9);
     assertThat(cpuTimeEstimator.estimate(9 * MILLI)).isZero();
-    cpuTimeEstimator.update(now, false);
+  }
+
+  @Test
+  void nothingIsEstimatedWithoutAReading() {
     pass(50, 50);
     assertThat(cpuTimeEstimator.estimate(50 * MILLI)).isZero();
   }
