@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,7 +28,7 @@ class ExitStatusTest {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
     while (!condition.getAsBoolean()) {
       assertThat(System.nanoTime()).as("still not so").isLessThan(deadline);
-      Thread.yield();
+      LockSupport.parkNanos(1_000_000);
     }
   }
 
@@ -183,6 +184,38 @@ class ExitStatusTest {
     try (MiniRedisProcess server = MiniRedisProcess.launch(Map.of(), List.of(flag))) {
       assertThat(server.awaitExit()).isEqualTo(1);
       assertThat(server.log().lines()).singleElement().asString().contains(line);
+    }
+  }
+
+  @Test
+  void aSignalRightAfterTheFirstWriteSavesIt() {
+    try (MiniRedisProcess server = MiniRedisProcess.launch()) {
+      await(
+          () -> {
+            try (Jedis jedis = connect(server)) {
+              return jedis.set("a", "1").equals("OK");
+            } catch (JedisException notYet) {
+              return false;
+            }
+          });
+      assertThat(server.terminate()).isZero();
+      assertThat(server.log()).contains("DB saved on disk: 1 keys");
+    }
+  }
+
+  @Test
+  void anInterruptedLastSaveLeavesNoTemporaryFile() {
+    try (MiniRedisProcess server =
+            MiniRedisProcess.start(
+                "--rdb-key-save-delay", "100000000", "--shutdown-timeout", "600");
+        Jedis jedis = connect(server)) {
+      jedis.set("a", "1");
+      Path temporary = server.directory().resolve("temp-" + server.handle().pid() + ".rdb");
+      server.signal("TERM");
+      await(() -> Files.exists(temporary));
+      server.signal("INT");
+      assertThat(server.awaitExit()).isEqualTo(1);
+      assertThat(temporary).doesNotExist();
     }
   }
 }

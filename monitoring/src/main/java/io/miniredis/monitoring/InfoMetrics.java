@@ -55,6 +55,8 @@ final class InfoMetrics {
       counter commands_failed_total{command="*"} cmdstat_*.failed_calls Commands that ran and ended in an error.
       counter commands_rejected_total{command="*"} cmdstat_*.rejected_calls Commands that were refused before they ran.
       counter error_replies_total{code="*"} errorstat_*.count Error replies, by the code in front of them.
+      counter stalls_total{cause="*"} stall_*.count Events of latency-monitor-threshold or longer, by their name in LATENCY.
+      counter stall_seconds_total{cause="*"} stall_*.seconds Duration of these events.
       counter log_lines_lost_total log_lines_lost Log lines that could not be written.
       """;
 

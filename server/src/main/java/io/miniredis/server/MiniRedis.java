@@ -31,6 +31,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,6 +84,7 @@ public final class MiniRedis implements AutoCloseable {
         persistence.stayInMemory();
       }
       network.listen(builder.freePort, builder.freeTlsPort);
+      builder.onListening.accept(this);
       if (keepsData) {
         persistence.start();
       }
@@ -354,6 +356,7 @@ public final class MiniRedis implements AutoCloseable {
     private final List<Path> seeds = new ArrayList<>();
     private boolean ownConfig = true;
     private boolean hasWholeConfig;
+    private Consumer<MiniRedis> onListening = server -> {};
     private Runnable onShutdown = () -> {};
     private Runnable onFailure = () -> {};
 
@@ -469,6 +472,16 @@ public final class MiniRedis implements AutoCloseable {
      */
     public Builder load(Path file) {
       seeds.add(file);
+      return this;
+    }
+
+    /**
+     * An action to run when the server listens, before it loads its files. Clients can write before
+     * {@link #build} returns, so a signal handler needs the server now, to {@link
+     * MiniRedis#shutDown}.
+     */
+    public Builder onListening(Consumer<MiniRedis> action) {
+      this.onListening = action;
       return this;
     }
 

@@ -204,4 +204,15 @@ class MetricsEndpointTest {
       assertThat(free.getLocalPort()).isEqualTo(port);
     }
   }
+
+  @Test
+  void stallsAreCountedByCause() {
+    var events = EngineAccess.of(server).slowCommandRecorder().latencies();
+    events.add("gc-pause", 1, 200);
+    events.add("gc-pause", 1, 50);
+    assertThat(metrics())
+        .contains(
+            "miniredis_stalls_total{cause=\"gc-pause\"} 2.0",
+            "miniredis_stall_seconds_total{cause=\"gc-pause\"} 0.25");
+  }
 }

@@ -11,6 +11,7 @@ import io.miniredis.server.engine.client.CommandRetryException;
 import io.miniredis.server.engine.client.OffloadedTask;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.clock.MonotonicMillis;
+import io.miniredis.server.engine.keyspace.DatabaseKey;
 import io.miniredis.server.engine.keyspace.Databases;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.memory.MemoryLimiter;
@@ -489,10 +490,8 @@ public final class Call extends CallValues {
 
   /** Watches a key for the session's transaction. */
   public void watch(int arg) {
-    if (!engine.loading().isOn()) {
-      locate(arg); // an expired key goes now, so that its removal is not taken for a change
-    }
-    engine.watchedKeys().watch(session, database, buffer(), offset(arg), length(arg), hash(arg));
+    DatabaseKey name = new DatabaseKey(database, arg(arg).toBytes(), hash(arg));
+    engine.watchedKeys().watch(session, name, engine.loading().isOn() ? Long.MIN_VALUE : now());
   }
 
   /** Whether a watched key has changed. The command must have locked the watched keys. */

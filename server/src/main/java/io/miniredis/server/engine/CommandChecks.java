@@ -5,6 +5,7 @@ import io.miniredis.server.acl.User;
 import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.client.PausedCommands;
 import io.miniredis.server.engine.client.Session;
+import io.miniredis.server.engine.client.TrackingState;
 import io.miniredis.server.engine.client.Transaction;
 import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.memory.MemoryBudget;
@@ -41,19 +42,24 @@ public final class CommandChecks {
   }
 
   /**
-   * Evicts from the tracking table and, for a tracking client, from the keyspace. Returns whether
-   * there may be invalidation messages, which must precede the reply of the next command.
+   * Evicts from the tracking table and, for a tracking client, from the keyspace, and sends its
+   * pending broadcasts. Returns whether there may be invalidation messages, which must precede the
+   * reply of the next command.
    */
-  boolean evictTrackedKeys(Session session) {
+  boolean collectInvalidations(Session session) {
     boolean tableFull = engine.clientSideCaching().isOverLimit();
     if (tableFull) {
       engine.clientSideCaching().evict();
     }
-    boolean tracks = session.tracking != null;
-    if (tracks) {
-      memory.isExhausted(); // evicts
+    TrackingState tracking = session.tracking;
+    if (tracking == null) {
+      return tableFull;
     }
-    return tableFull || tracks;
+    memory.evictIfOverLimit();
+    if (tracking.mode().broadcast()) {
+      engine.clientSideCaching().broadcastChangesOfOtherLoops(session);
+    }
+    return true;
   }
 
   /** Returns the error line for a command that is refused, or null if it may run. */
@@ -90,7 +96,7 @@ public final class CommandChecks {
     }
     String noWrites = engine.refusalOfWrites();
     if (noWrites != null
-        && (spec.refusedOnMisconf
+        && ((spec.refusedOnMisconf && !noWrites.equals(WriteRefusal.NO_REPLICAS))
             || is(CommandFlag.WRITE, row, call, session.transactionIfAny()))) {
       return noWrites;
     }

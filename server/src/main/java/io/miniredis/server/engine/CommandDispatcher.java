@@ -81,7 +81,7 @@ public final class CommandDispatcher {
   private final NestedCommands nestedCommands;
   private final BlockedClientRunner blockedClientRunner;
 
-  final CommandTimer commandTimer;
+  public final CommandTimer commandTimer;
   private long batchNanos; // when the batch began
   private long millis;
   private long millisAt; // the nanos that belong to millis
@@ -195,8 +195,7 @@ public final class CommandDispatcher {
   /** Must be called after the last command of a read. */
   public void endBatch() {
     stats.writes += reply.size() > 0 ? 1 : 0;
-    commandTimer.flush(CommandTimer.NONE, stats);
-    stats.workedNanos += commandTimer.nanos() - batchNanos;
+    commandTimer.endBatch(batchNanos, stats);
     call.forget();
     if (ranUnusual) {
       ranUnusual = false;
@@ -269,7 +268,7 @@ public final class CommandDispatcher {
     if (session.closing()) {
       return Outcome.CLOSE; // killed by another client
     }
-    if (commandChecks.evictTrackedKeys(session)) {
+    if (commandChecks.collectInvalidations(session)) {
       pushMessages.follow();
     }
     long mark = reply.mark();
@@ -395,7 +394,8 @@ public final class CommandDispatcher {
     if (commandTimer.defer(row.id, spec, again, bytes + replied)) {
       return outcome;
     }
-    long took = commandTimer.count(row.id, stats);
+    long took =
+        outcome == Outcome.BLOCKED ? commandTimer.skip(stats) : commandTimer.count(row.id, stats);
     if (took >= 0 && outcome == Outcome.DONE) {
       slowCommandRecorder.ran(session, spec, call, took, commandTimer.cpuNanos(took));
     }
@@ -470,7 +470,7 @@ public final class CommandDispatcher {
     readClock();
     TrackingState tracking = session.tracking;
     if (tracking != null) {
-      tracking.caching = false;
+      tracking.answered();
     }
     session.lastMillis = millis; // it was not idle
   }

@@ -99,7 +99,9 @@ public final class CommandRunner {
       long begin = clock.nanos();
       run(call, row, reply, reply.mark());
       if (!call.mustBlock()) {
-        slowCommandRecorder.served(call.session(), row.spec, call, clock.nanos() - begin);
+        long took = clock.nanos() - begin;
+        engine.unblockedStats.ran(row.id, took);
+        slowCommandRecorder.served(call.session(), row.spec, call, took);
       }
     } else {
       refuse(row, reply, refusal);

@@ -39,6 +39,7 @@ import io.miniredis.server.engine.stats.MonitorClients;
 import io.miniredis.server.engine.stats.ServerIdentity;
 import io.miniredis.server.engine.stats.ServerStats;
 import io.miniredis.server.engine.stats.SlowCommandRecorder;
+import io.miniredis.server.engine.stats.UnblockedStats;
 import io.miniredis.server.engine.tracking.ClientSideCaching;
 import io.miniredis.server.engine.tracking.KeyspaceNotifications;
 import io.miniredis.server.metrics.LatencyHistogram;
@@ -78,7 +79,7 @@ public final class Engine {
   private final BusyScript busy;
   private final ChangeLog changeLog = new ChangeLog();
   private final Durability durability = new Durability(pausedCommands::release);
-  private volatile @Nullable String writeRefusal;
+  private final WriteRefusal writeRefusal;
   private @Nullable Snapshot<?> snapshot; // both guarded by the locks of all shards
   private final MonotonicMillis monotonicMillis;
   private final TimerQueue timerQueue = new TimerQueue();
@@ -90,8 +91,9 @@ public final class Engine {
   private final SlowCommandRecorder slowCommandRecorder;
   private final MonitorClients monitorClients;
   private final HotKeys hotKeys;
-  private final ErrorStats errors = new ErrorStats();
   private final ServerStats stats = new ServerStats();
+  private final ErrorStats errors = new ErrorStats(stats.lazyFreed);
+  final UnblockedStats unblockedStats;
   private final ValueLimits limits = new ValueLimits();
   private final Standstill standstill;
   private final LoadingState loading;
@@ -131,8 +133,10 @@ public final class Engine {
     this.slowCommandRecorder = new SlowCommandRecorder(config, clock);
     this.monitorClients = new MonitorClients(clock, conditions);
     this.hotKeys = new HotKeys(clock, conditions);
+    this.writeRefusal = new WriteRefusal(config, conditions);
     this.live = CachedSettings.follow(config, limits);
     this.commands = commands;
+    this.unblockedStats = new UnblockedStats(commands.count(), live);
     shards =
         new Shards(
             eventLoops,
@@ -153,7 +157,8 @@ public final class Engine {
             clock,
             timerQueue,
             sessionRegistry,
-            blockedClient -> serverCron().serveAgain(blockedClient));
+            blockedClient -> serverCron().serveAgain(blockedClient),
+            id -> unblockedStats.ran(id, 0));
     memory = new MemoryBudget(shards.array(), sessionRegistry, busy);
     memory.include(clientSideCaching::heapBytes);
     clientEviction = new ClientEviction(config, clock, memory, sessionRegistry, stats);
@@ -268,13 +273,12 @@ public final class Engine {
 
   /** Refuses write commands with this error line; null allows them again. */
   public void refuseWrites(@Nullable String line) {
-    writeRefusal = line;
-    conditions.update(ServerConditions.WRITES_REFUSED, () -> writeRefusal != null);
+    writeRefusal.diskFailure(line);
   }
 
   /** The error line with which write commands are refused, or null if they are allowed. */
   public @Nullable String refusalOfWrites() {
-    return writeRefusal;
+    return writeRefusal.line();
   }
 
   /** Tracks which changes are fsynced. */
@@ -341,15 +345,20 @@ public final class Engine {
 
   /** The command counters of all event loops, added up. */
   public CommandStats commandStats() {
-    return CommandStats.sum(
-        dispatchers.stream().map(CommandDispatcher::stats).toList(), commands.count());
+    return CommandStats.sum(statsParts(), commands.count());
+  }
+
+  List<CommandStats> statsParts() {
+    List<CommandStats> all = new ArrayList<>(List.of(unblockedStats.stats()));
+    dispatchers.forEach(dispatcher -> all.add(dispatcher.stats()));
+    return all;
   }
 
   /** The latency histogram of a command over all event loops; null if it has none. */
   public @Nullable LatencyHistogram latencies(int commandId) {
     LatencyHistogram sum = null;
-    for (CommandDispatcher dispatcher : dispatchers) {
-      LatencyHistogram part = dispatcher.stats().latencies(commandId);
+    for (CommandStats each : statsParts()) {
+      LatencyHistogram part = each.latencies(commandId);
       if (part != null) {
         sum = sum == null ? new LatencyHistogram() : sum;
         sum.add(part);
@@ -361,6 +370,7 @@ public final class Engine {
   /** Resets all counters (CONFIG RESETSTAT). */
   public void resetStats() {
     dispatchers.forEach(CommandDispatcher::resetStats);
+    unblockedStats.reset();
     errors.reset();
     stats.reset();
   }

@@ -102,7 +102,10 @@ final class KeyChanges implements KeyspaceListener {
   public void expired(int database, byte[] key) {
     engine.stats().expiredKeys.increment();
     logDeletion(database, key, 0, key.length);
-    removed(database, key, KeyspaceEvent.EXPIRED);
+    long hash = Hashing.hash(key, 0, key.length);
+    invalidate(key, 0, key.length, hash, null);
+    engine.observedKeys().of(hash).expired(database, key, hash);
+    notifyKeyspaceEvent(key, 0, key.length, database, KeyspaceEvent.EXPIRED);
   }
 
   @Override

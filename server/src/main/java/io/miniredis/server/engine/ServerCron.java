@@ -8,6 +8,8 @@ import io.miniredis.server.engine.keyspace.DatabaseShard;
 import io.miniredis.server.engine.keyspace.Shard;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.memory.HeapSizer;
+import io.miniredis.server.engine.stats.CommandStats;
+import io.miniredis.server.engine.stats.GcPauseSampler;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
@@ -50,6 +52,7 @@ public final class ServerCron {
     this.clock = engine.clock();
     this.dispatcher = dispatcher;
     this.valueTimerRunner = new ValueTimerRunner(engine, dispatcher);
+    others.add(new GcPauseSampler(clock, engine.slowCommandRecorder())::sample);
   }
 
   /** Runs the periodic work once. One event loop calls it about every 100 ms. */
@@ -260,10 +263,10 @@ public final class ServerCron {
     long calls = 0;
     long batches = 0;
     long worked = 0;
-    for (CommandDispatcher each : engine.dispatchers()) {
-      calls += each.stats().totalCalls();
-      batches += each.stats().reads();
-      worked += each.stats().workedNanos();
+    for (CommandStats each : engine.statsParts()) {
+      calls += each.totalCalls();
+      batches += each.reads();
+      worked += each.workedNanos();
     }
     engine.memory().recount();
     engine.clientEviction().enforceLimit();

@@ -4,7 +4,10 @@ import io.miniredis.server.MiniRedis;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.logging.ServerLoggerFactory;
+import io.miniredis.server.persistence.TemporarySnapshots;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -29,6 +32,7 @@ final class ServerProcess {
   private final String pidFile;
   private final AtomicBoolean ending = new AtomicBoolean();
   private volatile @Nullable MiniRedis server;
+  private volatile boolean ready;
 
   private ServerProcess(Config config) {
     this.config = config;
@@ -57,7 +61,7 @@ final class ServerProcess {
     Thread hook = new Thread(() -> end("the JVM's end"), "shutdown");
     Runtime.getRuntime().addShutdownHook(hook); // in case signals cannot be handled
     MiniRedis started = start();
-    server = started;
+    ready = true;
     SignalHandlers.handle(this::signalled, log); // a signal may follow the next lines at once
     config.warnings().forEach(log::warn);
     warnings.forEach(log::warn);
@@ -80,6 +84,7 @@ final class ServerProcess {
     try {
       return MiniRedis.builder()
           .config(config)
+          .onListening(listening -> server = listening)
           .onShutdown(this::ended)
           .onFailure(() -> exit(FAILURE))
           .build();
@@ -96,7 +101,7 @@ final class ServerProcess {
   }
 
   private void exit(int status) {
-    if (server != null) {
+    if (ready) {
       PidFile.delete(pidFile, log);
     }
     flushLogs();
@@ -109,14 +114,24 @@ final class ServerProcess {
       Thread.ofPlatform().name("mini-redis-ending").start(() -> end("SIG" + name));
     } else if (name.equals("INT")) {
       log.warn("You insist... exiting now.");
+      deleteUnfinishedSnapshot();
       exit(FAILURE);
+    }
+  }
+
+  private void deleteUnfinishedSnapshot() {
+    Path snapshot = config.get(Settings.DIR).resolve(config.get(Settings.DBFILENAME));
+    try {
+      Files.deleteIfExists(TemporarySnapshots.of(snapshot));
+    } catch (IOException e) {
+      log.warn("The unfinished snapshot stays until the next start: {}", e.toString());
     }
   }
 
   private void end(String reason) {
     log.info("Received {} scheduling shutdown...", reason);
     MiniRedis running = server;
-    if (running == null) { // still loading: there is nothing to save
+    if (running == null) { // no client has written yet: there is nothing to save
       log.warn("The server is still starting, exiting now.");
       exit(0);
       return;

@@ -26,8 +26,11 @@ public final class LatencyMonitor {
    *
    * @param samples the oldest first; at least one
    * @param maxMillis the all-time maximum
+   * @param count the number of all events
+   * @param totalMillis the sum of their durations
    */
-  public record History(String event, List<Sample> samples, long maxMillis) {
+  public record History(
+      String event, List<Sample> samples, long maxMillis, long count, long totalMillis) {
     /** The latest sample. */
     public Sample latest() {
       return samples.getLast();
@@ -83,9 +86,13 @@ public final class LatencyMonitor {
     private int size;
     private int next;
     private long max;
+    private long count;
+    private long total;
 
     void add(long second, long took) {
       max = Math.max(max, took);
+      count++;
+      total += took;
       int last = (next + SAMPLES - 1) % SAMPLES;
       if (size > 0 && seconds[last] == second) {
         millis[last] = Math.max(millis[last], took);
@@ -103,7 +110,7 @@ public final class LatencyMonitor {
         int at = (next + SAMPLES - size + i) % SAMPLES;
         samples[i] = new Sample(seconds[at], millis[at]);
       }
-      return new History(event, List.of(samples), max);
+      return new History(event, List.of(samples), max, count, total);
     }
   }
 }

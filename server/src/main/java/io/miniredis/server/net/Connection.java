@@ -228,10 +228,13 @@ final class Connection extends AbstractConnection {
       more = n > 0;
       session.batches += more ? 1 : 0;
       session.batchedCommands += n;
+      int ran = 0;
+
       for (int i = 0; more && i < n; i++) {
         CommandDispatcher.Outcome outcome = dispatcher.execute(session, i);
         if (outcome != CommandDispatcher.Outcome.HELD) { // done, or replied to later
           at = dispatcher.end(i);
+          ran++;
         }
         more = outcome == CommandDispatcher.Outcome.DONE && drain(dispatcher.reply());
         stopped |= outcome == CommandDispatcher.Outcome.CLOSE;
@@ -239,6 +242,8 @@ final class Connection extends AbstractConnection {
       }
       if (!more && n > 0) {
         d.reset(); // the command will be decoded again
+        session.batches -= ran == 0 ? 1 : 0;
+        session.batchedCommands -= n - ran;
       }
       ProtocolException failure = dispatcher.failure();
       if (failure != null && (more || n == 0)) {

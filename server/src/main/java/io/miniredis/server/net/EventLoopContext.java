@@ -31,6 +31,7 @@ final class EventLoopContext {
   private @Nullable QueryBuffer spareBacklog;
   private final Queue<Connection> unflushed = new ArrayDeque<>();
   private final Runnable flush = this::flush;
+  private final Runnable endTurn = () -> active().commandTimer.endTurn(flush);
   private boolean flushScheduled;
   private byte @Nullable [] sharedFrame;
   private @Nullable ByteBuf shared;
@@ -158,7 +159,7 @@ final class EventLoopContext {
     }
     if (!flushScheduled) {
       flushScheduled = true;
-      loop.execute(flush);
+      loop.execute(endTurn);
     }
   }
 

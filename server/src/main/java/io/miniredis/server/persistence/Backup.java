@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,13 +47,15 @@ public final class Backup {
 
   private final Clock clock;
   private final BackupFiles files;
+  private final AtomicReference<@Nullable Closeable> directoryLock;
   private final long started;
   // the reason to abort; empty to seal
   private final CompletableFuture<String> verdict = new CompletableFuture<>();
   private final CompletableFuture<Status> outcome = new CompletableFuture<>();
   private volatile Status progress;
 
-  Backup(Clock clock, BackupFiles files) {
+  Backup(Clock clock, BackupFiles files, Closeable directoryLock) {
+    this.directoryLock = new AtomicReference<>(directoryLock);
     this.clock = clock;
     this.files = files;
     started = clock.millis();
@@ -74,10 +78,10 @@ public final class Backup {
     outcome.join();
   }
 
-  /** Runs the backup to its end, and then releases the lock of its directory. */
-  void run(PersistenceJobs jobs, AppendOnlyFile.Bases bases, Closeable lock) {
+  /** Runs the backup to its end, which unlocks its directory unless it is sealed. */
+  void run(PersistenceJobs jobs, AppendOnlyFile.Bases bases) {
     Status last = failed("the backup could not be cleaned up");
-    try (lock) {
+    try {
       try {
         last = write(jobs, bases);
         LOG.info("The backup is sealed: {}", last.files().getLast());
@@ -90,7 +94,22 @@ public final class Backup {
     } catch (IOException e) {
       LOG.warn("The files of the backup cannot be released: {}", e.toString());
     } finally {
+      if (last.state() != State.SEALED) {
+        unlock();
+      }
       outcome.complete(last);
+    }
+  }
+
+  /** Lets other servers use the directory. Until then they cannot delete a sealed backup. */
+  void unlock() {
+    Closeable lock = directoryLock.getAndSet(null);
+    try {
+      if (lock != null) {
+        lock.close();
+      }
+    } catch (IOException e) {
+      LOG.warn("The backup directory cannot be unlocked: {}", e.toString());
     }
   }
 

@@ -54,6 +54,7 @@ public final class Backups {
     Backup current = backup;
     if (current != null) {
       current.abort("the server ended");
+      current.unlock();
     }
   }
 
@@ -73,9 +74,9 @@ public final class Backups {
       if (!to.disk.list(directory).isEmpty()) {
         throw CommandError.of("ERR The backup directory is not empty");
       }
-      Backup next = new Backup(engine.clock(), new BackupFiles(engine, to.disk, directory));
-      Closeable lock = to.disk.lock(directory);
-      inBackground(() -> next.run(to.jobs, to.bases, lock));
+      BackupFiles files = new BackupFiles(engine, to.disk, directory);
+      Backup next = new Backup(engine.clock(), files, to.disk.lock(directory));
+      inBackground(() -> next.run(to.jobs, to.bases));
       backup = next;
     } finally {
       busy.set(false);
@@ -103,12 +104,19 @@ public final class Backups {
     current.abort("aborted by BACKUP ABORT");
   }
 
-  /** Deletes the files of the last backup, also of one before a restart. */
+  /**
+   * Deletes the files of the last backup, also of one before a restart. Fails while the backup
+   * belongs to another running server.
+   */
   public void cleanUp() throws IOException {
     Storage to = reserve();
     try {
       List<Path> sealed = status().files(); // `dir` may have changed since
       Path directory = sealed.isEmpty() ? directory() : sealed.getFirst().resolveSibling("");
+      Backup last = backup;
+      if (last != null) {
+        last.unlock();
+      }
       Closeable lock = to.disk.lock(directory);
       try (lock) {
         new BackupFiles(engine, to.disk, directory).delete();

@@ -15,7 +15,7 @@ public interface FunctionStore {
         }
 
         @Override
-        public void load(Slice source) throws IOException {
+        public void load(Slice source, boolean replace) throws IOException {
           throw new IOException("functions cannot be loaded here");
         }
       };
@@ -26,7 +26,8 @@ public interface FunctionStore {
   /**
    * Loads a library.
    *
-   * @throws IOException if the source code is invalid
+   * @param replace whether to replace a library with the same name
+   * @throws IOException if the source code is invalid, or the name is in use
    */
-  void load(Slice source) throws IOException;
+  void load(Slice source, boolean replace) throws IOException;
 }

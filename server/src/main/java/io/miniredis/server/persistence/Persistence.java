@@ -100,7 +100,7 @@ public final class Persistence {
     engine.loading().begin(engine.clock().millis(), 0);
     locks.begin();
     if (!engine.config().get(Settings.SAVE).isEmpty()) {
-      SnapshotSaver.deleteUnfinished(disk, file());
+      TemporarySnapshots.deleteUnfinished(disk, file());
     }
   }
 
@@ -226,6 +226,7 @@ public final class Persistence {
       return;
     }
     if (on) {
+      LOG.info("AOF was enabled: the AOF background was scheduled");
       jobs.unschedule(PersistenceJobs.Kind.END);
       if (!jobs.start(PersistenceJobs.Kind.REWRITE, this::rewriteNow)) {
         jobs.schedule(PersistenceJobs.Kind.REWRITE);

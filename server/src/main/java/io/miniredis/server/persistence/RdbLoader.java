@@ -60,8 +60,9 @@ final class RdbLoader implements RdbVisitor {
 
   /** The context of a snapshot. */
   enum Kind {
-    /** The only source: the dataset is empty. */
+    /** The only source: its keys and libraries must not exist yet. */
     WHOLE,
+
     /** Its keys replace existing ones. */
     MERGED,
     /**
@@ -152,7 +153,7 @@ final class RdbLoader implements RdbVisitor {
   @Override
   public void function(Slice source) throws IOException {
     try {
-      functionStore.load(source);
+      functionStore.load(source, kind != Kind.WHOLE);
     } catch (IOException e) {
       throw in.corrupt(String.valueOf(e.getMessage()));
     }

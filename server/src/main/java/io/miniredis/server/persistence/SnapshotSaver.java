@@ -6,7 +6,6 @@ import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,8 +27,7 @@ record SnapshotSaver(
    */
   void save(Path file) throws IOException {
     long begin = System.nanoTime();
-    Path fresh =
-        file.resolveSibling("temp-" + ProcessHandle.current().pid() + "." + file.getFileName());
+    Path fresh = TemporarySnapshots.of(file);
     try (SnapshotFile snapshot = SnapshotFile.begin(engine, functions, false, () -> {})) {
       jobs.cancelBy(snapshot::cancel);
       DataFiles.refuseDirectory(file);
@@ -52,21 +50,6 @@ record SnapshotSaver(
       throw e instanceof IOException io ? io : new IOException(e);
     } finally {
       record.saveTook(System.nanoTime() - begin);
-    }
-  }
-
-  /** Deletes temporary files of killed servers that have saved to this file. */
-  static void deleteUnfinished(Disk disk, Path file) {
-    Path directory = file.resolveSibling("");
-    Pattern unfinished = Pattern.compile("temp-[0-9]+\\." + Pattern.quote(file.getFileName() + ""));
-    try {
-      for (String name : disk.list(directory)) {
-        if (unfinished.matcher(name).matches()) {
-          disk.delete(directory.resolve(name));
-        }
-      }
-    } catch (IOException e) {
-      LOG.debug("temporary files in {} could not be deleted", directory, e);
     }
   }
 

@@ -150,9 +150,9 @@ public final class FunctionLibraries implements FunctionStore {
   }
 
   @Override
-  public void load(Slice source) throws IOException {
+  public void load(Slice source, boolean replace) throws IOException {
     try {
-      replaceBy(List.of(load(LuaString.of(source.toBytes()), name -> false, false)));
+      load(source, replace, false);
     } catch (CommandError e) {
       throw new IOException("a library of functions: " + e.line(), e);
     }

@@ -17,7 +17,7 @@ record LazyFunctionStore(Engine engine) implements FunctionStore {
   }
 
   @Override
-  public void load(Slice source) throws IOException {
-    Scripting.of(engine).libraries().load(source);
+  public void load(Slice source, boolean replace) throws IOException {
+    Scripting.of(engine).libraries().load(source, replace);
   }
 }

@@ -185,4 +185,13 @@ class ConnectionTest {
     client.endOutput();
     assertThat(client.readToEnd()).isEqualTo("+PONG\r\n+PONG\r\n");
   }
+
+  @Test
+  void commandsBehindABlockedOneCountOnce() {
+    client.writeRaw(TestClient.encode("BLPOP", "l", "0") + PING + PING);
+    TestServer.await("it waits", () -> server.engine().blockedClients().waiting() == 1);
+    server.client().send("RPUSH", "l", "a");
+    client.readMany(3);
+    assertThat(client.send("CLIENT", "INFO")).contains(" avg-pipeline-len-sum=4 ");
+  }
 }

@@ -526,4 +526,12 @@ class AppendOnlyFileTest {
         .isEqualTo("-ERR Bad data format");
     assertThat(client.send("RESTORE", "k", "0", "\22\1\1\1x" + footer)).isEqualTo("+OK");
   }
+
+  @Test
+  void missingReplicasDoNotStopTheReplay() {
+    MiniRedis server = start();
+    client(server).send("SET", "k", "v");
+    server.close();
+    assertThat(client(start("min-replicas-to-write", "1")).send("GET", "k")).isEqualTo("v");
+  }
 }

@@ -176,4 +176,16 @@ class BackupTest {
   void aMissingPreloadFileEndsTheStart() {
     assertThatThrownBy(() -> restart("preload-file rdb:gone.rdb")).hasMessageContaining("gone.rdb");
   }
+
+  @Test
+  void theBackupOfAnotherServerIsNotCleanedUp() throws IOException {
+    startBackup();
+    backup("SEAL");
+    LocalEngine other = new LocalEngine("dir " + directory, "dbfilename other.rdb");
+    servers.add(other);
+    Persistence.of(other.engine).start();
+    client = other.client();
+    assertThat(backup("CLEANUP")).contains("used by another server");
+    assertThat(directory.resolve("backupdir/appendonly.aof.manifest")).exists();
+  }
 }

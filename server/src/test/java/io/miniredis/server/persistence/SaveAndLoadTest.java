@@ -71,10 +71,12 @@ class SaveAndLoadTest {
 
   @Test
   void unfinishedSnapshotsAreDeletedAtTheStart() throws IOException {
-    Files.writeString(directory.resolve("temp-4711.dump.rdb"), "the server was killed");
+    Files.writeString(directory.resolve("temp-47110000.rdb"), "the server was killed");
+    String living = "temp-" + ProcessHandle.current().parent().orElseThrow().pid() + ".rdb";
+    Files.writeString(directory.resolve(living), "of a running Redis");
     Files.writeString(directory.resolve("temp-4712.other.rdb"), "of another server");
     start();
-    assertThat(files()).containsExactly("temp-4712.other.rdb");
+    assertThat(files()).containsExactlyInAnyOrder(living, "temp-4712.other.rdb");
   }
 
   @Test
@@ -263,5 +265,29 @@ class SaveAndLoadTest {
     assertThat(RdbCheck.check(directory.resolve("damaged"), lines::add)).isFalse();
     assertThat(lines).anyMatch(line -> line.startsWith("DAMAGED: ") && line.contains("checksum"));
     assertThat(RdbCheck.check(directory.resolve("none"), lines::add)).isFalse();
+  }
+
+  @Test
+  void aReloadWithoutFlushReplacesLibrariesOnlyWithMerge() {
+    TestClient client = client(start("enable-debug-command", "yes"));
+    client.send(
+        "FUNCTION", "LOAD", "#!lua name=l\nredis.register_function('f', function() return 1 end)");
+    assertThat(client.send("DEBUG", "RELOAD", "NOFLUSH")).startsWith("-ERR Error trying to load");
+    assertThat(client.pipeline("DEBUG RELOAD NOFLUSH MERGE", "DEBUG RELOAD", "FCALL f 0"))
+        .containsExactly("+OK", "+OK", ":1");
+  }
+
+  @Test
+  void aShutdownBeforeTheLoadKeepsTheFile() {
+    MiniRedis first = start();
+    client(first).send("SET", "k", "v");
+    first.close();
+    MiniRedis ended =
+        MiniRedis.builder()
+            .config("dir", directory.toString())
+            .onListening(server -> server.shutDown(List.of("save")))
+            .build();
+    assertThat(ended.isRunning()).isFalse();
+    assertThat(client(start()).send("GET", "k")).isEqualTo("v");
   }
 }

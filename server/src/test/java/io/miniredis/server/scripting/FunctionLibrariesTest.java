@@ -67,7 +67,7 @@ class FunctionLibrariesTest {
     assertThatThrownBy(() -> libraries.restore(dump, FunctionLibraries.Policy.FLUSH, true))
         .hasMessage("ERR Error registering functions: ERR FUNCTION LOAD timeout");
     libraries.restore(dump, FunctionLibraries.Policy.FLUSH, false);
-    libraries.load(slow);
+    libraries.load(slow, true);
     assertThat(call("f")).hasToString("slow");
   }
 
@@ -127,9 +127,9 @@ class FunctionLibrariesTest {
     libraries.load(library("a", "f"), false, true);
     List<byte[]> sources = libraries.sources();
     assertThat(sources).hasSize(1);
-    libraries.load(Slice.of(sources.get(0)));
+    libraries.load(Slice.of(sources.get(0)), true);
     assertThat(names()).containsExactly("a");
-    assertThatThrownBy(() -> libraries.load(Slice.of("nothing")))
+    assertThatThrownBy(() -> libraries.load(Slice.of("nothing"), true))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("Missing library metadata");
   }

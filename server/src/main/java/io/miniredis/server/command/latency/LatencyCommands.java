@@ -11,6 +11,7 @@ import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.engine.stats.SlowCommandRecorder;
 import io.miniredis.server.metrics.LatencyMonitor;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -68,8 +69,8 @@ public final class LatencyCommands {
   /** Replies with a report about slow events and advice: text, verbatim in RESP3. */
   static void doctor(Call call) {
     long threshold = call.engine().config().number(Settings.LATENCY_MONITOR_THRESHOLD);
-    String report =
-        LatencyReport.of(call.engine().slowCommandRecorder().latencies().all(), threshold);
+    SlowCommandRecorder recorder = call.engine().slowCommandRecorder();
+    String report = LatencyReport.of(recorder.latencies().all(), recorder.slowLog(), threshold);
     byte[] text = report.getBytes(StandardCharsets.UTF_8);
     call.reply().verbatim("txt", text, 0, text.length);
   }

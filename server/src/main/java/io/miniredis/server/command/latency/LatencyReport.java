@@ -1,6 +1,8 @@
 package io.miniredis.server.command.latency;
 
+import io.miniredis.server.engine.stats.GcPauseSampler;
 import io.miniredis.server.metrics.LatencyMonitor;
+import io.miniredis.server.metrics.SlowLog;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -15,8 +17,12 @@ final class LatencyReport {
           + " Those that walk all keys or large values are the usual ones: SCAN and its like do the"
           + " same in small steps.";
   private static final String PAUSES =
-      "Where no command is to blame, the JVM collecting garbage or a busy machine may be: give it"
-          + " more heap, or see what else runs there.";
+      "Without a gc-pause in the same second, a command that is usually quick lacked a CPU:"
+          + " off-cpu-tracking yes shows that. See what else runs on the machine.";
+  private static final String DISK =
+      "The disk is slow or busy: give the append-only file a disk of its own, set"
+          + " no-appendfsync-on-rewrite yes, or choose a weaker appendfsync.";
+  private static final int SLOW_COMMANDS = 10;
 
   private static final Map<String, List<String>> ADVICE =
       Map.of(
@@ -25,6 +31,16 @@ final class LatencyReport {
           "fast-command",
           List.of(
               PAUSES, "Commands that are quick by nature also wait for slow ones on their keys."),
+          GcPauseSampler.EVENT,
+          List.of(
+              "The garbage collector stopped all threads: give the JVM more heap, or a collector"
+                  + " with short pauses (-XX:+UseZGC)."),
+          "event-loop",
+          List.of(
+              "Many short commands or large replies filled one turn of an event loop: send shorter"
+                  + " pipelines, or raise io-threads."),
+          "fork",
+          List.of("The start of a snapshot waited for running commands.", COMMANDS),
           "command-unblocking",
           List.of(
               "Pushing less at a time to keys for which clients wait makes serving them short."),
@@ -43,7 +59,7 @@ final class LatencyReport {
    *
    * @param threshold the shortest latency in milliseconds that is recorded; 0: none is
    */
-  static String of(Collection<LatencyMonitor.History> events, long threshold) {
+  static String of(Collection<LatencyMonitor.History> events, SlowLog slowLog, long threshold) {
     if (events.isEmpty()) {
       return threshold == 0
           ? "Nothing is known, as nothing is remembered: CONFIG SET latency-monitor-threshold"
@@ -56,9 +72,10 @@ final class LatencyReport {
       text.append(number++).append(". ");
       describe(text, history);
     }
+    describeSlowCommands(text, slowLog, events);
     text.append("\nWhat may help:\n\n");
     events.stream()
-        .flatMap(history -> ADVICE.getOrDefault(history.event(), List.of(PAUSES)).stream())
+        .flatMap(history -> advice(history.event()).stream())
         .distinct()
         .forEach(advice -> text.append("- ").append(advice).append('\n'));
     return text.toString();
@@ -82,5 +99,38 @@ final class LatencyReport {
             deviation,
             period,
             history.maxMillis()));
+  }
+
+  private static List<String> advice(String event) {
+    return ADVICE.getOrDefault(event, List.of(event.startsWith("aof-") ? DISK : PAUSES));
+  }
+
+  private static void describeSlowCommands(
+      StringBuilder text, SlowLog slowLog, Collection<LatencyMonitor.History> events) {
+    List<LatencyMonitor.Sample> pauses =
+        events.stream()
+            .filter(history -> history.event().equals(GcPauseSampler.EVENT))
+            .flatMap(history -> history.samples().stream())
+            .toList();
+    if (slowLog.size() > 0) {
+      text.append("\nLikely causes of the latest entries of SLOWLOG:\n\n");
+    }
+    for (SlowLog.Entry entry : slowLog.latest(SLOW_COMMANDS)) {
+      text.append("- id " + entry.id() + ", " + entry.amount() / 1000 + " ms: ");
+      text.append(cause(entry, pauses)).append('\n');
+    }
+  }
+
+  /** Names the cause of most of a command's time. A pause is recorded up to a tick after it. */
+  private static String cause(SlowLog.Entry entry, List<LatencyMonitor.Sample> pauses) {
+    long millis = entry.amount() / 1000;
+    for (LatencyMonitor.Sample pause : pauses) {
+      long later = pause.second() - entry.second();
+      if (later >= 0 && later <= 1 && pause.millis() > millis / 2 && pause.millis() <= millis + 1) {
+        return GcPauseSampler.EVENT;
+      }
+    }
+    boolean offCpu = entry.cpuMicros() > 0 && entry.cpuMicros() < entry.amount() / 2;
+    return offCpu ? "waiting for a CPU, a lock or the disk" : "the command itself";
   }
 }

@@ -57,6 +57,7 @@ final class FunctionSubcommands {
               "O(N) where N is the length of the libraries, and what their code does",
               "Restores the libraries of FUNCTION DUMP.");
 
+  private static final int LAZY_FREE_THRESHOLD = 64;
   private static final CommandError NOT_FOUND = CommandError.of("ERR Library not found");
   private static final CommandError WRONG_MODE =
       CommandError.of("ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
@@ -82,7 +83,7 @@ final class FunctionSubcommands {
     call.reply().bulk(Scripting.of(call.engine()).libraries().dump());
   }
 
-  /** Deletes all libraries. ASYNC and SYNC are the same. */
+  /** Deletes all libraries. ASYNC and SYNC differ only in INFO's {@code lazyfreed_objects}. */
   static void flush(Call call) {
     if (call.argc() > 3) {
       throw ContainerErrors.arguments(call);
@@ -90,7 +91,13 @@ final class FunctionSubcommands {
     if (call.argc() == 3 && !call.argIs(2, "SYNC") && !call.argIs(2, "ASYNC")) {
       throw WRONG_MODE;
     }
-    Scripting.of(call.engine()).libraries().clear();
+    FunctionLibraries libraries = Scripting.of(call.engine()).libraries();
+    if (call.argc() == 3
+        && call.argIs(2, "ASYNC")
+        && libraries.functionCount() > LAZY_FREE_THRESHOLD) {
+      call.engine().stats().lazyFreed.add(libraries.functionCount() + 1L); // and their engine
+    }
+    libraries.clear();
     call.changedBeyondKeys();
     call.reply().simple(SharedReplies.OK);
   }

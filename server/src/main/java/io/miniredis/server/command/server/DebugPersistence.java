@@ -5,6 +5,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.persistence.disk.DebugSwitches;
+import io.miniredis.server.scripting.Scripting;
 import java.io.IOException;
 import java.util.List;
 import org.slf4j.Logger;
@@ -77,6 +78,7 @@ final class DebugPersistence {
     }
     if (flush) {
       call.engine().dataset().clear();
+      Scripting.of(call.engine()).libraries().clear();
     }
     try {
       persistence.loadIfAny(merge);

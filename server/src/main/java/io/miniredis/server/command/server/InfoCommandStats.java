@@ -53,9 +53,10 @@ final class InfoCommandStats {
 
   static void writeLatencies(InfoText text, Engine engine) {
     List<String> percentiles = engine.config().get(Settings.LATENCY_TRACKING_INFO_PERCENTILES);
+    CommandStats stats = engine.commandStats();
     text.section("Latencystats");
     for (CommandTable.Row row : engine.commands().allRows()) {
-      LatencyHistogram latencies = engine.latencies(row.id());
+      LatencyHistogram latencies = stats.calls(row.id()) == 0 ? null : engine.latencies(row.id());
       if (latencies != null) {
         text.put("latency_percentiles_usec_" + row.spec().fullName(), text(latencies, percentiles));
       }

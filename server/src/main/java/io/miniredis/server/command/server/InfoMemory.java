@@ -53,8 +53,8 @@ final class InfoMemory {
         .put("number_of_cached_scripts", scripts.scripts())
         .put("number_of_functions", functions.functionCount())
         .put("number_of_libraries", functions.count())
-        .put("used_memory_vm_functions", 0) // EVAL and functions share one interpreter
-        .putBytes("used_memory_vm_total", values)
+        .put("used_memory_vm_functions", functions.heapBytes())
+        .putBytes("used_memory_vm_total", values + functions.heapBytes())
         .put("used_memory_functions", functions.heapBytes())
         .putBytes("used_memory_scripts", scripts.scriptBytes() + functions.heapBytes());
     writeLimits(text, engine.config());

@@ -1,6 +1,7 @@
 package io.miniredis.server.command.server;
 
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.metrics.LatencyMonitor;
 
 /**
  * INFO for monitoring: the sections that need no lock of the keyspace, or not for long, so that it
@@ -29,6 +30,12 @@ public final class UnlockedInfo {
         .forEach(
             db ->
                 text.put("db" + db.database(), "keys=" + db.keys() + ",expires=" + db.expiring()));
+    text.section("Stalls");
+    for (LatencyMonitor.History history : engine.slowCommandRecorder().latencies().all()) {
+      text.put(
+          "stall_" + history.event(),
+          "count=" + history.count() + ",seconds=" + history.totalMillis() / 1000.0);
+    }
     InfoQueues.write(text, engine);
     return text.toString();
   }

@@ -1,6 +1,7 @@
 package io.miniredis.server.config.table;
 
 import static io.miniredis.server.config.table.Setting.Trait.DENY_LOADING;
+import static io.miniredis.server.config.table.Setting.Trait.EFFECTIVE;
 import static io.miniredis.server.config.table.Setting.Trait.HARMLESS;
 import static io.miniredis.server.config.table.Setting.Trait.IMMUTABLE;
 import static io.miniredis.server.config.table.Setting.Trait.SECRET;
@@ -67,13 +68,16 @@ public interface ReplicationSettings {
   Setting<Integer> REPLICA_ANNOUNCE_PORT =
       REPLICATION.integer("replica-announce-port", 0, 0, 65535).alias("slave-announce-port");
 
-  /** Minimum connected replicas for accepting writes. */
+  /**
+   * Minimum connected replicas for accepting writes; a single server has none, a cluster ignores
+   * it.
+   */
   Setting<Integer> MIN_REPLICAS_TO_WRITE =
-      REPLICATION.count("min-replicas-to-write", 0).alias("min-slaves-to-write");
+      REPLICATION.count("min-replicas-to-write", 0).alias("min-slaves-to-write").with(EFFECTIVE);
 
   /** Seconds without contact after which a replica does not count as connected. */
   Setting<Integer> MIN_REPLICAS_MAX_LAG =
-      REPLICATION.count("min-replicas-max-lag", 10).alias("min-slaves-max-lag");
+      REPLICATION.count("min-replicas-max-lag", 10).alias("min-slaves-max-lag").with(EFFECTIVE);
 
   /** Send snapshots to replicas without writing a file. */
   Setting<Boolean> REPL_DISKLESS_SYNC = REPLICATION.bool("repl-diskless-sync", true);

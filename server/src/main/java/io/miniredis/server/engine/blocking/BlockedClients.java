@@ -13,6 +13,7 @@ import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.value.bytes.Hashing;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,12 +32,14 @@ public final class BlockedClients {
   private final TimerQueue timerQueue;
   private final SessionRegistry sessionRegistry;
   private final Consumer<BlockedClient> serveAgain;
+  private final IntConsumer countUnserved;
   private final AtomicInteger waiting = new AtomicInteger();
   private final AtomicInteger limited = new AtomicInteger();
 
   /**
    * @param serveAgain runs the command of a blocked client again though none of its keys has
    *     changed
+   * @param countUnserved counts a command, by its id, whose wait ends without a result
    */
   public BlockedClients(
       ObservedKeys observedKeys,
@@ -45,7 +48,9 @@ public final class BlockedClients {
       Clock clock,
       TimerQueue timerQueue,
       SessionRegistry sessionRegistry,
-      Consumer<BlockedClient> serveAgain) {
+      Consumer<BlockedClient> serveAgain,
+      IntConsumer countUnserved) {
+    this.countUnserved = countUnserved;
     this.observedKeys = observedKeys;
     this.shards = shards;
     this.busy = busy;
@@ -215,6 +220,7 @@ public final class BlockedClients {
     try {
       boolean settled = blockedClient.tryComplete();
       if (settled) {
+        countUnserved.accept(blockedClient.command.id());
         blockedClient.next = blockedClient.strictFifo ? blockedClient.behind() : null;
         leave(blockedClient);
       }

@@ -32,6 +32,8 @@ public final class ObservedKey {
    */
   public long ready;
 
+  private boolean expired; // and not changed since
+
   ObservedKey(DatabaseKey name) {
     this.name = name;
     this.whole = this;
@@ -120,8 +122,20 @@ public final class ObservedKey {
 
   /** Makes the transactions fail that watch the key. */
   void touch() {
+    expired = false;
     for (Transaction transaction : watchers) {
       transaction.markDirty();
+    }
+  }
+
+  /**
+   * Notes that the key has expired. During CLIENT PAUSE its deletion comes later, and is no further
+   * change for the transactions that have begun to watch it meanwhile.
+   */
+  void expire() {
+    if (!expired) {
+      touch();
+      expired = true;
     }
   }
 }

@@ -204,6 +204,15 @@ public final class ObservedShard {
     }
   }
 
+  /** Notes that an expired key was deleted. */
+  public void expired(int database, byte[] key, long hash) {
+    ObservedKey observedKey = find(database, key, 0, key.length, hash);
+    if (observedKey != null) {
+      observedKey.expire();
+      makeReady(observedKey);
+    }
+  }
+
   /** Notes a change of all keys that match. */
   void changeAll(Predicate<DatabaseKey> which) {
     for (ObservedKey bucket : buckets) {

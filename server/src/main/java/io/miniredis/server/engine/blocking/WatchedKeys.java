@@ -4,8 +4,8 @@ import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.client.Transaction;
 import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.server.engine.keyspace.DatabaseKey;
+import io.miniredis.server.engine.keyspace.DatabaseShard;
 import io.miniredis.server.engine.keyspace.Shards;
-import java.util.Arrays;
 
 /** The keys that clients watch for their transactions (WATCH). */
 public final class WatchedKeys {
@@ -20,9 +20,10 @@ public final class WatchedKeys {
   }
 
   /** Watches a key for the session's transaction; the key's shard is locked. */
-  public void watch(Session session, int database, byte[] a, int offset, int length, long hash) {
-    byte[] key = Arrays.copyOfRange(a, offset, offset + length);
-    DatabaseKey name = new DatabaseKey(database, key, hash);
+  public void watch(Session session, DatabaseKey name, long now) {
+    long hash = name.hash();
+    expireIfDue(name, now); // first, so that it is not taken for a change
+
     if (observedKeys.of(hash).watch(name, session.transaction())) {
       session.transaction().watch(name, shards.bit(hash));
     }
@@ -32,9 +33,23 @@ public final class WatchedKeys {
   public boolean watchedChanged(Session session, long now) {
     Transaction transaction = session.transaction();
     for (DatabaseKey name : transaction.watched()) {
-      observedKeys.valueOf(name, now); // the lookup deletes an expired key, which is a change
+      expireIfDue(name, now);
     }
     return transaction.isDirty();
+  }
+
+  /**
+   * Deletes an expired key, which is a change. During CLIENT PAUSE it stays, and is only marked.
+   */
+  private void expireIfDue(DatabaseKey name, long now) {
+    if (!exists(name, now) && exists(name, Long.MIN_VALUE)) {
+      observedKeys.of(name.hash()).follow(name).expire();
+    }
+  }
+
+  private boolean exists(DatabaseKey name, long now) {
+    DatabaseShard keys = shards.of(name.hash()).database(name.database());
+    return keys.locate(name.key(), 0, name.key().length, name.hash(), now, true) >= 0;
   }
 
   /** Ends the watch of all keys that a session watches. */

@@ -1,8 +1,10 @@
 package io.miniredis.server.engine.client;
 
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** The state of CLIENT TRACKING of one client. Written by its own event loop, but for one mark. */
+/** The state of CLIENT TRACKING of one client. Written by its own event loop, unless noted. */
 public final class TrackingState {
   private static final int PREFIX_BYTES =
       80; // its array, and its entry in the table of all prefixes
@@ -11,6 +13,7 @@ public final class TrackingState {
   private final List<byte[]> prefixes;
   private final long heapBytes;
   private volatile boolean broken;
+  private final Queue<Runnable> afterAnswer = new ConcurrentLinkedQueue<>();
   public boolean caching;
 
   public TrackingState(TrackingMode mode, List<byte[]> prefixes) {
@@ -55,5 +58,18 @@ public final class TrackingState {
   /** Whether the keys that its command reads are tracked. */
   public boolean remembers() {
     return !mode.broadcast() && (mode.optIn() ? caching : !(mode.optOut() && caching));
+  }
+
+  /** Postpones an invalidation by the client's own blocked command. Any thread may call it. */
+  public void afterAnswer(Runnable invalidation) {
+    afterAnswer.add(invalidation);
+  }
+
+  /** Ends a blocked command, whose reply is written next. */
+  public void answered() {
+    caching = false;
+    while (!afterAnswer.isEmpty()) {
+      afterAnswer.remove().run();
+    }
   }
 }

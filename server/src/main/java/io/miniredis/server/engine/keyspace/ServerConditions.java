@@ -16,7 +16,7 @@ public final class ServerConditions {
   /** Commands are held back (CLIENT PAUSE). */
   public static final int PAUSED = 1 << 2;
 
-  /** Commands that write are refused, as the disk fails. */
+  /** Commands that write are refused, as the disk fails or replicas are missing. */
   public static final int WRITES_REFUSED = 1 << 3;
 
   /** Event loops lag behind with messages. */

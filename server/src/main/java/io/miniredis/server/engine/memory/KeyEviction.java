@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class KeyEviction {
   /** How it ended. */
-  enum Result {
+  public enum Result {
     /** No more than the limit is used, or nothing may be evicted now. */
     DONE,
     /** Time ran out; it goes on with the next command, or in the background. */

@@ -53,13 +53,18 @@ public final class MemoryLimiter implements ReplySizeLimit {
    * @return whether more is still used, so that commands that may need memory are refused
    */
   public boolean isExhausted() {
+    return evictIfOverLimit() == KeyEviction.Result.FAILED;
+  }
+
+  /** Evicts keys if more than the limit is used. No shard may be locked. */
+  public KeyEviction.Result evictIfOverLimit() {
     long limit = budget.limit();
     if (credit >= 0 && limit == creditOf) {
-      return false;
+      return KeyEviction.Result.DONE;
     }
-    boolean exhausted = eviction.run(limit) == KeyEviction.Result.FAILED;
+    KeyEviction.Result result = eviction.run(limit);
     takeCredit(limit);
-    return exhausted;
+    return result;
   }
 
   /**

@@ -32,6 +32,7 @@ public final class CommandTimer {
   private int id = NONE; // of the commands that are counted later
   private int putOff;
   private boolean tracksCpu; // off-cpu-tracking, as of the last restart
+  private long turnNanos; // work in this turn of the loop, without the commands that LATENCY has
 
   public CommandTimer(
       Clock clock, SlowCommandRecorder slowCommandRecorder, CachedSettings settings) {
@@ -90,7 +91,41 @@ public final class CommandTimer {
    */
   public long count(int ran, CommandStats stats) {
     long took = count(ran, putOff + 1, stats);
-    return took >= slowCommandRecorder.longNanos ? took : -1;
+    if (took < slowCommandRecorder.longNanos) {
+      return -1;
+    }
+    turnNanos -= took >= slowCommandRecorder.eventNanos ? took : 0;
+    return took;
+  }
+
+  /** Counts the commands of a read, which began at {@code begin}. */
+  public void endBatch(long begin, CommandStats stats) {
+    flush(NONE, stats);
+    stats.workedNanos += nanos - begin;
+    turnNanos += nanos - begin;
+  }
+
+  /**
+   * Ends a turn of the event loop. If its short commands and the writing of their replies took long
+   * together, LATENCY gets an {@code event-loop} event.
+   */
+  public void endTurn(Runnable writeReplies) {
+    long commands = turnNanos;
+    turnNanos = 0;
+    if (slowCommandRecorder.monitorsLatency()) {
+      long begin = clock.nanos();
+      writeReplies.run();
+      slowCommandRecorder.took("event-loop", commands + clock.nanos() - begin);
+    } else {
+      writeReplies.run();
+    }
+  }
+
+  /** Leaves out a command that has blocked, and counts when its wait ends. Returns -1. */
+  public long skip(CommandStats stats) {
+    flush(NONE, stats);
+    nanos = clock.nanos();
+    return -1;
   }
 
   /** Counts the deferred commands, unless the next command, by its id, is the same. */

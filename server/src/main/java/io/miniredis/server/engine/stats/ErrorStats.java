@@ -18,7 +18,15 @@ public final class ErrorStats {
 
   private final ConcurrentHashMap<String, LongAdder> counts = new ConcurrentHashMap<>();
   private final LongAdder total = new LongAdder();
+  private final LongAdder lazyFreed;
   private volatile boolean disabled;
+
+  /**
+   * @param lazyFreed counts the entries that are left to the garbage collector
+   */
+  public ErrorStats(LongAdder lazyFreed) {
+    this.lazyFreed = lazyFreed;
+  }
 
   public void count(String code) {
     total.increment();
@@ -38,8 +46,12 @@ public final class ErrorStats {
 
   private void disable() {
     disabled = true;
-    counts.clear();
     LOG.warn("Errorstats stopped adding new errors: there are more than {} codes", MAX_CODES);
+    LOG.warn(
+        "Current errors code list: {}",
+        counts.keySet().stream().sorted().map("%.32s"::formatted).toList());
+    lazyFreed.add(counts.size());
+    counts.clear();
   }
 
   /** All error replies. */

@@ -34,7 +34,7 @@ public final class SlowCommandRecorder {
   private final SlowLog largeReplies = new SlowLog();
   private final LatencyMonitor latencies = new LatencyMonitor();
   private volatile long slowNanos = Long.MAX_VALUE; // SLOWLOG records commands from here on
-  private volatile long eventNanos = Long.MAX_VALUE; // LATENCY records events from here on
+  volatile long eventNanos = Long.MAX_VALUE; // LATENCY records events from here on
   private volatile long largeRequest = Long.MAX_VALUE; // bytes that COMMANDLOG records
   private volatile long largeReply = Long.MAX_VALUE;
 
@@ -136,6 +136,11 @@ public final class SlowCommandRecorder {
   /** The slow events, by kind. */
   public LatencyMonitor latencies() {
     return latencies;
+  }
+
+  /** Whether LATENCY records events at all. */
+  boolean monitorsLatency() {
+    return eventNanos != Long.MAX_VALUE;
   }
 
   /** Whether a command of this duration is recorded. */

@@ -74,6 +74,19 @@ public final class ClientSideCaching {
         : pending.computeIfAbsent(loop, l -> new PendingInvalidations(broadcastTracking, l));
   }
 
+  /**
+   * Sends the pending broadcasts of the other event loops, whose writers may have their replies
+   * already. So a client gets the invalidations of all finished writes before its next reply.
+   */
+  public void broadcastChangesOfOtherLoops(Session session) {
+    PendingInvalidations own = pending(session);
+    for (PendingInvalidations changes : pending.values()) {
+      if (changes != own) {
+        changes.send();
+      }
+    }
+  }
+
   /** Whether any client tracks keys, or the tables still hold some. */
   public boolean isUsed() {
     return conditions.has(ServerConditions.TRACKED);
@@ -212,7 +225,11 @@ public final class ClientSideCaching {
           && state != null
           && !state.mode().broadcast()
           && !(state.mode().noLoop() && reader == by)) {
-        send(reader, state, message);
+        if (reader == by && reader.isBlocked()) {
+          state.afterAnswer(() -> send(reader, state, message));
+        } else {
+          send(reader, state, message);
+        }
       }
     }
   }

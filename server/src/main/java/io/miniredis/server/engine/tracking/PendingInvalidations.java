@@ -48,8 +48,12 @@ final class PendingInvalidations {
     }
   }
 
-  private void send() {
+  /** Sends the changes so far. When this returns, a concurrent call has sent its changes too. */
+  synchronized void send() {
     called.set(false); // a change added from here on schedules another call
+    if (changes.isEmpty()) {
+      return;
+    }
     TreeMap<byte[], Change> byKey = new TreeMap<>(Arrays::compareUnsigned);
     Change change = changes.poll();
     for (int n = 1; change != null; n++) {

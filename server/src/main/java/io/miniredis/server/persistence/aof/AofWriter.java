@@ -404,9 +404,8 @@ final class AofWriter implements ChangeLog.Follower {
       forcing = true;
       file.force();
       forcing = false;
-      if (policy == AppendFsync.ALWAYS) {
-        engine.slowCommandRecorder().took("aof-fsync-always", clock.nanos() - now);
-      }
+      String event = policy == AppendFsync.ALWAYS ? "aof-fsync-always" : "aof-fsync";
+      engine.slowCommandRecorder().took(event, clock.nanos() - now);
       lastForce = begin;
       durable = upTo;
     }

@@ -7,9 +7,11 @@ package io.miniredis.server.value.bytes;
  *
  * <p>Redis's peculiarities are kept: an unclosed class ends with the pattern, the bounds of a range
  * are signed bytes in either order, and the empty text only matches the empty pattern and a single
- * {@code *}.
+ * {@code *}. A pattern with more than 1000 separate stars before its end matches nothing.
  */
 public final class GlobPattern {
+  private static final int MAX_STARS = 1000;
+
   private GlobPattern() {}
 
   public static boolean matches(Slice pattern, Slice text) {
@@ -34,6 +36,7 @@ public final class GlobPattern {
     int tEnd = to + tl;
     int star = -1; // index in the pattern behind the last star
     int mark = 0; // index in the text where the last star was tried
+    int stars = 0;
     while (true) {
       if (p < pEnd && pattern[p] == '*') {
         while (p < pEnd && pattern[p] == '*') {
@@ -41,6 +44,9 @@ public final class GlobPattern {
         }
         if (p == pEnd) {
           return true;
+        }
+        if (++stars > MAX_STARS) {
+          return false;
         }
         star = p;
         mark = t;

@@ -3,8 +3,10 @@ package io.miniredis.server.command.latency;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.metrics.LatencyMonitor;
+import io.miniredis.server.metrics.SlowLog;
 import io.miniredis.server.testing.TestClient;
 import io.miniredis.server.testing.TestServer;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -95,5 +97,19 @@ class LatencyTest {
   void theDoctorExplainsHowToBegin() {
     client.send("CONFIG", "SET", "latency-monitor-threshold", "0");
     assertThat(client.send("LATENCY", "DOCTOR")).contains("latency-monitor-threshold");
+  }
+
+  @Test
+  void theDoctorNamesTheCausesOfSlowCommands() {
+    SlowLog log = server.engine().slowCommandRecorder().slowLog();
+    log.add(SECOND - 9, 200_000, 190_000, 0, List.of(), "", "", 9);
+    log.add(SECOND - 5, 200_000, 1000, 0, List.of(), "", "", 9);
+    log.add(SECOND, 200_000, 1000, 0, List.of(), "", "", 9);
+    events().add("gc-pause", SECOND, 190);
+    events().add("aof-fsync", SECOND, 900);
+    assertThat(client.send("LATENCY", "DOCTOR"))
+        .contains(
+            "id 0, 200 ms: the command itself", "id 1, 200 ms: waiting", "id 2, 200 ms: gc-pause")
+        .contains("The disk is slow", "The garbage collector stopped");
   }
 }

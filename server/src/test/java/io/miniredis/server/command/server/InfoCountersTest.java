@@ -2,10 +2,13 @@ package io.miniredis.server.command.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.scripting.Scripting;
 import io.miniredis.server.testing.LineTest;
 import io.miniredis.server.testing.TestClient;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.testing.TestServer;
+import io.miniredis.server.value.bytes.Slice;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -102,5 +105,19 @@ class InfoCountersTest extends LineTest {
   void aNewStringTakesNoRoomToGrow() {
     send("SETRANGE k 100000 x");
     assertThat(send("MEMORY USAGE k")).matches(":100\\d{3}");
+  }
+
+  @Test
+  void anAsynchronousFlushOfManyFunctionsCountsAsLazy() {
+    LocalEngine local = new LocalEngine();
+    LocalEngine.Client own = local.client();
+    String code =
+        "#!lua name=l\nfor i = 1, 100 do redis.register_function('f' .. i, function() end) end";
+    Scripting.of(local.engine).libraries().load(Slice.of(code), false, false);
+    assertThat(own.send("INFO memory")).containsPattern("used_memory_vm_functions:[1-9]");
+    own.send("FUNCTION FLUSH ASYNC");
+    assertThat(own.send("INFO memory"))
+        .contains("used_memory_vm_functions:0", "lazyfreed_objects:101");
+    local.close();
   }
 }

@@ -10,6 +10,7 @@ import io.miniredis.server.engine.clock.ManualClock;
 import io.miniredis.server.engine.keyspace.CachedSettings;
 import io.miniredis.server.value.ValueLimits;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -19,11 +20,9 @@ class CommandTimerTest {
 
   private final Config config = new Config();
   private final ManualClock clock = new ManualClock(5000);
+  private final SlowCommandRecorder recorder = new SlowCommandRecorder(config, clock);
   private final CommandTimer commandTimer =
-      new CommandTimer(
-          clock,
-          new SlowCommandRecorder(config, clock),
-          CachedSettings.follow(config, new ValueLimits()));
+      new CommandTimer(clock, recorder, CachedSettings.follow(config, new ValueLimits()));
   private final CommandTable table = Commands.table(Map.of());
   private final CommandStats stats = new CommandStats(table.count());
   private final CommandTable.Row get = row("get"); // is fast
@@ -105,5 +104,24 @@ class CommandTimerTest {
     assertThat(runs(get, 1, true, FEW_BYTES)).isFalse();
     config.put(Settings.SLOWLOG_LOG_SLOWER_THAN, 1000L);
     assertThat(runs(get, 1, true, FEW_BYTES)).isTrue();
+  }
+
+  private void turn(int commands, long micros) {
+    long begin = commandTimer.restart();
+    for (int i = 0; i < commands; i++) {
+      runs(set, micros, false, FEW_BYTES);
+    }
+    commandTimer.endBatch(begin, stats);
+    commandTimer.endTurn(() -> clock.advance(Duration.ofMillis(5)));
+  }
+
+  @Test
+  void aLongTurnIsAnEventUnlessOneCommandExplainsIt() {
+    config.set(List.of(new Config.Pair("latency-monitor-threshold", "20")), true, false);
+    turn(1, 50_000);
+    turn(10, 1000);
+    assertThat(recorder.latencies().all()).isEmpty();
+    turn(18, 1000);
+    assertThat(recorder.latencies().history("event-loop").maxMillis()).isEqualTo(23);
   }
 }

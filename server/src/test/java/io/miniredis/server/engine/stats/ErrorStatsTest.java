@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.miniredis.server.engine.spec.CommandError;
+import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 
 class ErrorStatsTest {
-  private final ErrorStats errors = new ErrorStats();
+  private final ErrorStats errors = new ErrorStats(new LongAdder());
 
   @Test
   void countsByCode() {

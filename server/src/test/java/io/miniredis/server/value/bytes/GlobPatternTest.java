@@ -189,4 +189,11 @@ class GlobPatternTest {
       return ignoreCase && c >= 'A' && c <= 'Z' ? c + 32 : (byte) c;
     }
   }
+
+  @Test
+  void moreThanAThousandStarsMatchNothing() {
+    Slice text = Slice.of("a".repeat(2000));
+    assertThat(GlobPattern.matches(Slice.of("*?".repeat(1000)), text)).isTrue();
+    assertThat(GlobPattern.matches(Slice.of("*?".repeat(1001)), text)).isFalse();
+  }
 }
