@@ -52,7 +52,7 @@ class ConformanceTest {
   }
 
   private void check(Case test, int protocol) throws IOException {
-    List<Difference> differences = runner.run(test, protocol);
+    List<Difference> differences = TimedCases.differences(test, () -> runner.run(test, protocol));
     assertThat(differences)
         .withFailMessage(
             () ->

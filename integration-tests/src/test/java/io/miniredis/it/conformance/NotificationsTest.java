@@ -71,7 +71,8 @@ class NotificationsTest {
   private void check(List<Case> cases) throws IOException {
     List<String> wrong = new ArrayList<>();
     for (Case test : cases) {
-      for (String line : runner.run(test, test.protocols().contains(2) ? 2 : 3)) {
+      int protocol = test.protocols().contains(2) ? 2 : 3;
+      for (String line : TimedCases.differences(test, () -> runner.run(test, protocol))) {
         wrong.add(test.file() + ".case:" + test.line() + " " + test.name() + ": " + line);
       }
     }

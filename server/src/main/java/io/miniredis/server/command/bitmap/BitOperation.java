@@ -31,8 +31,8 @@ enum BitOperation {
    * @param length of the longest
    */
   byte[] apply(Slice[] sources, int length) {
-    byte[] result = new byte[length];
     Slice first = sources[0];
+    byte[] result = needsOthers() || this == ONE ? new byte[length] : padded(first, length);
     switch (this) {
       case DIFF, DIFF1, ANDOR -> {
         for (int i = 1; i < sources.length; i++) {
@@ -48,7 +48,6 @@ enum BitOperation {
         Bits.andNot(result, Slice.of(many));
       }
       default -> {
-        first.copyTo(result, 0);
         for (int i = 1; i < sources.length; i++) {
           combine(result, sources[i]);
         }
@@ -58,6 +57,16 @@ enum BitOperation {
       }
     }
     return result;
+  }
+
+  /** Copies a source. A copy of its own length is not zeroed first. */
+  private static byte[] padded(Slice source, int length) {
+    if (source.length() == length) {
+      return source.toBytes();
+    }
+    byte[] copy = new byte[length];
+    source.copyTo(copy, 0);
+    return copy;
   }
 
   private void combine(byte[] result, Slice source) {

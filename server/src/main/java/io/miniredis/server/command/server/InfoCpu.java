@@ -1,5 +1,6 @@
 package io.miniredis.server.command.server;
 
+import io.miniredis.server.command.shared.ProcessSampler;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.metrics.ProcessStats;
 
@@ -12,9 +13,8 @@ final class InfoCpu {
 
   private InfoCpu() {}
 
-  @SuppressWarnings("unused") // all sections have the same signature
   static void write(InfoText text, Call call) {
-    ProcessStats process = ProcessStats.read();
+    ProcessStats process = ProcessSampler.of(call.engine()).cpu();
     text.section("CPU")
         .put("used_cpu_sys", process.systemSeconds(), DIGITS)
         .put("used_cpu_user", process.userSeconds(), DIGITS)

@@ -10,7 +10,7 @@ final class InfoKeyspace {
   static void write(InfoText text, Call call) {
     Databases databases = call.databases();
     text.section("Keyspace");
-    for (int db = 0; db < databases.count(); db++) {
+    for (int db = 0, used = databases.used(); db < used; db++) {
       long keys = databases.size(db);
       if (keys > 0) {
         text.put(

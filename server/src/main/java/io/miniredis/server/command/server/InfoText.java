@@ -6,6 +6,7 @@ import java.math.BigDecimal;
 final class InfoText {
   private static final String[] UNITS = {"B", "K", "M", "G", "T", "P"};
   private static final int KILO = 1024;
+  private static final double[] POWERS_OF_TEN = {1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6};
 
   private final StringBuilder text = new StringBuilder(8 * KILO);
 
@@ -46,9 +47,9 @@ final class InfoText {
     return this;
   }
 
-  /** Formats as {@code %.Nf} does, in a fraction of its time. */
+  /** Formats as {@code %.Nf} does, up to six decimals, in a fraction of its time. */
   static String fixed(double value, int digits) {
-    long scaled = Math.round(value * Math.pow(10, digits));
+    long scaled = Math.round(value * POWERS_OF_TEN[digits]);
     return BigDecimal.valueOf(scaled, digits).toPlainString();
   }
 

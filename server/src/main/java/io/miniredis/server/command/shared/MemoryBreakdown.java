@@ -40,7 +40,7 @@ public record MemoryBreakdown(
     long used = memory.used();
     engine.stats().notePeak(used);
     Runtime jvm = Runtime.getRuntime();
-    long resident = ProcessStats.residentBytes();
+    long resident = ProcessSampler.of(engine).residentBytes();
     long heap = jvm.totalMemory() - jvm.freeMemory();
     return new MemoryBreakdown(
         used,

@@ -1,7 +1,6 @@
 package io.miniredis.server.engine.stats;
 
 import io.miniredis.server.metrics.LatencyHistogram;
-import java.util.Arrays;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
@@ -118,7 +117,7 @@ public final class CommandStats {
 
   /** The number of runs of all commands. */
   public long totalCalls() {
-    return Arrays.stream(calls).sum();
+    return total(calls);
   }
 
   /** The number of processed batches of input. */
@@ -138,7 +137,7 @@ public final class CommandStats {
 
   /** The total duration of all commands, in microseconds. */
   public long totalMicros() {
-    return Arrays.stream(nanos).sum() / 1000;
+    return total(nanos) / 1000;
   }
 
   /** Lookups that found their key. */
@@ -149,5 +148,13 @@ public final class CommandStats {
   /** Lookups that did not find their key. */
   public long keyspaceMisses() {
     return keyspaceMisses;
+  }
+
+  private static long total(long[] counters) {
+    long total = 0;
+    for (long counter : counters) {
+      total += counter;
+    }
+    return total;
   }
 }

@@ -4,6 +4,7 @@ import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.list.ListEnd;
 import io.miniredis.server.value.list.ListValue;
+import io.miniredis.server.value.list.ListpackSize;
 import java.io.IOException;
 
 /** Decodes lists: element by element, or as one or many packed arrays. */
@@ -51,7 +52,7 @@ final class ListDecoder {
       list.push(ListEnd.RIGHT, element);
     } else if (container == PACKED) {
       offset = in.offset();
-      addAll(new ListpackReader(in.readString(packed), offset), list);
+      appendAll(new ListpackReader(in.readString(packed), offset), list);
     } else {
       throw new RdbException(offset, "a list node of the unknown kind " + container);
     }
@@ -60,6 +61,19 @@ final class ListDecoder {
   private void addAll(PackedArrayReader elements, ListValue list) throws RdbException {
     while (elements.next(element)) {
       list.push(ListEnd.RIGHT, element);
+    }
+  }
+
+  private void appendAll(ListpackReader elements, ListValue list) throws RdbException {
+    while (elements.hasNext()) {
+      if (elements.isAtNumber()) {
+        long number = elements.needLong(element);
+        list.append(element.number(number), ListpackSize.ofNumber(number));
+      } else {
+        elements.next(element);
+        list.append(
+            element, ListpackSize.ofEntry(element.array(), element.offset(), element.length()));
+      }
     }
   }
 }

@@ -1,5 +1,8 @@
 package io.miniredis.server.persistence.rdb;
 
+import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
+import static io.miniredis.server.value.bytes.ByteArrayViews.wildCopy;
+
 import io.miniredis.protocol.Numbers;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Arrays;
@@ -8,7 +11,7 @@ import java.util.Arrays;
 final class ListpackBuilder {
   private static final int HEADER = 6;
   private static final int COUNT_UNKNOWN = 65_535;
-  private static final int LONGEST_NUMBER = 20;
+
   private static final int HEAD_AND_LENGTH = 10; // maximum overhead per element
   private static final int KEPT = 1 << 20;
 
@@ -27,17 +30,27 @@ final class ListpackBuilder {
   /** Adds an element. Integers are stored in their compact form. */
   void add(Slice element) {
     int length = element.length();
-    if (length > 0
-        && length <= LONGEST_NUMBER
-        && Numbers.isLong(element.array(), element.offset(), length)) {
-      add(element.asLong());
+    long number = Numbers.parseLong(element.array(), element.offset(), length, 0);
+    if (number != 0 || (length == 1 && element.byteAt(0) == '0')) {
+      add(number);
       return;
     }
     makeRoom(length);
-    int start = at;
     if (length < 64) {
-      bytes[at++] = (byte) (0x80 | length);
-    } else if (length < 4096) {
+      bytes[at] = (byte) (0x80 | length);
+      wildCopy(element.array(), element.offset(), bytes, at + 1, length);
+      bytes[at + 1 + length] = (byte) (length + 1);
+      at += length + 2;
+      count++;
+    } else {
+      addLongString(element);
+    }
+  }
+
+  private void addLongString(Slice element) {
+    int length = element.length();
+    int start = at;
+    if (length < 4096) {
       bytes[at++] = (byte) (0xe0 | length >> 8);
       bytes[at++] = (byte) length;
     } else {
@@ -52,26 +65,35 @@ final class ListpackBuilder {
   /** Adds an integer. */
   void add(long n) {
     makeRoom(0);
-    int start = at;
     if (n >= 0 && n < 128) {
-      bytes[at++] = (byte) n;
-    } else if (n >= -4096 && n < 4096) {
-      bytes[at++] = (byte) (0xc0 | n >> 8 & 0x1f);
-      bytes[at++] = (byte) n;
-    } else if (n == (short) n) {
-      bytes[at++] = (byte) 0xf1;
-      writeLe(n, Short.BYTES);
-    } else if (n >= -(1 << 23) && n < 1 << 23) {
-      bytes[at++] = (byte) 0xf2;
-      writeLe(n, 3);
-    } else if (n == (int) n) {
-      bytes[at++] = (byte) 0xf3;
-      writeLe(n, Integer.BYTES);
+      addWord(n, 1);
     } else {
+      addWide(n);
+    }
+  }
+
+  private void addWide(long n) {
+    if (n >= -4096 && n < 4096) {
+      addWord(0xc0 | n >> 8 & 0x1f | (n & 0xff) << 8, 2);
+    } else if (n == (short) n) {
+      addWord(0xf1 | (n & 0xffff) << 8, 3);
+    } else if (n >= -(1 << 23) && n < 1 << 23) {
+      addWord(0xf2 | (n & 0xffffff) << 8, 4);
+    } else if (n == (int) n) {
+      addWord(0xf3 | (n & 0xffffffffL) << 8, 5);
+    } else {
+      int start = at;
       bytes[at++] = (byte) 0xf4;
       writeLe(n, Long.BYTES);
+      end(start);
     }
-    end(start);
+  }
+
+  /** Adds an encoded element of up to seven bytes, the first one lowest, and its length. */
+  private void addWord(long encoded, int length) {
+    LONG_LE.set(bytes, at, encoded | (long) length << 8 * length);
+    at += length + 1;
+    count++;
   }
 
   /** Completes the listpack and writes it as a string. */
@@ -108,10 +130,13 @@ final class ListpackBuilder {
   }
 
   private void makeRoom(int length) {
-    int needed = Math.addExact(at, Math.addExact(length, HEAD_AND_LENGTH + 1));
-    if (needed > bytes.length) {
-      bytes =
-          Arrays.copyOf(bytes, Math.max(needed, (int) Math.min(2L * at, Integer.MAX_VALUE - 16)));
+    if (length >= bytes.length - at - HEAD_AND_LENGTH) {
+      grow(length);
     }
+  }
+
+  private void grow(int length) {
+    int needed = Math.addExact(at, Math.addExact(length, HEAD_AND_LENGTH + 1));
+    bytes = Arrays.copyOf(bytes, Math.max(needed, (int) Math.min(2L * at, Integer.MAX_VALUE - 16)));
   }
 }

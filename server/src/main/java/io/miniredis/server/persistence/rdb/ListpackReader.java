@@ -38,87 +38,102 @@ final class ListpackReader extends PackedArrayReader {
   boolean next(Slice into) throws RdbException {
     int start = at;
     int kind = byteAt(at);
-    if (kind < 0x80) {
-      into.number(kind);
-      at++;
-    } else if (kind < 0xc0) {
+    if ((kind & 0xc0) == 0x80) {
       string(1, kind & 0x3f, into);
-    } else if (kind < 0xe0) {
-      int n = (kind & 0x1f) << 8 | byteAt(at + 1);
-      into.number(n << SIGN_OF_13_BITS >> SIGN_OF_13_BITS);
-      at += 2;
-    } else if (kind < 0xf0) {
-      string(2, (kind & 0xf) << 8 | byteAt(at + 1), into);
-    } else if (!large(kind, into)) {
+    } else if (isNumber(kind)) {
+      into.number(number(kind));
+    } else if (!longString(kind, into)) {
       return false;
     }
-    skipLengthOf(at - start);
-    seen++;
+    endElement(at - start);
     return true;
   }
 
-  /** Whether the next element is a number in one of the two shortest forms, as most numbers are. */
-  private static boolean isShortNumber(int kind) {
-    return kind < 0x80 || (kind & 0xe0) == 0xc0;
+  private static boolean isNumber(int kind) {
+    return kind < 0x80 || (kind & 0xe0) == 0xc0 || (kind >= 0xf1 && kind <= 0xf4);
+  }
+
+  /** Whether the next element is encoded as a number. */
+  boolean isAtNumber() throws RdbException {
+    return isNumber(byteAt(at));
+  }
+
+  /** Whether an element follows. At the end, validates the header. */
+  boolean hasNext() throws RdbException {
+    if (byteAt(at) != END) {
+      return true;
+    }
+    checkEnd(count != COUNT_UNKNOWN, count);
+    return false;
   }
 
   /** Reads the next element, which must exist and be an integer. */
   long needLong(Slice scratch) throws RdbException {
+    int start = at;
+    if (start + 1 < end
+        && bytes[start] >= 0
+        && bytes[start + 1] == 1) { // the usual case in streams
+      at = start + 2;
+      seen++;
+      return bytes[start];
+    }
+    return needWideLong(scratch);
+  }
+
+  private long needWideLong(Slice scratch) throws RdbException {
+    int start = at;
     int kind = byteAt(at);
-    if (!isShortNumber(kind)) {
+    if (!isNumber(kind)) {
       if (!need(scratch).isLong()) {
         throw corrupt("has text instead of a number");
       }
       return scratch.asLong();
     }
-    int start = at;
-    long n;
-    if (kind < 0x80) {
-      n = kind;
-      at++;
-    } else {
-      n = ((kind & 0x1f) << 8 | byteAt(at + 1)) << SIGN_OF_13_BITS >> SIGN_OF_13_BITS;
-      at += 2;
-    }
-    skipLengthOf(at - start);
-    seen++;
+    long n = number(kind);
+    endElement(at - start);
     return n;
   }
 
-  /** Reads an element whose kind takes a whole byte. Returns false at the end. */
-  private boolean large(int kind, Slice into) throws RdbException {
-    switch (kind) {
-      case 0xf0 -> string(1 + Integer.BYTES, intAt(at + 1), into);
-      case 0xf1 -> {
-        into.number(shortAt(at + 1));
-        at += 3;
-      }
-      case 0xf2 -> {
-        into.number(int24At(at + 1));
-        at += 4;
-      }
-      case 0xf3 -> {
-        into.number(intAt(at + 1));
-        at += 5;
-      }
-      case 0xf4 -> {
-        into.number(longAt(at + 1));
-        at += 9;
-      }
-      case END -> {
-        checkEnd(count != COUNT_UNKNOWN, count);
-        return false;
-      }
-      default -> throw corrupt("has an element of an unknown kind");
+  /** Reads the kind and data of a number. */
+  private long number(int kind) throws RdbException {
+    if (kind < 0x80) {
+      at++;
+      return kind;
     }
-    return true;
+    long n =
+        switch (kind) {
+          case 0xf1 -> shortAt(at + 1);
+          case 0xf2 -> int24At(at + 1);
+          case 0xf3 -> intAt(at + 1);
+          case 0xf4 -> longAt(at + 1);
+          default -> ((kind & 0x1f) << 8 | byteAt(at + 1)) << SIGN_OF_13_BITS >> SIGN_OF_13_BITS;
+        };
+    at += kind < 0xf1 ? 2 : kind == 0xf4 ? 1 + Long.BYTES : kind - 0xf1 + 3;
+    return n;
+  }
+
+  /** Reads a string whose length takes further bytes. Returns false at the end. */
+  private boolean longString(int kind, Slice into) throws RdbException {
+    if (kind < 0xf0) {
+      string(2, (kind & 0xf) << 8 | byteAt(at + 1), into);
+    } else if (kind == 0xf0) {
+      string(1 + Integer.BYTES, intAt(at + 1), into);
+    } else if (hasNext()) {
+      throw corrupt("has an element of an unknown kind");
+    }
+    return kind != END;
+  }
+
+  private void endElement(int entry) throws RdbException {
+    if (entry < 0x80 && at < end && bytes[at] == entry) {
+      at++;
+    } else {
+      skipLengthOf(entry);
+    }
+    seen++;
   }
 
   private void skipLengthOf(int entry) throws RdbException {
-    if (entry < 0x80 && at < end && bytes[at] == entry) {
-      at++; // the usual case
-      return;
-    }
     int n = lengthBytes(entry);
     require(at, n);
     int rest = entry;

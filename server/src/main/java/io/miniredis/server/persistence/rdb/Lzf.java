@@ -1,6 +1,8 @@
 package io.miniredis.server.persistence.rdb;
 
 import static io.miniredis.server.value.bytes.ByteArrayViews.INT_BE;
+import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
+import static io.miniredis.server.value.bytes.ByteArrayViews.wildCopy;
 
 import java.util.Arrays;
 
@@ -29,6 +31,11 @@ public final class Lzf {
 
   private static final int HASH_BITS = 14;
 
+  /** The step grows with each 32 bytes without a match, as in LZ4: such data rarely compresses. */
+  private static final int SKIP_SHIFT = 5;
+
+  private static final int MAX_SKIP = 6;
+
   private final int[] places = new int[1 << HASH_BITS];
   private int base = 1;
 
@@ -38,7 +45,7 @@ public final class Lzf {
   }
 
   /**
-   * Decompresses a block.
+   * Decompresses a block. Bytes of {@code out} behind the result may change.
    *
    * @return whether it was valid and yielded exactly {@code length} bytes
    */
@@ -55,7 +62,7 @@ public final class Lzf {
         if (n > end - at || n > outEnd - to) {
           return false;
         }
-        System.arraycopy(in, at, out, to, n);
+        wildCopy(in, at, out, to, n);
         at += n;
         to += n;
       } else {
@@ -71,14 +78,18 @@ public final class Lzf {
         if (from < outOffset || n > outEnd - to) {
           return false;
         }
-        copy(out, from, to, n);
+        if (n <= to - from) {
+          wildCopy(out, from, out, to, n);
+        } else {
+          copy(out, from, to, n);
+        }
         to += n;
       }
     }
     return to == outEnd;
   }
 
-  /** Copies a match, which may overlap its own output. */
+  /** Copies a match, which overlaps its own output. */
   private static void copy(byte[] a, int from, int to, int n) {
     int at = to;
     int end = to + n;
@@ -107,7 +118,7 @@ public final class Lzf {
       int from = places[slot] - first + offset;
       places[slot] = at - offset + first;
       if (from < offset || at - from > MAX_DISTANCE || (int) INT_BE.get(in, from) >>> 8 != next) {
-        at++;
+        at += 1 + Math.min(at - literals >> SKIP_SHIFT, MAX_SKIP);
         continue;
       }
       int n = matchLength(in, from, at, end);
@@ -116,13 +127,12 @@ public final class Lzf {
         return 0;
       }
       to = writeMatch(out, to, at - from - 1, n);
-      int stop = Math.min(at + n - 1, lastHashable);
-      for (int i = at + n - 2;
-          i <= stop;
-          i++) { // the earlier copy stands for the rest of the match
-        places[slotOf((int) INT_BE.get(in, i) >>> 8)] = i - offset + first;
-      }
       at += n;
+      if (at <= lastHashable) { // the earlier copy stands for the rest of the match
+        int tail = (int) INT_BE.get(in, at - 2);
+        places[slotOf(tail >>> 8)] = at - 2 - offset + first;
+        places[slotOf(tail & 0xffffff)] = at - 1 - offset + first;
+      }
       literals = at;
     }
     to = writeLiterals(in, literals, end, out, to, room);
@@ -147,6 +157,12 @@ public final class Lzf {
   private static int matchLength(byte[] in, int from, int at, int end) {
     int max = Math.min(LONGEST_MATCH, end - at);
     int n = SHORTEST_MATCH;
+    for (; n + Long.BYTES <= max; n += Long.BYTES) {
+      long difference = (long) LONG_LE.get(in, from + n) ^ (long) LONG_LE.get(in, at + n);
+      if (difference != 0) {
+        return n + (Long.numberOfTrailingZeros(difference) >>> 3);
+      }
+    }
     while (n < max && in[from + n] == in[at + n]) {
       n++;
     }
@@ -176,7 +192,7 @@ public final class Lzf {
         return -1;
       }
       out[o++] = (byte) (n - 1);
-      System.arraycopy(in, at, out, o, n);
+      wildCopy(in, at, out, o, n);
       o += n;
       at += n;
     }

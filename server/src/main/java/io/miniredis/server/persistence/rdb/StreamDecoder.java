@@ -90,8 +90,8 @@ final class StreamDecoder {
     if (number(elements) != 0) {
       throw elements.corrupt("does not end its fields with 0");
     }
-    while (elements.next(number)) {
-      if (readEntry(elements, whole(elements), ms, seq, fields, stream)) {
+    while (elements.hasNext()) {
+      if (readEntry(elements, number(elements), ms, seq, fields, stream)) {
         live--;
       } else {
         deleted--;
@@ -143,13 +143,6 @@ final class StreamDecoder {
 
   private long number(ListpackReader elements) throws RdbException {
     return elements.needLong(number);
-  }
-
-  private long whole(ListpackReader elements) throws RdbException {
-    if (!number.isLong()) {
-      throw elements.corrupt("has text instead of a number");
-    }
-    return number.asLong();
   }
 
   private long count(ListpackReader elements) throws RdbException {

@@ -25,6 +25,7 @@ final class StreamEncoder {
   private final ListpackBuilder listpack;
   private final List<byte[]> masterFields = new ArrayList<>();
   private final StreamEntryBuffer entry = new StreamEntryBuffer();
+  private final Slice value = new Slice();
 
   StreamEncoder(ListpackBuilder listpack) {
     this.listpack = listpack;
@@ -51,46 +52,48 @@ final class StreamEncoder {
   // ---- entries
 
   private void writeEntries(StreamValue stream, RdbOutput out) {
-    List<StreamId> blocks = liveBlocks(stream);
-    out.writeLength(blocks.size());
-    for (int i = 0; i < blocks.size(); i++) {
-      StreamId next = i + 1 < blocks.size() ? blocks.get(i + 1).previous() : StreamId.MAX;
-      writeBlock(stream, blocks.get(i), next == null ? StreamId.MAX : next, out);
-    }
-  }
-
-  /** The first ids of all blocks with entries: XTRIM can leave empty blocks. */
-  private static List<StreamId> liveBlocks(StreamValue stream) {
-    List<StreamId> live = new ArrayList<>();
-    for (int i = 0; i < stream.blocks(); i++) {
-      StreamId last = i + 1 < stream.blocks() ? stream.blockId(i + 1).previous() : StreamId.MAX;
-      StreamCursor c = last == null ? null : stream.cursor(stream.blockId(i), last, false);
-      if (c != null && c.next()) {
-        live.add(c.id());
-      }
-    }
-    return live;
-  }
-
-  private void writeBlock(StreamValue stream, StreamId first, StreamId last, RdbOutput out) {
-    int live = 0;
-    for (StreamCursor c = stream.cursor(first, last, false); c != null && c.next(); ) {
-      live++;
-    }
-    StreamCursor c = stream.cursor(first, last, false);
-    boolean begun = false;
+    out.writeLength(stream.liveBlocks());
+    StreamCursor c = stream.cursor(StreamId.MIN, StreamId.MAX, false);
     while (c != null && c.next()) {
-      entry.clear();
-      for (int i = 0; i < c.fields(); i++) {
-        c.nextField(entry.add(), entry.add());
+      writeBlock(c, out);
+    }
+  }
+
+  /** Writes the block whose first entry the cursor is at, and leaves the cursor at its last one. */
+  private void writeBlock(StreamCursor c, RdbOutput out) {
+    StreamId first = c.id();
+    int live = c.entriesOfBlock();
+    boolean sameMaster = c.hasFieldsOfBlock();
+    readEntry(c);
+    begin(c, live, out);
+    writeEntry(c, first);
+    for (int i = 1; i < live && c.next(); i++) {
+      if (sameMaster && c.hasFieldsOfBlock()) {
+        writeValues(c, first);
+      } else {
+        readEntry(c);
+        writeEntry(c, first);
       }
-      if (!begun) {
-        begin(c, live, out);
-        begun = true;
-      }
-      writeEntry(c, first);
     }
     listpack.writeTo(out);
+  }
+
+  private void readEntry(StreamCursor c) {
+    entry.clear();
+    for (int i = 0; i < c.fields(); i++) {
+      c.nextField(entry.add(), entry.add());
+    }
+  }
+
+  /** Writes an entry that is known to have the master fields. */
+  private void writeValues(StreamCursor c, StreamId first) {
+    listpack.add(SAME_FIELDS);
+    listpack.add(c.ms() - first.ms());
+    listpack.add(c.seq() - first.seq());
+    for (int i = 0; i < c.fields(); i++) {
+      listpack.add(c.nextValue(value));
+    }
+    listpack.add(c.fields() + 3);
   }
 
   private void begin(StreamCursor c, int live, RdbOutput out) {

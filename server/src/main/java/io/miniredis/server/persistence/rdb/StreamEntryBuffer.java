@@ -2,12 +2,11 @@ package io.miniredis.server.persistence.rdb;
 
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.stream.StreamEntry;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Arrays;
 
 /** A stream entry whose elements are decoded into reusable slices. */
 final class StreamEntryBuffer implements StreamEntry {
-  private final List<Slice> views = new ArrayList<>();
+  private Slice[] views = {};
   private int count;
 
   void clear() {
@@ -16,22 +15,25 @@ final class StreamEntryBuffer implements StreamEntry {
 
   /** Adds an element, and returns its slice. */
   Slice add() {
-    if (count == views.size()) {
-      views.add(new Slice());
+    if (count == views.length) {
+      views = Arrays.copyOf(views, 2 * count + 2);
+      for (int i = count; i < views.length; i++) {
+        views[i] = new Slice();
+      }
     }
-    return views.get(count++);
+    return views[count++];
   }
 
   /** The slice of an element, to decode into. */
   Slice elementToRead(int index) {
-    return views.get(index);
+    return views[index];
   }
 
   /** The total size of all elements in bytes. */
   long bytes() {
     long n = 0;
     for (int i = 0; i < count; i++) {
-      n += views.get(i).length();
+      n += views[i].length();
     }
     return n;
   }
@@ -43,6 +45,6 @@ final class StreamEntryBuffer implements StreamEntry {
 
   @Override
   public Slice element(int index) {
-    return views.get(index);
+    return views[index];
   }
 }

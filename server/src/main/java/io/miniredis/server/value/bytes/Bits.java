@@ -1,6 +1,7 @@
 package io.miniredis.server.value.bytes;
 
 import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_BE;
+import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
 
 import java.util.Arrays;
 
@@ -110,8 +111,8 @@ public final class Bits {
     byte[] a = other.array();
     int offset = other.offset();
     int i = 0;
-    for (; i + 8 <= n; i += 8) {
-      LONG_BE.set(target, i, (long) LONG_BE.get(target, i) & (long) LONG_BE.get(a, offset + i));
+    for (; i < n - 7; i += 8) {
+      LONG_LE.set(target, i, (long) LONG_LE.get(target, i) & (long) LONG_LE.get(a, offset + i));
     }
     for (; i < n; i++) {
       target[i] &= a[offset + i];
@@ -125,8 +126,8 @@ public final class Bits {
     byte[] a = other.array();
     int offset = other.offset();
     int i = 0;
-    for (; i + 8 <= n; i += 8) {
-      LONG_BE.set(target, i, (long) LONG_BE.get(target, i) | (long) LONG_BE.get(a, offset + i));
+    for (; i < n - 7; i += 8) {
+      LONG_LE.set(target, i, (long) LONG_LE.get(target, i) | (long) LONG_LE.get(a, offset + i));
     }
     for (; i < n; i++) {
       target[i] |= a[offset + i];
@@ -139,8 +140,8 @@ public final class Bits {
     byte[] a = other.array();
     int offset = other.offset();
     int i = 0;
-    for (; i + 8 <= n; i += 8) {
-      LONG_BE.set(target, i, (long) LONG_BE.get(target, i) ^ (long) LONG_BE.get(a, offset + i));
+    for (; i < n - 7; i += 8) {
+      LONG_LE.set(target, i, (long) LONG_LE.get(target, i) ^ (long) LONG_LE.get(a, offset + i));
     }
     for (; i < n; i++) {
       target[i] ^= a[offset + i];
@@ -153,8 +154,8 @@ public final class Bits {
     byte[] a = other.array();
     int offset = other.offset();
     int i = 0;
-    for (; i + 8 <= n; i += 8) {
-      LONG_BE.set(target, i, (long) LONG_BE.get(target, i) & ~(long) LONG_BE.get(a, offset + i));
+    for (; i < n - 7; i += 8) {
+      LONG_LE.set(target, i, (long) LONG_LE.get(target, i) & ~(long) LONG_LE.get(a, offset + i));
     }
     for (; i < n; i++) {
       target[i] &= (byte) ~a[offset + i];
@@ -164,8 +165,8 @@ public final class Bits {
   /** Inverts all bits. */
   public static void not(byte[] target) {
     int i = 0;
-    for (; i + 8 <= target.length; i += 8) {
-      LONG_BE.set(target, i, ~(long) LONG_BE.get(target, i));
+    for (; i < target.length - 7; i += 8) {
+      LONG_LE.set(target, i, ~(long) LONG_LE.get(target, i));
     }
     for (; i < target.length; i++) {
       target[i] = (byte) ~target[i];
@@ -181,11 +182,11 @@ public final class Bits {
     byte[] a = source.array();
     int offset = source.offset();
     int i = 0;
-    for (; i + 8 <= n; i += 8) {
-      long word = (long) LONG_BE.get(a, offset + i);
-      long before = (long) LONG_BE.get(any, i);
-      LONG_BE.set(many, i, (long) LONG_BE.get(many, i) | before & word);
-      LONG_BE.set(any, i, before | word);
+    for (; i < n - 7; i += 8) {
+      long word = (long) LONG_LE.get(a, offset + i);
+      long before = (long) LONG_LE.get(any, i);
+      LONG_LE.set(many, i, (long) LONG_LE.get(many, i) | before & word);
+      LONG_LE.set(any, i, before | word);
     }
     for (; i < n; i++) {
       many[i] |= (byte) (any[i] & a[offset + i]);

@@ -31,6 +31,22 @@ public final class ByteArrayViews {
         && (long) LONG_LE.get(a, aFrom) == (long) LONG_LE.get(b, bFrom);
   }
 
+  /**
+   * Copies bytes to the end of a buffer's content, and may overwrite up to 16 bytes behind them.
+   * For short ranges this is faster than {@link System#arraycopy}. The ranges must not overlap.
+   */
+  public static void wildCopy(byte[] a, int from, byte[] buffer, int to, int length) {
+    int words = 2 * Long.BYTES;
+    if (length <= words && from <= a.length - words && to <= buffer.length - words) {
+      long first = (long) LONG_LE.get(a, from);
+      long second = (long) LONG_LE.get(a, from + Long.BYTES);
+      LONG_LE.set(buffer, to, first);
+      LONG_LE.set(buffer, to + Long.BYTES, second);
+    } else {
+      System.arraycopy(a, from, buffer, to, length);
+    }
+  }
+
   private static VarHandle view(Class<?> type, ByteOrder order) {
     return MethodHandles.byteArrayViewVarHandle(type, order);
   }

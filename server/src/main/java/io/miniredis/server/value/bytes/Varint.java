@@ -9,7 +9,7 @@ public final class Varint {
 
   /** The encoded length of an unsigned number: 1 to 10 bytes. */
   public static int size(long n) {
-    return (70 - Long.numberOfLeadingZeros(n | 1)) / 7;
+    return (n & ~0x7FL) == 0 ? 1 : (70 - Long.numberOfLeadingZeros(n | 1)) / 7;
   }
 
   /** Writes a number. Returns the index behind it. */
@@ -38,6 +38,9 @@ public final class Varint {
   }
 
   public static long read(byte[] a, int at) {
+    if (a[at] >= 0) {
+      return a[at];
+    }
     long n = 0;
     int p = at;
     int shift = 0;

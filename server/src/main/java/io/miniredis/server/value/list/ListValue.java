@@ -105,6 +105,19 @@ public final class ListValue extends Quicklist {
     }
   }
 
+  /**
+   * Pushes an element on the right of a list that is being loaded, faster than {@link #push}.
+   *
+   * @param listpackBytes its {@link ListpackSize}
+   */
+  public void append(Slice element, int listpackBytes) {
+    if (!packed && fits(tail, element.length()) && tail.appendShort(element, listpackBytes)) {
+      size++;
+    } else {
+      push(ListEnd.RIGHT, element);
+    }
+  }
+
   /** Adds an element at an end. */
   public void push(ListEnd end, Slice element) {
     announce(element.length(), 1);

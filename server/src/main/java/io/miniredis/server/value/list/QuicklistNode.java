@@ -1,5 +1,6 @@
 package io.miniredis.server.value.list;
 
+import io.miniredis.server.value.bytes.ByteArrayViews;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.CopyOnWriteMark;
 import org.jspecify.annotations.Nullable;
@@ -131,6 +132,21 @@ final class QuicklistNode {
     writeLength(at + lengthBytes(length) - 1, -1, length);
     count++;
     listpackBytes += ListpackSize.ofEntry(source, offset, length);
+  }
+
+  /** Appends a short element of another array in place. Returns false if that is not possible. */
+  boolean appendShort(Slice element, int listpackSize) {
+    int length = element.length();
+    if (length > Byte.MAX_VALUE || length + 2 > bytes.length - to || copyOnWriteMark != null) {
+      return false;
+    }
+    bytes[to] = (byte) length;
+    ByteArrayViews.wildCopy(element.array(), element.offset(), bytes, to + 1, length);
+    bytes[to + 1 + length] = (byte) length;
+    to += length + 2;
+    count++;
+    listpackBytes += listpackSize;
+    return true;
   }
 
   /** Removes the element at {@code position}. */

@@ -53,6 +53,21 @@ public final class SetValue extends ExpiringCollection<SetEncoding> {
     this.limits = limits;
   }
 
+  /** Returns an empty set for the union of others; if that must be a table, with room for it. */
+  public static SetValue forUnion(ValueLimits limits, SetValue[] sets, long now) {
+    long largest = 0;
+    long total = 0;
+    for (SetValue set : sets) {
+      long size = set.size(now);
+      largest = Math.max(largest, size);
+      total += size;
+    }
+    boolean isTable = largest > Math.max(limits.setMaxIntsetEntries, limits.setMaxListpackEntries);
+    // The sets may overlap: room for all their members could be many times too much.
+    return new SetValue(
+        limits, isTable ? new TableSet((int) Math.min(total, largest * 3 / 2)) : new IntSet());
+  }
+
   /** Returns an empty set that becomes a listpack instead of an intset, even with integers only. */
   public static SetValue packed(ValueLimits limits) {
     return new SetValue(limits, new PackedSet());

@@ -1,5 +1,6 @@
 package io.miniredis.server.value.stream;
 
+import io.miniredis.server.value.bytes.ByteArrayViews;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.bytes.Varint;
 import io.miniredis.server.value.list.ListpackSize;
@@ -210,7 +211,7 @@ final class StreamBlock extends SortedRun {
 
   private int write(Slice element, int at) {
     int p = Varint.write(element.length(), bytes, at);
-    element.copyTo(bytes, p);
+    ByteArrayViews.wildCopy(element.array(), element.offset(), bytes, p, element.length());
     return p + element.length();
   }
 

@@ -164,6 +164,22 @@ public final class StreamCursor {
     valueAt = read(valueAt, value);
   }
 
+  /** The number of entries in the block of the current one. */
+  public int entriesOfBlock() {
+    return block.live;
+  }
+
+  /** Whether the current entry has the fields that its block began with. */
+  public boolean hasFieldsOfBlock() {
+    return sameFields;
+  }
+
+  /** Reads the next value in place of {@link #nextField}, if {@link #hasFieldsOfBlock}. */
+  public Slice nextValue(Slice into) {
+    valueAt = read(valueAt, into);
+    return into;
+  }
+
   private int read(int at, Slice into) {
     int length = Varint.readInt(block.bytes, at);
     int from = at + Varint.size(length);

@@ -112,6 +112,15 @@ public final class StreamValue extends Value {
     return blocks.size();
   }
 
+  /** The number of blocks with entries: XTRIM can leave empty ones. */
+  public int liveBlocks() {
+    int live = 0;
+    for (int i = 0; i < blocks.size(); i++) {
+      live += blocks.get(i).live > 0 ? 1 : 0;
+    }
+    return live;
+  }
+
   /** The first id of a block. */
   public StreamId blockId(int index) {
     StreamBlock block = blocks.get(index);

@@ -2,6 +2,8 @@ package io.miniredis.server.value.bytes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Arrays;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class ByteArrayViewsTest {
@@ -14,6 +16,22 @@ class ByteArrayViewsTest {
         assertThat(ByteArrayViews.rangesEqual(new byte[length], 0, padded, 1, length))
             .as("byte %d of %d", changed, length)
             .isEqualTo(changed == 0 || changed == length + 1);
+      }
+    }
+  }
+
+  @Test
+  void aWildCopyKeepsEarlierBytesAndStaysInsideBothArrays() {
+    byte[] source = new byte[40];
+    new Random(1).nextBytes(source);
+    for (int length = 0; length <= 20; length++) {
+      for (int from = 0; from <= 40 - length; from++) {
+        int to = 40 - length - from;
+        byte[] buffer = new byte[40];
+        byte[] expected = new byte[to + length];
+        System.arraycopy(source, from, expected, to, length);
+        ByteArrayViews.wildCopy(source, from, buffer, to, length);
+        assertThat(Arrays.copyOf(buffer, to + length)).isEqualTo(expected);
       }
     }
   }

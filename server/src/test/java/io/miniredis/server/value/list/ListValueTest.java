@@ -225,4 +225,20 @@ class ListValueTest {
     }
     return all;
   }
+
+  @Test
+  void loadingFillsTheNodesAsPushingDoes() {
+    ListValue pushed = new ListValue(new ValueLimits());
+    ListValue loaded = new ListValue(new ValueLimits());
+    for (int i = 0; i < 3000; i++) {
+      Slice element = Slice.of(i % 3 == 0 ? "x".repeat(i % 140) : Integer.toString(i * i));
+      pushed.push(ListEnd.RIGHT, element);
+      loaded.append(element, ListpackSize.ofEntry(element.array(), 0, element.length()));
+      assertThat(loaded.nodes()).isEqualTo(pushed.nodes());
+    }
+    ListInvariants.check(loaded);
+    for (int i = 0; i < 3000; i++) {
+      assertThat(loaded.get(i, new Slice())).hasToString(pushed.get(i, new Slice()).toString());
+    }
+  }
 }
