@@ -7,14 +7,17 @@ import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.keyspace.Databases;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.value.bytes.Slice;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Walks through the keys of the database in steps: replies with the cursor of the next step, and
  * the keys of this one. A key that is there from the first step to the last is in a reply, maybe in
  * two.
  *
- * <p>A step visits at least COUNT keys, and replies with those that match. Checked in this order:
- * the cursor, the options.
+ * <p>A step visits at least COUNT keys, and replies with those that match; expired ones among these
+ * are deleted instead. Checked in this order: the cursor, the options.
  */
 final class Scan implements Command {
   static final CommandSpec SPEC =
@@ -33,9 +36,27 @@ final class Scan implements Command {
     ScanArguments arguments = ScanArguments.parse(call, 2);
     ScanReply page = new ScanReply(arguments);
     Databases databases = call.databases();
-    Databases.KeyVisitor visitor = (key, type) -> page.visit(key, arguments.wantsType(type));
+    List<byte[]> expired = new ArrayList<>();
+    Databases.KeyVisitor visitor = new PageVisitor(page, arguments, expired);
     long next =
         page.take(cursor, from -> databases.scan(call.database(), from, call.now(), visitor));
     page.write(call.reply(), next);
+    // Deletions come last: they may move the keys that the page points at.
+    expired.forEach(key -> databases.expireIfDue(call.database(), key, call.now()));
+  }
+
+  private record PageVisitor(ScanReply page, ScanArguments arguments, List<byte[]> expired)
+      implements Databases.KeyVisitor {
+    @Override
+    public void visit(Slice key, String type) {
+      page.visit(key, arguments.wantsType(type));
+    }
+
+    @Override
+    public void visitExpired(Slice key) {
+      if (arguments.matches(key)) {
+        expired.add(key.toBytes());
+      }
+    }
   }
 }

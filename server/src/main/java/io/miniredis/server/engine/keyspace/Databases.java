@@ -23,6 +23,9 @@ public final class Databases {
      * @param type its type as in TYPE
      */
     void visit(Slice key, String type);
+
+    /** Receives a key that has expired but is not deleted yet, in place of {@link #visit}. */
+    default void visitExpired(Slice key) {}
   }
 
   private final Shard[] shards;
@@ -299,6 +302,14 @@ public final class Databases {
     return shard + 1 == shards.length ? 0 : shard + 1;
   }
 
+  /** Deletes a key if it has expired, unless writes are paused. */
+  public void expireIfDue(int database, byte[] key, long now) {
+    long hash = Hashing.hash(key, 0, key.length);
+    shards[Shard.index(hash, shards.length - 1)]
+        .database(database)
+        .locate(key, 0, key.length, hash, now, true);
+  }
+
   /** The keys of a database that are protected from eviction; the caller holds all locks. */
   public List<byte[]> protectedKeys(int database, long now) {
     List<byte[]> keys = new ArrayList<>();
@@ -371,6 +382,8 @@ public final class Databases {
       KeyRecords records, int address, long now, Slice key, KeyVisitor visitor) {
     if (!records.isExpired(address, now)) {
       visitor.visit(records.key(address, key), records.type(address));
+    } else {
+      visitor.visitExpired(records.key(address, key));
     }
   }
 }

@@ -45,7 +45,7 @@ public final class Lzf {
   }
 
   /**
-   * Decompresses a block. Bytes of {@code out} behind the result may change.
+   * Decompresses a block.
    *
    * @return whether it was valid and yielded exactly {@code length} bytes
    */
@@ -62,7 +62,7 @@ public final class Lzf {
         if (n > end - at || n > outEnd - to) {
           return false;
         }
-        wildCopy(in, at, out, to, n);
+        wildCopy(in, at, out, to, n, outEnd);
         at += n;
         to += n;
       } else {
@@ -79,7 +79,7 @@ public final class Lzf {
           return false;
         }
         if (n <= to - from) {
-          wildCopy(out, from, out, to, n);
+          wildCopy(out, from, out, to, n, outEnd);
         } else {
           copy(out, from, to, n);
         }
@@ -192,7 +192,7 @@ public final class Lzf {
         return -1;
       }
       out[o++] = (byte) (n - 1);
-      wildCopy(in, at, out, o, n);
+      wildCopy(in, at, out, o, n, room);
       o += n;
       at += n;
     }

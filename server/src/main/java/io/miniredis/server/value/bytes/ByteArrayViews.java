@@ -36,8 +36,13 @@ public final class ByteArrayViews {
    * For short ranges this is faster than {@link System#arraycopy}. The ranges must not overlap.
    */
   public static void wildCopy(byte[] a, int from, byte[] buffer, int to, int length) {
+    wildCopy(a, from, buffer, to, length, buffer.length);
+  }
+
+  /** The same, without a change of the buffer from the index {@code limit} on. */
+  public static void wildCopy(byte[] a, int from, byte[] buffer, int to, int length, int limit) {
     int words = 2 * Long.BYTES;
-    if (length <= words && from <= a.length - words && to <= buffer.length - words) {
+    if (length <= words && from <= a.length - words && to <= limit - words) {
       long first = (long) LONG_LE.get(a, from);
       long second = (long) LONG_LE.get(a, from + Long.BYTES);
       LONG_LE.set(buffer, to, first);

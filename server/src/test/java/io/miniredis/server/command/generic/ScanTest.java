@@ -2,8 +2,10 @@ package io.miniredis.server.command.generic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.testing.TestClient;
 import io.miniredis.server.testing.TestServer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -173,5 +175,21 @@ class ScanTest {
       cursor = cursor(client.send("SCAN", cursor));
     }
     assertThat(cursor).isEqualTo("0");
+  }
+
+  @Test
+  void expiredKeysThatMatchAreDeletedUnlessWritesArePaused() {
+    LocalEngine local = new LocalEngine();
+    LocalEngine.Client own = local.client();
+    List.of("SET a v PX 1", "SET b v PX 1", "SADD s a", "CLIENT PAUSE 100000 WRITE")
+        .forEach(own::send);
+    local.advance(Duration.ofSeconds(1));
+    assertThat(own.send("SCAN 0 COUNT 100")).isEqualTo("[0 [s]]");
+    own.send("SORT_RO s BY *");
+    assertThat(own.send("DBSIZE")).isEqualTo(":3");
+    own.send("CLIENT UNPAUSE");
+    assertThat(own.send("SCAN 0 COUNT 100 MATCH a")).isEqualTo("[0 []]");
+    assertThat(own.send("DBSIZE")).isEqualTo(":2");
+    local.close();
   }
 }
