@@ -44,6 +44,7 @@
     <module>server</module>
     <module>search</module>
     <module>cluster</module>
+    <module>standalone</module>
     <module>embedded</module>
     <module>junit</module>
     <module>spring-boot-3</module>

@@ -21,6 +21,20 @@
   </properties>
 
   <dependencies>
+    <!-- Only for the order of the build: tests start its jar. -->
+    <dependency>
+      <groupId>io.miniredis</groupId>
+      <artifactId>mini-redis-standalone</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.miniredis</groupId>
       <artifactId>mini-redis-server</artifactId>

@@ -51,7 +51,7 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
 
-    <!-- Only for the standalone jar, the tests and programs that set metrics-port: they add it themselves. -->
+    <!-- Only for the tests and programs that set metrics-port: they add it themselves. -->
     <dependency>
       <groupId>io.miniredis</groupId>
       <artifactId>mini-redis-monitoring</artifactId>
@@ -59,7 +59,7 @@
     </dependency>
 
     <!--
-      Only for the standalone jar and the tests: a program that embeds the server adds Netty's native
+      Only for the tests: a program that embeds the server adds Netty's native
       transports only if it wants them.
     -->
     <dependency>
@@ -136,72 +136,6 @@
           </sourceFileIncludes>
           <additionalOptions>-sourcepath ${project.basedir}/src/main/java</additionalOptions>
         </configuration>
-      </plugin>
-
-      <!--
-        target/mini-redis.jar: the server with everything it needs, for `java -jar`. The module's own
-        artifact stays the plain library.
-      -->
-      <plugin>
-        <artifactId>maven-shade-plugin</artifactId>
-        <executions>
-          <execution>
-            <phase>package</phase>
-            <goals>
-              <goal>shade</goal>
-            </goals>
-            <configuration>
-              <outputFile>${project.build.directory}/mini-redis.jar</outputFile>
-              <createDependencyReducedPom>false</createDependencyReducedPom>
-              <filters>
-                <filter>
-                  <artifact>*:*</artifact>
-                  <excludes>
-                    <exclude>META-INF/*.SF</exclude>
-                    <exclude>META-INF/*.DSA</exclude>
-                    <exclude>META-INF/*.RSA</exclude>
-                    <exclude>META-INF/INDEX.LIST</exclude>
-                    <exclude>META-INF/MANIFEST.MF</exclude>
-                    <exclude>META-INF/DEPENDENCIES</exclude>
-                    <exclude>META-INF/maven/**</exclude>
-                    <!-- For native-image builds only. -->
-                    <exclude>META-INF/native-image/**</exclude>
-                    <exclude>**/module-info.class</exclude>
-                  </excludes>
-                </filter>
-              </filters>
-              <transformers>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer" />
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer" />
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/NOTICE</resource>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/io.netty.versions.properties</resource>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                  <!-- The program's own log. A program that embeds the server chooses its backend. -->
-                  <resource>META-INF/services/org.slf4j.spi.SLF4JServiceProvider</resource>
-                  <file>src/standalone/slf4j-provider</file>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                  <resource>META-INF/LICENSE</resource>
-                  <file>../LICENSE</file>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <mainClass>io.miniredis.server.launcher.Main</mainClass>
-                  <manifestEntries>
-                    <Implementation-Title>Mini-Redis</Implementation-Title>
-                    <Implementation-Version>${project.version}</Implementation-Version>
-                    <Multi-Release>true</Multi-Release>
-                    <!-- Netty's transports load native code; JDK 24 and newer warn unless this allows it. -->
-                    <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-                  </manifestEntries>
-                </transformer>
-              </transformers>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
