@@ -41,7 +41,7 @@ final class TDigestWrites {
               CommandGroup.TDIGEST,
               "TDIGEST.MERGE",
               -4,
-              "destination-key numkeys source-key [source-key ...] [COMPRESSION compression] [OVERRIDE]")
+              "destination numkeys source [source ...] [COMPRESSION compression] [OVERRIDE]")
           .denyOom()
           .updates(1)
           .keys(KeySpec.readOnly(2, KeySpec.Use.ACCESS).keynum(0, 1, 1))

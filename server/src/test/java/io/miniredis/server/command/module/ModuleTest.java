@@ -8,9 +8,14 @@ import org.junit.jupiter.api.Test;
 
 class ModuleTest {
   @Test
-  void noneIsLoaded() {
+  void builtInModulesAreListed() {
     try (TestServer server = new TestServer().start()) {
-      assertThat(server.client().send("MODULE", "LIST")).isEqualTo("[]");
+      assertThat(server.client().send("MODULE", "LIST"))
+          .contains("[name bf ver :80800 path '' args []]");
+      assertThat(server.client().send("INFO", "modules")).contains("module:name=bf,ver=80800,");
+      assertThat(server.client().send("COMMAND", "LIST", "FILTERBY", "MODULE", "bf"))
+          .contains("topk.add")
+          .doesNotContain("sadd");
     }
   }
 
