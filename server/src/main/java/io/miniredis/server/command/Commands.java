@@ -25,6 +25,7 @@ import io.miniredis.server.command.sortedset.SortedSetCommands;
 import io.miniredis.server.command.stream.StreamCommands;
 import io.miniredis.server.command.string.StringCommands;
 import io.miniredis.server.command.transaction.TransactionCommands;
+import io.miniredis.server.command.vectorset.VectorSetCommands;
 import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.CommandTable;
 import java.util.List;
@@ -63,6 +64,7 @@ public final class Commands {
             ScriptingCommands.all(),
             BitmapCommands.all(),
             ArrayCommands.all(),
+            VectorSetCommands.all(),
             ClusterCommands.all(),
             GeoCommands.all(),
             HyperLogLogCommands.all(),

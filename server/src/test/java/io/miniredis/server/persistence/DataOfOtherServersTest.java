@@ -13,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
@@ -114,8 +115,21 @@ class DataOfOtherServersTest {
   }
 
   @Test
-  void anUnsupportedTypeIsNamedWithTheSettingThatLoadsTheRest() throws IOException {
+  void aVectorSetIsLoaded() throws IOException {
     snapshot("redis-8.8-vector-set.rdb");
+    assertThat(start().send("VEMB", "vectors", "element"))
+        .isEqualTo("[0.992125928401947 2.007874011993408 3]");
+  }
+
+  @Test
+  void anUnsupportedTypeIsNamedWithTheSettingThatLoadsTheRest() throws IOException {
+    // A future encoding version in the module id, and no checksum.
+    String hex =
+        HexFormat.of()
+            .formatHex(bytes("redis-8.8-vector-set.rdb"))
+            .replace("bde72da2bb1eb400", "bde72da2bb1eb4ff")
+            .replaceFirst(".{16}$", "0".repeat(16));
+    Files.write(directory.resolve("dump.rdb"), HexFormat.of().parseHex(hex));
     assertThatThrownBy(this::start)
         .isInstanceOf(UncheckedIOException.class)
         .hasMessageContaining("a value of the module type vectorset (of the key \"vectors\")")

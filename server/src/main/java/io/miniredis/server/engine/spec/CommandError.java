@@ -52,7 +52,9 @@ public final class CommandError extends RuntimeException {
 
   /** The error of a command that has too few or too many arguments. */
   public static CommandError arity(CommandSpec spec) {
-    return of("ERR wrong number of arguments for '" + spec.fullName() + "' command");
+    // Redis has registered the commands of vector sets in upper case.
+    String name = spec.group() == CommandGroup.VECTORSET ? spec.name() : spec.fullName();
+    return of("ERR wrong number of arguments for '" + name + "' command");
   }
 
   /** As {@link #of}, for an error that was counted already, where it occurred. */

@@ -8,6 +8,7 @@ import io.miniredis.server.value.probabilistic.CountMinSketch;
 import io.miniredis.server.value.probabilistic.CuckooFilter;
 import io.miniredis.server.value.probabilistic.TDigest;
 import io.miniredis.server.value.probabilistic.TopK;
+import io.miniredis.server.value.vectorset.VectorSetCodec;
 import java.io.IOException;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -29,6 +30,7 @@ final class ModuleTypes {
       case "TopK-TYPE" -> TopK.read(in);
       case "TDIS-TYPE" -> TDigest.read(in);
       case "ReJSON-RL" -> JsonRdbReader.read(in);
+      case "vectorset" -> VectorSetCodec.read(in);
       default -> readProvided(in);
     };
   }

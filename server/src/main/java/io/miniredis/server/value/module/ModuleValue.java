@@ -1,12 +1,23 @@
 package io.miniredis.server.value.module;
 
 import io.miniredis.server.value.Value;
+import io.miniredis.server.value.ValueType;
 
 /**
  * A value of a module type. The name of its {@linkplain #type type} identifies it in RDB data: nine
  * letters, digits, hyphens or underscores, such as {@code ReJSON-RL}.
  */
 public abstract class ModuleValue extends Value {
+  /** Returns a type that has no empty value, since its values need parameters. */
+  protected static <T extends ModuleValue> ValueType<T> typeOf(String name, Class<T> valueClass) {
+    return new ValueType<>(
+        name,
+        valueClass,
+        limits -> {
+          throw new UnsupportedOperationException(name + " needs parameters");
+        });
+  }
+
   /** The version of the layout that {@link #write} uses, from 0 to 1023. */
   public abstract int encodingVersion();
 

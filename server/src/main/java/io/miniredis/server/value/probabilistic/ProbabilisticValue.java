@@ -1,7 +1,6 @@
 package io.miniredis.server.value.probabilistic;
 
 import io.miniredis.server.value.Value;
-import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.module.ModuleValue;
 import io.miniredis.server.value.table.CopyOnWriteMark;
 import java.nio.ByteBuffer;
@@ -14,15 +13,6 @@ public abstract class ProbabilisticValue extends ModuleValue {
 
   /** The heap size of an object with a few fields and the header of its array. */
   static final int OVERHEAD = 64;
-
-  static <T extends ProbabilisticValue> ValueType<T> typeOf(String name, Class<T> valueClass) {
-    return new ValueType<>(
-        name,
-        valueClass,
-        limits -> {
-          throw new UnsupportedOperationException(name + " needs parameters");
-        });
-  }
 
   static ByteBuffer littleEndian(byte[] bytes) {
     return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);

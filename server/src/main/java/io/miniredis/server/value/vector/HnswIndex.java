@@ -85,7 +85,12 @@ public final class HnswIndex extends VectorIndex {
     return size() == 0 ? 0 : graph.level(graph.entryPoint());
   }
 
-  /** The neighbors of a vector in a layer, oldest link first. */
+  /** The ids that a vector is linked to in a layer, oldest link first. */
+  public int[] linkedIds(int id, int layer) {
+    return graph.links(id, layer).clone();
+  }
+
+  /** As {@link #linkedIds}, with the distances. */
   public List<Neighbor> links(int id, int layer) {
     IntToDoubleFunction distances = store.distancesFrom(id);
     return Arrays.stream(graph.links(id, layer))
@@ -156,33 +161,58 @@ public final class HnswIndex extends VectorIndex {
 
   @Override
   public List<Neighbor> nearest(double[] query, int k, int ef, @Nullable IntPredicate filter) {
-    return nearest(query, k, ef, filter, Integer.MAX_VALUE);
+    int width = Math.max(k, ef);
+    if (k < 1 || isScanCheaper(width) || (filter != null && isNarrow(filter, width))) {
+      return exactNearest(query, k, filter);
+    }
+    NeighborHeap found = search(store.distancesFrom(query), width, filter, Integer.MAX_VALUE);
+    return found.size() < k ? exactNearest(query, k, filter) : found.drain(k);
   }
 
   /**
-   * Searches with a bounded effort, and so may return fewer than {@code k} vectors although more
-   * pass the filter.
+   * As {@link #nearest}, for a filter that costs more than a distance. The effort is bounded, so
+   * the result may lack vectors that pass. Of equally near vectors the highest id is first.
    *
+   * @param k at least 1
    * @param maxExpansions the number of nodes whose links the search may follow
    */
-  public List<Neighbor> nearest(
+  public List<Neighbor> nearestWithEffort(
       double[] query, int k, int ef, @Nullable IntPredicate filter, int maxExpansions) {
-    int width = Math.max(k, ef);
-    boolean mayScan = isScanCheaper(maxExpansions, null);
-    if (k < 1 || (mayScan && isScanCheaper(width, filter))) {
-      return exactNearest(query, k, filter);
-    }
     IntToDoubleFunction distances = store.distancesFrom(query);
+    int width = Math.max(k, ef);
+    boolean mayScan = isScanCheaper(maxExpansions);
+    if (mayScan
+        && (isScanCheaper(width)
+            || (filter != null && isScanCheaper(width / selectivity(filter))))) {
+      return scanFilteringLast(distances, k, filter);
+    }
+    NeighborHeap found = search(distances, width, filter, maxExpansions);
+    return found.size() < k && mayScan ? scanFilteringLast(distances, k, filter) : found.drain(k);
+  }
+
+  private NeighborHeap search(
+      IntToDoubleFunction distances, int ef, @Nullable IntPredicate filter, int maxExpansions) {
     List<Neighbor> starts = searcher.descend(distances, graph.entryPoint(), 0);
-    NeighborHeap found = searcher.search(distances, starts, 0, width, filter, maxExpansions);
-    return found.size() < k && mayScan ? exactNearest(query, k, filter) : found.drain(k);
+    return searcher.search(distances, starts, 0, ef, filter, maxExpansions);
+  }
+
+  private List<Neighbor> scanFilteringLast(
+      IntToDoubleFunction distances, int k, @Nullable IntPredicate filter) {
+    NeighborHeap best = new NeighborHeap(k);
+    for (int id = ids.length() - 1; id >= 0; id = ids.previousSetBit(id - 1)) {
+      double distance = distances.applyAsDouble(id);
+      if (best.admits(~id, distance, k) && (filter == null || filter.test(id))) {
+        best.admit(~id, distance, k);
+      }
+    }
+    return best.drain(k);
   }
 
   @Override
   public List<Neighbor> within(
       double[] query, double radius, double epsilon, @Nullable IntPredicate filter) {
     double boundary = radius + Math.abs(radius) * epsilon;
-    for (int ef = FIRST_RANGE_EF; !isScanCheaper(ef, null); ef *= 4) {
+    for (int ef = FIRST_RANGE_EF; !isScanCheaper(ef); ef *= 4) {
       List<Neighbor> found = nearest(query, ef, ef, null);
       // The farther half of a search's results has gaps.
       if (found.get(ef / 2).distance() > boundary) {
@@ -194,23 +224,22 @@ public final class HnswIndex extends VectorIndex {
     return super.within(query, radius, epsilon, filter);
   }
 
-  private boolean isScanCheaper(int ef, @Nullable IntPredicate filter) {
-    double searchCost = (double) ef * EXPANSION_COST;
-    if (size() <= Math.max(ALWAYS_SCANNED, searchCost)) {
-      return true;
-    }
-    if (filter == null) {
-      return false;
-    }
+  private boolean isScanCheaper(double expansions) {
+    return size() <= Math.max(ALWAYS_SCANNED, expansions * EXPANSION_COST);
+  }
+
+  /** Whether so few vectors pass that a scan of them costs less than a search through all. */
+  private boolean isNarrow(IntPredicate filter, int ef) {
     double selectivity = selectivity(filter);
-    return size() * (FILTER_COST + selectivity) <= searchCost / selectivity;
+    return size() * (FILTER_COST + selectivity) <= ef / selectivity * EXPANSION_COST;
   }
 
   /** Estimates the fraction that passes, from samples that follow no period of the data. */
   private double selectivity(IntPredicate filter) {
     int passed = 0;
     for (int i = 1; i <= FILTER_SAMPLES; i++) {
-      passed += filter.test(idAt(i * GOLDEN_RATIO % 1)) ? 1 : 0;
+      int id = ids.nextSetBit((int) (i * GOLDEN_RATIO % 1 * ids.length()));
+      passed += filter.test(id) ? 1 : 0;
     }
     return (double) passed / FILTER_SAMPLES;
   }

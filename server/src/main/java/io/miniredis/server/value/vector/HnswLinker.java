@@ -91,12 +91,20 @@ final class HnswLinker {
     }
   }
 
-  /** Drops the links beyond 2 m, unless their other ends have too few. */
+  /**
+   * Drops the links beyond 2 m whose other ends have enough. A hub that still has more than 3 m
+   * hands its farthest neighbor over to the second farthest.
+   */
   private void prune(int id, int layer) {
     while (graph.links(id, layer).length > 2L * m) {
-      int dropped = mostDispensable(sortedByDistance(id, graph.links(id, layer)), layer);
+      List<Neighbor> neighbors = sortedByDistance(id, graph.links(id, layer));
+      int dropped = mostDispensable(neighbors, layer);
       if (dropped == HnswGraph.NONE) {
-        return;
+        if (neighbors.size() <= 3L * m) {
+          return;
+        }
+        dropped = neighbors.getLast().id();
+        graph.link(dropped, neighbors.get(neighbors.size() - 2).id(), layer);
       }
       graph.unlink(id, dropped, layer);
     }

@@ -19,7 +19,7 @@ public sealed class VectorIndex permits HnswIndex {
   private static final int OBJECT_BYTES = 136;
 
   final VectorStore store;
-  private final BitSet ids;
+  final BitSet ids;
   private int size;
 
   VectorIndex(VectorStore store) {
@@ -143,11 +143,6 @@ public sealed class VectorIndex permits HnswIndex {
       }
     }
     return best.drain(k);
-  }
-
-  /** Returns the first id in use from a fraction, 0 to below 1, of the range of ids. */
-  final int idAt(double fraction) {
-    return ids.nextSetBit((int) (fraction * ids.length()));
   }
 
   void release(int id) {

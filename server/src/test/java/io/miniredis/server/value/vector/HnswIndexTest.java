@@ -43,7 +43,7 @@ class HnswIndexTest {
   void aNarrowFilterIsExactUnlessTheEffortIsBounded() {
     IntPredicate narrow = id -> id % 300 == 0;
     assertThat(recall(narrow)).isEqualTo(1);
-    assertThat(index.nearest(clustered(random), 10, 10, narrow, 5)).hasSizeLessThan(10);
+    assertThat(index.nearestWithEffort(clustered(random), 10, 10, narrow, 5)).hasSizeLessThan(10);
   }
 
   @ParameterizedTest
@@ -83,6 +83,17 @@ class HnswIndexTest {
                 .orElseThrow())
         .isLessThan(40);
     assertThat(recall(id -> id < SIZE)).isGreaterThan(0.95);
+  }
+
+  @Test
+  void longVectorsAreNearToAllByInnerProductButKeepFewLinks() {
+    HnswIndex products =
+        VectorIndex.hnsw(VectorStore.float32(DIMENSIONS, DistanceMetric.IP), 8, 60);
+    IntStream.range(0, 2000).forEach(i -> products.add(clustered(random)));
+    assertThat(IntStream.range(0, 2000)).allMatch(id -> products.linkedIds(id, 0).length <= 24);
+    double[] query = clustered(random);
+    assertThat(products.nearest(query, 5, 50, null))
+        .isEqualTo(products.exactNearest(query, 5, null));
   }
 
   @Test
