@@ -62,6 +62,9 @@ final class EmbeddedCommands {
       awaitWork(client);
       reply = hasEnded.getAsBoolean() ? new byte[0] : await(() -> attempt(client, words));
     }
+    if (!client.awaitCommit()) {
+      throw new IllegalStateException("the node is no master any more; the outcome is unknown");
+    }
     return Reply.read(reply);
   }
 

@@ -50,13 +50,15 @@ public final class MiniRedis implements AutoCloseable {
   private final Runnable onFailure;
   private volatile boolean ready;
 
-  private MiniRedis(Builder builder) {
+  private MiniRedis(Builder builder, @Nullable EmbeddedCluster cluster) {
     Config config = builder.config();
-    boolean keepsData = builder.keepsData();
+    if (config.isOn(Settings.CLUSTER_ENABLED)) {
+      config.put(Settings.DATABASES, 1);
+    }
     int loops = config.integer(Settings.IO_THREADS);
     onShutdown = builder.onShutdown;
     onFailure = builder.onFailure;
-    AdjustableClock time = new AdjustableClock(builder.clock);
+    AdjustableClock time = cluster == null ? new AdjustableClock(builder.clock) : cluster.time;
     engine =
         new Engine(
             config,
@@ -73,20 +75,19 @@ public final class MiniRedis implements AutoCloseable {
     embeddedCommands =
         new EmbeddedCommands(
             engine, network.eventLoops().getFirst(), shutdownSequence::hasEnded, builder.seeds);
-    ClockAdvancer clockAdvancer = new ClockAdvancer(engine, time, network::awaitQuiescence);
+    ClockAdvancer clockAdvancer =
+        cluster == null
+            ? new ClockAdvancer(() -> List.of(engine), time, network::awaitQuiescence)
+            : cluster.clockAdvancer;
     clock = new ServerClock(time, clockAdvancer);
     try {
       embeddedCommands.seed();
       startMonitoring();
-      if (keepsData) {
-        persistence.prepare();
+      if (config.isOn(Settings.CLUSTER_ENABLED)) {
+        ClusterBootstrap.open(engine, network, builder, cluster);
+        builder.onListening.accept(this);
       } else {
-        persistence.stayInMemory();
-      }
-      network.listen(builder.freePort, builder.freeTlsPort);
-      builder.onListening.accept(this);
-      if (keepsData) {
-        persistence.start();
+        open(builder);
       }
       serverReset =
           new ServerReset(engine, clockAdvancer, network::awaitQuiescence, embeddedCommands::seed);
@@ -97,6 +98,21 @@ public final class MiniRedis implements AutoCloseable {
     } catch (RuntimeException | Error e) {
       shutdownSequence.close();
       throw e;
+    }
+  }
+
+  /** Listens, and loads the data. */
+  private void open(Builder builder) throws IOException {
+    boolean keepsData = builder.keepsData();
+    if (keepsData) {
+      persistence.prepare();
+    } else {
+      persistence.stayInMemory();
+    }
+    network.listen(builder.freePort, builder.freeTlsPort);
+    builder.onListening.accept(this);
+    if (keepsData) {
+      persistence.start();
     }
   }
 
@@ -117,6 +133,9 @@ public final class MiniRedis implements AutoCloseable {
     if (shutdownSequence.isUnderWay()) {
       return "shutting down";
     }
+    if (ready && engine.cluster() != null && !ClusterBootstrap.hasLeader(engine)) {
+      return "no master";
+    }
     return ready ? null : "starting";
   }
 
@@ -130,6 +149,11 @@ public final class MiniRedis implements AutoCloseable {
   /** Configures a server. By default it listens on a free port of the loopback address. */
   public static Builder builder() {
     return new Builder().port(0);
+  }
+
+  /** Configures a cluster in this JVM, of 1 to 100 masters that share the slots evenly. */
+  public static EmbeddedCluster.Builder cluster(int masters) {
+    return new EmbeddedCluster.Builder(masters);
   }
 
   /** The TCP port that the server listens on; 0 if it listens on none. */
@@ -184,6 +208,13 @@ public final class MiniRedis implements AutoCloseable {
    * @throws IllegalStateException if the server has ended, or an event loop of it calls this
    */
   public void reset(Connections connections) {
+    if (engine.cluster() != null) {
+      throw new IllegalStateException("a node is reset with its cluster: EmbeddedCluster.reset()");
+    }
+    resetNode(connections);
+  }
+
+  void resetNode(Connections connections) {
     requireRunning();
     faults().clear();
     serverReset.reset(connections);
@@ -297,6 +328,10 @@ public final class MiniRedis implements AutoCloseable {
     }
   }
 
+  void awaitQuiescence() {
+    network.awaitQuiescence();
+  }
+
   Engine engine() {
     return engine;
   }
@@ -350,10 +385,10 @@ public final class MiniRedis implements AutoCloseable {
     private Config config = new Config();
     // names of settings that were set explicitly
     private final Set<String> explicitSettings = new HashSet<>();
-    private boolean freePort;
-    private boolean freeTlsPort;
-    private Clock clock = Clock.system();
-    private final List<Path> seeds = new ArrayList<>();
+    boolean freePort;
+    boolean freeTlsPort;
+    Clock clock = Clock.system();
+    final List<Path> seeds = new ArrayList<>();
     private boolean ownConfig = true;
     private boolean hasWholeConfig;
     private Consumer<MiniRedis> onListening = server -> {};
@@ -505,7 +540,7 @@ public final class MiniRedis implements AutoCloseable {
       return ownConfig ? config.copy() : config;
     }
 
-    private boolean keepsData() {
+    boolean keepsData() {
       return hasWholeConfig
           || explicitSettings.contains("dir")
           || explicitSettings.contains("dbfilename")
@@ -526,7 +561,11 @@ public final class MiniRedis implements AutoCloseable {
             "load(...) is for servers that keep their data in memory; with dir, dbfilename, save or"
                 + " appendonly a server loads its own files");
       }
-      return new MiniRedis(this);
+      return new MiniRedis(this, null);
+    }
+
+    MiniRedis buildNode(EmbeddedCluster cluster) {
+      return new MiniRedis(this, cluster);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.miniredis.server;
 
+import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.net.NetworkServer;
@@ -97,6 +98,10 @@ final class ShutdownSequence {
             "A script with writes did not end within shutdown-timeout: its changes are lost,"
                 + " and all others since the last save");
         persistence.abandon(diskTimeoutMillis());
+      }
+      ClusterNode node = engine.cluster() == null ? null : ClusterNode.of(engine);
+      if (node != null && quiet && !stuck) {
+        node.membership().resign();
       }
       shutdownDrain.commands(quiet && !stuck ? scriptTimeoutMillis() : 0);
       engine.busy().killForShutdown();

@@ -253,6 +253,8 @@ class ArchitectureTest {
             "MiniRedis",
             "MiniRedis$Builder",
             "MiniRedis$Connections",
+            "EmbeddedCluster",
+            "EmbeddedCluster$Builder",
             "ServerClock",
             "Reply",
             "CommandException");

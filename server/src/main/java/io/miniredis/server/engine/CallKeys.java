@@ -222,6 +222,7 @@ public abstract class CallKeys extends Arguments {
    * command uses all elements, only those that are arguments are removed, as there may be millions.
    */
   private int beforeWrite(int arg, int address) {
+    engine.keyChanges().written(buffer(), offset(arg), length(arg));
     keyspace(arg).beforeChange(address);
     return engine.changeLog().isOn() ? expireElements(arg, address, spec.gathers) : address;
   }
@@ -234,7 +235,7 @@ public abstract class CallKeys extends Arguments {
    */
   public final void expireElements(int arg, boolean all) {
     int address = locate(arg);
-    if (address >= 0 && !conditions.has(ServerConditions.PAUSED)) {
+    if (address >= 0 && !conditions.has(ServerConditions.FROZEN)) {
       locatedAt(arg, expireElements(arg, address, all));
     }
   }

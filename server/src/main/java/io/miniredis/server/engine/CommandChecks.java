@@ -1,5 +1,7 @@
 package io.miniredis.server.engine;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miniredis.server.acl.Denial;
 import io.miniredis.server.acl.User;
 import io.miniredis.server.engine.changelog.ChangeLog;
@@ -35,6 +37,7 @@ public final class CommandChecks {
   private final Engine engine;
   private final MemoryLimiter memory;
   private final PermissionCheck permissionCheck = new PermissionCheck();
+  private @Nullable ClusterGate gate;
 
   CommandChecks(Engine engine, MemoryLimiter memory) {
     this.engine = engine;
@@ -82,6 +85,10 @@ public final class CommandChecks {
         return "NOPERM " + denial.describe(user, spec.fullName());
       }
     }
+    String redirection = engine.cluster() == null ? null : gate().refusal(session, row, call);
+    if (redirection != null) {
+      return redirection;
+    }
     if (engine.busy().isOn() && !spec.is(CommandFlag.ALLOW_BUSY)) {
       return engine.busy().reply();
     }
@@ -120,7 +127,8 @@ public final class CommandChecks {
     PausedCommands paused = engine.pausedCommands();
     PubSub pubsub = engine.pubsub();
     ChangeLog changes = engine.changeLog();
-    return (paused.isOn() && paused.hold(session, row.spec, row.flags(call)))
+    return (gate != null && gate.holds(session))
+        || (paused.isOn() && paused.hold(session, row.spec, row.flags(call)))
         || ((row.spec.publishes || engine.monitorClients().isOn())
             && pubsub.isOverloaded()
             && paused.holdWhile(session, pubsub::isOverloaded))
@@ -188,5 +196,13 @@ public final class CommandChecks {
       engine.access().denied(session, denial, row.spec(), args, context);
     }
     return denial;
+  }
+
+  /** The check of hash slots; only in a cluster. */
+  ClusterGate gate() {
+    if (gate == null) {
+      gate = new ClusterGate(engine, requireNonNull(engine.cluster()));
+    }
+    return gate;
   }
 }

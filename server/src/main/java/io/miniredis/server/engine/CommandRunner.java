@@ -66,6 +66,21 @@ public final class CommandRunner {
 
   /** Runs a command of a client, and propagates it if it changed data. */
   CommandDispatcher.Outcome run(Call call, CommandTable.Row row, ReplyWriter reply, long mark) {
+    if (!conditions.has(ServerConditions.HOT_KEYS | ServerConditions.CLUSTER)) {
+      return runAndPropagate(call, row, reply, mark);
+    }
+    return engine.cluster() == null || call.isNested()
+        ? runMeasured(call, row, reply, mark)
+        : gate().run(this, call, row, reply, mark);
+  }
+
+  ClusterGate gate() {
+    return commandChecks.gate();
+  }
+
+  /** Runs a command that has passed all checks, and counts it for HOTKEYS. */
+  CommandDispatcher.Outcome runMeasured(
+      Call call, CommandTable.Row row, ReplyWriter reply, long mark) {
     if (!conditions.has(ServerConditions.HOT_KEYS) || !row.spec.hasKeys()) {
       return runAndPropagate(call, row, reply, mark);
     }
@@ -108,8 +123,8 @@ public final class CommandRunner {
     }
   }
 
-  /** Replies with an error to a command that its user may no longer run. */
-  private void refuse(CommandTable.Row row, ReplyWriter reply, String line) {
+  /** Replies with an error to a command that may no longer run. */
+  void refuse(CommandTable.Row row, ReplyWriter reply, String line) {
     reply.error(line);
     engine.errors().count(CommandError.codeOf(line));
     dispatcher.stats().rejected(row.id);

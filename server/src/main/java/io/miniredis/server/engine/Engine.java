@@ -81,6 +81,7 @@ public final class Engine {
   private final Durability durability = new Durability(pausedCommands::release);
   private final WriteRefusal writeRefusal;
   private @Nullable Snapshot<?> snapshot; // both guarded by the locks of all shards
+  private volatile @Nullable ClusterRouting cluster;
   private final MonotonicMillis monotonicMillis;
   private final TimerQueue timerQueue = new TimerQueue();
   private final BlockedClients blockedClients;
@@ -281,6 +282,17 @@ public final class Engine {
     return writeRefusal.line();
   }
 
+  /** Makes the server a node of a cluster, at first a replica. */
+  public void joinCluster(ClusterRouting routing) {
+    cluster = routing;
+    conditions.update(ServerConditions.CLUSTER | ServerConditions.REPLICA, () -> true);
+  }
+
+  /** The cluster; null without cluster mode. */
+  public @Nullable ClusterRouting cluster() {
+    return cluster;
+  }
+
   /** Tracks which changes are fsynced. */
   public Durability durability() {
     return durability;
@@ -394,7 +406,8 @@ public final class Engine {
     return limits;
   }
 
-  Databases databases() {
+  /** The whole keyspace, for callers that hold the locks of all shards. */
+  public Databases databases() {
     return databases;
   }
 
@@ -423,7 +436,7 @@ public final class Engine {
 
   /** Whether keys may be evicted: not while a script runs long, data is loaded or writes pause. */
   private boolean mayEvict() {
-    return !busy.isOn() && !loading.isOn() && !pausedCommands.isOn();
+    return !busy.isOn() && !loading.isOn() && !conditions.has(ServerConditions.FROZEN);
   }
 
   /** Memory use and its limit. */

@@ -85,9 +85,18 @@ final class KeyChanges implements KeyspaceListener {
     }
   }
 
+  /** Reports a key that may change to the cluster, which may be moving its slot. */
+  void written(byte[] a, int offset, int length) {
+    ClusterRouting cluster = engine.cluster();
+    if (cluster != null) {
+      cluster.keyWritten(a, offset, length);
+    }
+  }
+
   private void logDeletion(int database, byte[] a, int offset, int length) {
     if (engine.changeLog().isOn()) {
       engine.changeLog().deleted(database, a, offset, length);
+      written(a, offset, length);
     }
   }
 
@@ -95,7 +104,7 @@ final class KeyChanges implements KeyspaceListener {
 
   @Override
   public boolean isPaused() {
-    return conditions.has(ServerConditions.PAUSED);
+    return conditions.has(ServerConditions.FROZEN);
   }
 
   @Override
@@ -163,6 +172,10 @@ final class KeyChanges implements KeyspaceListener {
   @Override
   public void emptying(int database, long now) {
     engine.observedKeys().emptying(database, now);
+    ClusterRouting cluster = engine.cluster();
+    if (cluster != null) {
+      cluster.flushed();
+    }
   }
 
   @Override

@@ -102,6 +102,19 @@ public final class NestedCommands {
     return session.user().isUnlimited() ? null : dispatcher.denialOf(session, row, call);
   }
 
+  /**
+   * The error line if this node of a cluster does not serve the command's keys, or null.
+   *
+   * @param oneSlot whether all keys of the script must have the same slot
+   */
+  public @Nullable String clusterRefusal(CommandTable.Row row, Session session, boolean oneSlot) {
+    if (engine.cluster() == null) {
+      return null;
+    }
+    call.show(bytes, offsets, lengths, 0, count);
+    return dispatcher.commandRunner().gate().refusalInScript(session, row.spec, call, oneSlot);
+  }
+
   /** Whether the session's user may run the command that the arguments make. */
   public boolean isAllowed(CommandTable.Row row, Session session) {
     call.show(bytes, offsets, lengths, 0, count);

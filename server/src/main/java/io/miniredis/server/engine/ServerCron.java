@@ -5,6 +5,7 @@ import io.miniredis.server.engine.blocking.BlockedClient;
 import io.miniredis.server.engine.client.ClientType;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.keyspace.DatabaseShard;
+import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shard;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.memory.HeapSizer;
@@ -134,7 +135,9 @@ public final class ServerCron {
   }
 
   private boolean expires() {
-    return activeExpiry && !engine.pausedCommands().isOn() && !engine.loading().isOn();
+    return activeExpiry
+        && !engine.conditions().has(ServerConditions.FROZEN)
+        && !engine.loading().isOn();
   }
 
   /**

@@ -5,6 +5,7 @@ import io.miniredis.server.engine.client.NoConnection;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.keyspace.DatabaseShard;
 import io.miniredis.server.engine.keyspace.KeyEntry;
+import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shard;
 import io.miniredis.server.engine.spec.CommandSpec;
 import java.util.HashMap;
@@ -55,7 +56,9 @@ final class ValueTimerRunner {
     try {
       shard.alarm.rearm();
       long nanos = engine.clock().nanos();
-      if (engine.pausedCommands().isOn()) {
+      if (engine.conditions().has(ServerConditions.REPLICA)) {
+        shard.alarm.fired(); // a new leader sets all timers
+      } else if (engine.pausedCommands().isOn()) {
         shard.alarm.fired();
         engine.pausedCommands().onEnd(() -> fireSoon(index));
       } else if (engine.loading().isOn()) {

@@ -53,7 +53,7 @@ final class Connection extends AbstractConnection {
     this.session = engine.sessionRegistry().make(this, engine.users(), engine.clock().millis());
     this.input = new ConnectionInput(engine, loop, session);
     this.autoReadControl = new AutoReadControl(channel, engine);
-    this.held = new DurableReplies(channel, engine, output, this::repliesDurable);
+    this.held = new DurableReplies(channel, engine, session, output, this::repliesDurable);
     this.account = new ClientBufferUsage(channel, loop.dispatcher, session, input, output, held);
   }
 
@@ -444,6 +444,7 @@ final class Connection extends AbstractConnection {
 
   private void takeAnswer(byte[] reply, Runnable undelivered) {
     try {
+      held.beforeAnswer();
       loop.dispatcher.answered(session);
     } catch (RuntimeException | Error e) {
       fail(e);

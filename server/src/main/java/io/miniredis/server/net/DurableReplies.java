@@ -2,20 +2,24 @@ package io.miniredis.server.net;
 
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.changelog.Durability;
+import io.miniredis.server.engine.client.CommitBarrier;
+import io.miniredis.server.engine.client.Session;
 import io.netty.channel.Channel;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delays replies until the changes before them are fsynced (appendfsync always). Replies written
- * during a delay may depend on later changes, so they wait for their own fsync. Used on the
- * connection's event loop only.
+ * Delays replies until the changes before them are fsynced (appendfsync always), or committed in a
+ * cluster. Replies written during a delay may depend on later changes, so they wait for their own
+ * fsync. Used on the connection's event loop only.
  */
 final class DurableReplies {
   private static final Logger LOG = LoggerFactory.getLogger(DurableReplies.class);
 
   private final Channel channel;
+  private final Engine engine;
+  private final Session session;
   private final Durability durability;
   private final ConnectionOutput output;
   private final Runnable letGo;
@@ -24,8 +28,11 @@ final class DurableReplies {
   /**
    * @param letGo runs after delayed replies have been sent, and flushes the later ones
    */
-  DurableReplies(Channel channel, Engine engine, ConnectionOutput output, Runnable letGo) {
+  DurableReplies(
+      Channel channel, Engine engine, Session session, ConnectionOutput output, Runnable letGo) {
     this.channel = channel;
+    this.engine = engine;
+    this.session = session;
     this.durability = engine.durability();
     this.output = output;
     this.letGo = letGo;
@@ -41,6 +48,11 @@ final class DurableReplies {
     if (holding) {
       return false;
     }
+    CommitBarrier barrier = session.barrier;
+    if (barrier != null && output.isUnflushed() && channel.isActive()) {
+      awaitCommit(barrier);
+      return false;
+    }
     if (!durability.isUsed
         || !output.isUnflushed()
         || durability.isDurable()
@@ -52,6 +64,26 @@ final class DurableReplies {
     output.part();
     durability.onDurable(() -> execute(this::onDurable));
     return false;
+  }
+
+  /** Without a commit the connection is closed: the outcome of its commands is unknown. */
+  private void awaitCommit(CommitBarrier barrier) {
+    holding = true;
+    output.part();
+    if (!session.isBlocked()) {
+      session.barrier = null;
+    }
+    barrier.await(
+        this::execute,
+        committed ->
+            execute(committed ? this::onDurable : () -> engine.sessionRegistry().kill(session)));
+  }
+
+  /** Must be called before the reply of a blocked command is written. */
+  void beforeAnswer() {
+    if (durability.isUsed || session.barrier != null) {
+      engine.blockedClients().awaitLogged(session);
+    }
   }
 
   /** Closes the connection after all writes. */

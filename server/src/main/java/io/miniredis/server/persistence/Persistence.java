@@ -34,7 +34,7 @@ public final class Persistence {
   private final SaveStatus saveStatus;
   private final MisconfGuard misconfGuard;
   private final SnapshotJobs snapshots;
-  private final PersistenceJobs jobs = new PersistenceJobs();
+  final PersistenceJobs jobs = new PersistenceJobs();
   private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.NEW);
   private volatile FunctionStore functionStore = FunctionStore.NONE;
   private volatile @Nullable AppendOnlyFile appendOnly;
@@ -114,7 +114,14 @@ public final class Persistence {
     engine.serverCron().alsoAtEachTick(this::saveIfScheduled);
     engine.config().put(Settings.SAVE, List.of());
     engine.config().onChange(Settings.SAVE, points -> refuseFiles(!points.isEmpty()));
-    engine.config().onChange(Settings.APPENDONLY, Persistence::refuseFiles);
+    engine.config().onChange(Settings.APPENDONLY, this::refuseFiles);
+  }
+
+  /** As {@link #stayInMemory}, for a cluster node: its group's log replaces the files. */
+  public void useGroupLog(boolean hasDirectory) {
+    engine.config().put(Settings.APPENDONLY, false);
+    stayInMemory();
+    inMemory = !hasDirectory;
   }
 
   private void saveIfScheduled() {
@@ -143,9 +150,12 @@ public final class Persistence {
     return engine.config().get(setting).equals(setting.defaultValue());
   }
 
-  private static void refuseFiles(boolean wanted) {
+  private void refuseFiles(boolean wanted) {
     if (wanted) {
-      throw new ConfigException("this server keeps its data in memory only");
+      throw new ConfigException(
+          engine.cluster() == null
+              ? "this server keeps its data in memory only"
+              : "a cluster node keeps its data in the log of its shard");
     }
   }
 

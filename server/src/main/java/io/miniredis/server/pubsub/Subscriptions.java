@@ -2,6 +2,7 @@ package io.miniredis.server.pubsub;
 
 import io.miniredis.server.value.bytes.Slice;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -90,6 +91,14 @@ public final class Subscriptions {
       left(kind, first.getValue());
       ended.accept(first.getKey().show(name));
     }
+  }
+
+  /** The names of the subscriptions of a kind. */
+  public List<Slice> names(ChannelKind kind) {
+    Map<ChannelName, Subscription> some = byKind[kind.ordinal()];
+    return some == null
+        ? List.of()
+        : some.keySet().stream().map(name -> name.show(new Slice())).toList();
   }
 
   /** Whether all subscriptions satisfy a predicate. */

@@ -14,6 +14,7 @@ import io.miniredis.server.lua.LuaState;
 import io.miniredis.server.lua.LuaString;
 import io.miniredis.server.lua.LuaTable;
 import io.miniredis.server.lua.LuaThread;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -185,7 +186,8 @@ final class RedisLibrary {
     if (spec.is(CommandFlag.DENYOOM) && runner.fillsHeap()) {
       return CommandError.OUT_OF_HEAP.line();
     }
-    return "";
+    return Objects.requireNonNullElse(
+        calls.clusterRefusal(row, runner.session(), runner.keepsToOneSlot()), "");
   }
 
   private int checkCommand(LuaThread t) {

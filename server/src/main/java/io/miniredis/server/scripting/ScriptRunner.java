@@ -35,6 +35,7 @@ final class ScriptRunner {
   private boolean readOnly;
   private boolean lacksMemory;
   private boolean wrote;
+  private boolean oneSlot;
   // of replies to the program; the client's own protocol is used for its messages
   private int protocol;
 
@@ -50,6 +51,9 @@ final class ScriptRunner {
    */
   static void check(ScriptProgram program, Call call, boolean onlyReads) {
     ScriptFlags flags = program.flags;
+    if (flags.has(ScriptFlag.NO_CLUSTER) && call.engine().cluster() != null) {
+      throw CommandError.of("ERR Can not run script on cluster, 'no-cluster' flag is set.");
+    }
     if (flags.declared() && flags.mayWrite() && onlyReads) {
       throw WRITES;
     }
@@ -75,6 +79,7 @@ final class ScriptRunner {
     this.call = call;
     call.nestedCommands().beginScript();
     wrote = false;
+    oneSlot = program.flags.declared() && !program.flags.has(ScriptFlag.ALLOW_CROSS_SLOT_KEYS);
     protocol = 2;
     readOnly = onlyReads || !program.flags.mayWrite();
     lacksMemory = !program.flags.has(ScriptFlag.ALLOW_OOM) && call.lacksMemory();
@@ -163,6 +168,10 @@ final class ScriptRunner {
       throw new IllegalStateException("no script is running");
     }
     return c;
+  }
+
+  boolean keepsToOneSlot() {
+    return oneSlot;
   }
 
   boolean isReadOnly() {

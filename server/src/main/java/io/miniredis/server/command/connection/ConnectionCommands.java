@@ -5,6 +5,7 @@ import static io.miniredis.server.engine.CommandDefinition.command;
 import static io.miniredis.server.engine.CommandDefinition.container;
 
 import io.miniredis.protocol.SharedReplies;
+import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.spec.CommandError;
@@ -139,6 +140,9 @@ public final class ConnectionCommands {
 
   /** Selects the database of this client. */
   static void select(Call call) {
+    if (call.intArg(1) != 0) {
+      ClusterMode.refuse(call, "ERR SELECT is not allowed in cluster mode");
+    }
     call.session().database(call.databaseArg(1));
     call.reply().simple(SharedReplies.OK);
   }

@@ -1,6 +1,7 @@
 package io.miniredis.server.command.connection;
 
 import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.command.shared.ModuleListReply;
 import io.miniredis.server.command.shared.ReplyMap;
 import io.miniredis.server.engine.Call;
@@ -91,8 +92,8 @@ final class Hello implements Command {
     map.put("version", RedisVersion.TEXT);
     map.put("proto", version);
     map.put("id", session.id());
-    map.put("mode", "standalone");
-    map.put("role", "master");
+    map.put("mode", ClusterMode.isOn(call) ? "cluster" : "standalone");
+    map.put("role", ClusterMode.isReplica(call) ? "replica" : "master");
     map.key("modules");
     ModuleListReply.write(call);
     map.end();

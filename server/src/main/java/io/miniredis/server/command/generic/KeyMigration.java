@@ -21,6 +21,7 @@ import org.slf4j.LoggerFactory;
  * without locks on a thread that may block.
  *
  * @param replace whether existing keys of the other server are replaced
+ * @param asking whether the other server may still be importing their slot
  * @param keys the keys to send, by argument index
  * @param before the outcome of the previous transfer of the same command
  */
@@ -30,11 +31,13 @@ record KeyMigration(
     long database,
     long timeoutMillis,
     boolean replace,
+    boolean asking,
     List<DumpedKey> keys,
     @Nullable Outcome before) {
   private static final Logger LOG = LoggerFactory.getLogger(KeyMigration.class);
   private static final String CONNECTING = "connecting to the client";
   private static final byte[] RESTORE = RespConnection.ascii("RESTORE");
+  private static final byte[] RESTORE_ASKING = RespConnection.ascii("RESTORE-ASKING");
   private static final byte[] REPLACE = RespConnection.ascii("REPLACE");
   private static final byte[] DEL = RespConnection.ascii("DEL");
   private static final byte[] SELECT = RespConnection.ascii("SELECT");
@@ -147,7 +150,7 @@ record KeyMigration(
     if (item.payload() == null) {
       return new byte[][] {DEL, item.key()};
     }
-    List<byte[]> words = new ArrayList<>(List.of(RESTORE, item.key()));
+    List<byte[]> words = new ArrayList<>(List.of(asking ? RESTORE_ASKING : RESTORE, item.key()));
     words.add(RespConnection.ascii(Long.toString(item.ttl())));
     words.add(item.payload());
     if (replace || before != null) {

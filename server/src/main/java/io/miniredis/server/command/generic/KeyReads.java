@@ -7,6 +7,7 @@ import io.miniredis.server.engine.keyspace.Databases;
 import io.miniredis.server.engine.spec.AclCategory;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.persistence.KeyDump;
 import io.miniredis.server.value.bytes.GlobPattern;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.concurrent.ThreadLocalRandom;

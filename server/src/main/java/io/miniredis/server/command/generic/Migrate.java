@@ -7,6 +7,7 @@ import static io.miniredis.server.engine.spec.KeySpec.readWrite;
 
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.command.generic.KeyMigration.DumpedKey;
+import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Call;
@@ -21,6 +22,7 @@ import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.outbound.RemoteServer;
 import io.miniredis.server.outbound.RespConnection;
 import io.miniredis.server.outbound.RespConnectionCache;
+import io.miniredis.server.persistence.KeyDump;
 import io.miniredis.server.value.table.PackedRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -37,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * compared with their current values. A key that has changed meanwhile is sent again, and a deleted
  * one is deleted there too, so no change is lost. A key that changes in every round stays here, and
  * the reply is an error. A key created meanwhile stays here.
+ *
+ * <p>In a cluster the keys stay locked instead, as in Redis: ASK would lead clients to an outdated
+ * copy.
  *
  * <p>With the setting {@code tls-cluster} the connection uses TLS.
  *
@@ -94,7 +99,8 @@ final class Migrate implements Command {
       return;
     }
     KeyMigration migration = migration(call, options, database, timeout, keys, null);
-    KeyMigration.Outcome outcome = call.offload(migration::run);
+    KeyMigration.Outcome outcome =
+        ClusterMode.isOn(call) ? migration.run() : call.offload(migration::run);
     List<DumpedKey> changed = options.copy ? List.of() : changed(call, outcome);
     if (!changed.isEmpty() && outcome.broken() == null && outcome.rounds() < MOST_ROUNDS) {
       KeyMigration again = migration(call, options, database, timeout, changed, outcome);
@@ -124,6 +130,7 @@ final class Migrate implements Command {
         database,
         timeout <= 0 ? USUAL_TIMEOUT : timeout,
         options.replace,
+        ClusterMode.isOn(call),
         keys,
         before);
   }

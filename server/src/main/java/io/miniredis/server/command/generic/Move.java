@@ -1,5 +1,6 @@
 package io.miniredis.server.command.generic;
 
+import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandError;
@@ -24,6 +25,7 @@ final class Move implements Command {
 
   @Override
   public void execute(Call call) {
+    ClusterMode.refuse(call, "ERR MOVE is not allowed in cluster mode");
     int here = call.database();
     int there = call.databaseArg(2);
     if (here == there) {

@@ -1,9 +1,11 @@
 package io.miniredis.server.command.generic;
 
+import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.KeySpec;
 import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.value.bytes.HashSlot;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -70,9 +72,11 @@ record SortQuery(
         by = SortPattern.of(call.arg(options.value()));
         sorted &= by.isPattern();
         if (by.isPattern()) {
+          requireSameSlot(call, options.value(), "BY");
           requireAllKeys(call, BY_DENIED);
         }
       } else if (options.option("GET")) {
+        requireSameSlot(call, options.value(), "GET");
         requireAllKeys(call, GET_DENIED);
         gets.add(SortPattern.of(call.arg(options.value())));
       } else {
@@ -108,5 +112,16 @@ record SortQuery(
   int end(int size) {
     int first = first(size);
     return count < 0 ? size : (int) (first + Math.min(count, size - first));
+  }
+
+  private static void requireSameSlot(Call call, int pattern, String option) {
+    if (ClusterMode.isOn(call)
+        && !call.argIs(pattern, "#")
+        && HashSlot.ofPattern(call.arg(pattern)) != HashSlot.of(call.arg(1))) {
+      throw CommandError.of(
+          "ERR "
+              + option
+              + " option of SORT denied in Cluster mode when keys formed by the pattern may be in different slots.");
+    }
   }
 }

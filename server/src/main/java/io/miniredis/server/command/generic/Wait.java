@@ -1,5 +1,7 @@
 package io.miniredis.server.command.generic;
 
+import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.command.shared.TimeoutArgument;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
@@ -10,7 +12,7 @@ import io.miniredis.server.engine.spec.CommandSpec;
 
 /**
  * Waits until a number of replicas have acknowledged this client's writes, and replies with how
- * many have. This server has no replicas: unless the number is 0, it waits for the timeout in
+ * many have. Outside a cluster there are none: unless the number is 0, it waits for the timeout in
  * milliseconds (0: for ever) and replies 0. In a transaction it replies at once.
  *
  * <p>Checked in this order: the number of replicas, the timeout.
@@ -30,6 +32,9 @@ final class Wait implements Command {
   public void execute(Call call) {
     long replicas = call.longArg(1);
     long timeout = TimeoutArgument.millisArg(call, 2);
+    if (ClusterMode.waitForReplicas(call, replicas, timeout, ReplyWriter::integer)) {
+      return;
+    }
     if (replicas <= 0) {
       call.reply().integer(0);
     } else {

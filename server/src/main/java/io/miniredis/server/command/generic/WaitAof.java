@@ -1,6 +1,7 @@
 package io.miniredis.server.command.generic;
 
 import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.command.shared.TimeoutArgument;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Waits until this client's writes are fsynced here and on a number of replicas, and replies with
- * both numbers. This server has no replicas: unless the number is 0, it waits for the timeout in
- * milliseconds (0: for ever). In a transaction it replies at once.
+ * both numbers. Outside a cluster there are none: unless the number is 0, it waits for the timeout
+ * in milliseconds (0: for ever). In a transaction it replies at once.
  *
  * <p>It waits for all earlier changes of the append-only file, also those of other clients. If the
  * file is switched off meanwhile, the reply is an error.
@@ -49,6 +50,9 @@ final class WaitAof implements Command {
     }
     long replicas = call.longArg(2, 0, Long.MAX_VALUE, CommandError.MUST_BE_POSITIVE);
     long timeout = TimeoutArgument.millisArg(call, 3);
+    if (ClusterMode.waitForReplicas(call, replicas, timeout, WaitAof::replyInCluster)) {
+      return;
+    }
     AppendOnlyFile file = here == 1 ? appendOnly(call) : null;
     long position = file == null ? 0 : file.position();
     TimeoutReply then = reply -> reply(reply, file, position);
@@ -77,5 +81,11 @@ final class WaitAof implements Command {
     reply.array(2);
     reply.integer(file != null && file.isDurable(position) ? 1 : 0);
     reply.integer(0);
+  }
+
+  private static void replyInCluster(ReplyWriter reply, int replicas) {
+    reply.array(2);
+    reply.integer(1);
+    reply.integer(replicas);
   }
 }

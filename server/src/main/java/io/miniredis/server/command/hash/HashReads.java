@@ -1,6 +1,7 @@
 package io.miniredis.server.command.hash;
 
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.value.bytes.Slice;
@@ -48,7 +49,8 @@ final class HashReads {
     if (hash.get(field, call.now(), into)) {
       return true;
     }
-    if (!call.engine().pausedCommands().isOn() && hash.removeIfExpired(field, call.now())) {
+    if (!call.engine().conditions().has(ServerConditions.FROZEN)
+        && hash.removeIfExpired(field, call.now())) {
       if (call.isFollowed()) { // replaying the read would not delete the field
         call.effect("HDEL").add(call.arg(1)).add(field).end();
       }

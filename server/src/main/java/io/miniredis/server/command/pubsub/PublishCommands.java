@@ -2,6 +2,7 @@ package io.miniredis.server.command.pubsub;
 
 import static io.miniredis.server.engine.spec.KeySpec.notKey;
 
+import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -39,16 +40,25 @@ final class PublishCommands {
 
   /** Publishes a message to a channel, and replies with the number of deliveries. */
   static void publish(Call call) {
+    forward(call, false);
     call.reply().integer(call.engine().pubsub().publish(call.arg(1), call.arg(2)));
   }
 
   /** Publishes a message to a shard channel, and replies with the number of its subscribers. */
   static void publishToShard(Call call) {
+    forward(call, true);
     call.reply().integer(call.engine().pubsub().publishToShard(call.arg(1), call.arg(2)));
   }
 
   /** Replies with the number of distinct patterns that have subscribers. */
   static void countPatterns(Call call) {
     call.reply().integer(call.engine().pubsub().count(ChannelKind.PATTERN));
+  }
+
+  private static void forward(Call call, boolean sharded) {
+    ClusterNode node = ClusterNode.of(call.engine());
+    if (node != null) {
+      node.pubsub().forward(sharded, call.arg(1), call.arg(2));
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.miniredis.server.command.server;
 
 import io.miniredis.protocol.SharedReplies;
+import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.keyspace.Databases;
@@ -135,6 +136,7 @@ final class DebugKeys {
   }
 
   private static void populate(Call call) {
+    ClusterMode.refuse(call, "ERR DEBUG POPULATE is not allowed in cluster mode");
     Databases databases = call.databases();
     long count = call.longArg(2, 0, Long.MAX_VALUE, CommandError.MUST_BE_POSITIVE);
     String prefix = call.argc() > 3 ? call.arg(3).toString() : "key";

@@ -1,6 +1,7 @@
 package io.miniredis.server.command.server;
 
 import io.miniredis.protocol.SharedReplies;
+import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.persistence.Persistence;
@@ -45,6 +46,7 @@ final class DebugPersistence {
   }
 
   private static void loadAppendOnly(Call call) {
+    ClusterMode.refuse(call, "ERR DEBUG LOADAOF is not allowed in cluster mode");
     try {
       Persistence.of(call.engine()).reloadAppendOnly();
     } catch (IOException e) {
@@ -55,6 +57,7 @@ final class DebugPersistence {
   }
 
   private static void reload(Call call) {
+    ClusterMode.refuse(call, "ERR DEBUG RELOAD is not allowed in cluster mode");
     boolean merge = false;
     boolean flush = true;
     boolean save = true;

@@ -6,6 +6,7 @@ import static io.miniredis.server.engine.CommandDefinition.container;
 
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.protocol.SharedReplies;
+import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.spec.CommandError;
@@ -126,6 +127,7 @@ final class HotKeysCommands {
       } else if (options.option("SAMPLE")) {
         ratio = (int) call.longArg(options.value(), 1, Integer.MAX_VALUE, SAMPLE);
       } else if (options.option("SLOTS")) {
+        ClusterMode.refuse(call, "ERR SLOTS parameter is not supported by this server");
         throw SLOTS;
       } else {
         throw CommandError.SYNTAX;

@@ -1,5 +1,6 @@
 package io.miniredis.server.command.server;
 
+import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Collection;
@@ -21,7 +22,9 @@ enum InfoSection {
   COMMANDSTATS((text, call) -> InfoCommandStats.writeCommands(text, call.engine())),
   ERRORSTATS((text, call) -> InfoCommandStats.writeErrors(text, call.engine())),
   LATENCYSTATS((text, call) -> InfoCommandStats.writeLatencies(text, call.engine())),
-  CLUSTER((text, call) -> text.section("Cluster").put("cluster_enabled", 0)),
+  CLUSTER(
+      (text, call) ->
+          text.section("Cluster").put("cluster_enabled", ClusterMode.isOn(call) ? 1 : 0)),
   KEYSPACE(InfoKeyspace::write),
   KEYSIZES(InfoKeySizes::write),
   QUEUES((text, call) -> InfoQueues.write(text, call.engine()));

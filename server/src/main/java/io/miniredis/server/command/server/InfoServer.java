@@ -33,7 +33,7 @@ final class InfoServer {
         .put("redis_git_sha1", "00000000")
         .put("redis_git_dirty", 0)
         .put("redis_build_id", Integer.toHexString(MiniRedisVersion.own().hashCode()))
-        .put("redis_mode", "standalone")
+        .put("redis_mode", engine.cluster() == null ? "standalone" : "cluster")
         .put("mini_redis_version", MiniRedisVersion.own())
         .put("os", os())
         .put("arch_bits", 64)

@@ -3,6 +3,7 @@ package io.miniredis.server.command.server;
 import static io.miniredis.server.engine.CommandDefinition.command;
 
 import io.miniredis.protocol.SharedReplies;
+import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.spec.CommandError;
@@ -79,11 +80,14 @@ final class ReplicationCommands {
   }
 
   private static void failover(Call call) {
+    ClusterMode.refuse(
+        call, "ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.");
     throw call.argc() == 2 && call.argIs(1, "ABORT") ? NO_FAILOVER : NO_REPLICAS;
   }
 
   /** Replies OK to {@code NO ONE}, since the server is a master. */
   private static void replicaOf(Call call) {
+    ClusterMode.refuse(call, "ERR REPLICAOF not allowed in cluster mode.");
     if (!call.argIs(1, "NO") || !call.argIs(2, "ONE")) {
       throw UNSUPPORTED;
     }

@@ -1,10 +1,14 @@
 package io.miniredis.server.command.server;
 
+import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.AclCategory;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.persistence.Persistence;
+import java.util.List;
 
 /** Commands that reply with one fact of the server. */
 final class ServerFacts {
@@ -46,12 +50,39 @@ final class ServerFacts {
     call.reply().integer(Persistence.of(call.engine()).lastSaveSeconds());
   }
 
-  /** Replies with the role in replication: a master at offset 0, without replicas. */
+  /** Replies with the role in replication; outside a cluster, a master without replicas. */
   static void role(Call call) {
-    call.reply().array(3);
-    call.reply().bulk("master");
-    call.reply().integer(0);
-    call.reply().array(0);
+    ClusterNode node = ClusterNode.of(call.engine());
+    ReplyWriter reply = call.reply();
+    if (node != null && !node.isMaster()) {
+      replicaRole(reply, node);
+      return;
+    }
+    reply.array(3);
+    reply.bulk("master");
+    reply.integer(node == null ? 0 : node.offset());
+    if (node == null) {
+      reply.array(0);
+      return;
+    }
+    List<NodeAddress> replicas = node.connectedReplicas();
+    reply.array(replicas.size());
+    for (NodeAddress replica : replicas) {
+      reply.array(3);
+      reply.bulk(replica.host());
+      reply.bulkLong(replica.port());
+      reply.bulkLong(node.heartbeats().link(replica).offset());
+    }
+  }
+
+  private static void replicaRole(ReplyWriter reply, ClusterNode node) {
+    NodeAddress master = node.topology().own().leader();
+    reply.array(5);
+    reply.bulk("slave");
+    reply.bulk(master.host());
+    reply.integer(master.port());
+    reply.bulk(node.hasLeader() ? "connected" : "connect");
+    reply.integer(node.offset());
   }
 
   /**

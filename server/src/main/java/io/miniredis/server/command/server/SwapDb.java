@@ -1,6 +1,7 @@
 package io.miniredis.server.command.server;
 
 import io.miniredis.protocol.SharedReplies;
+import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.AclCategory;
@@ -26,6 +27,7 @@ final class SwapDb implements Command {
 
   @Override
   public void execute(Call call) {
+    ClusterMode.refuse(call, "ERR SWAPDB is not allowed in cluster mode");
     call.longArg(1, Integer.MIN_VALUE, Integer.MAX_VALUE, INVALID_FIRST);
     call.longArg(2, Integer.MIN_VALUE, Integer.MAX_VALUE, INVALID_SECOND);
     int first = call.databaseArg(1);

@@ -1,17 +1,35 @@
 package io.miniredis.server.config.table;
 
 import static io.miniredis.server.config.table.Setting.Trait.EFFECTIVE;
+import static io.miniredis.server.config.table.Setting.Trait.HIDDEN;
 import static io.miniredis.server.config.table.Setting.Trait.IMMUTABLE;
 import static io.miniredis.server.config.table.Setting.Trait.SECRET;
 
 import io.miniredis.server.config.type.SettingValidators;
+import io.miniredis.server.config.type.StringListType;
+import java.util.List;
 
 /** Rows of {@link Settings}: Redis Cluster. */
 interface ClusterSettings {
   SettingTable CLUSTER = new SettingTable(SettingGroup.CLUSTER);
 
   /** Run as a cluster node. */
-  Setting<Boolean> CLUSTER_ENABLED = CLUSTER.bool("cluster-enabled", false).with(IMMUTABLE);
+  Setting<Boolean> CLUSTER_ENABLED =
+      CLUSTER.bool("cluster-enabled", false).with(IMMUTABLE, EFFECTIVE);
+
+  /** The founding nodes as host:port: commas within a shard, blanks between shards. */
+  Setting<List<String>> CLUSTER_NODES =
+      CLUSTER
+          .row("cluster-nodes", new StringListType("lists of addresses", words -> words), List.of())
+          .with(IMMUTABLE, HIDDEN, EFFECTIVE);
+
+  /** A node of the running cluster that this shard joins, without slots. */
+  Setting<String> CLUSTER_JOIN =
+      CLUSTER.text("cluster-join", "").with(IMMUTABLE, HIDDEN, EFFECTIVE);
+
+  /** Least growth of a shard's log between two snapshots. */
+  Setting<Long> CLUSTER_SNAPSHOT_LOG_SIZE =
+      CLUSTER.memory("cluster-snapshot-log-size", 64 << 20, 1).with(EFFECTIVE);
 
   /** File with the node's view of the cluster. */
   Setting<String> CLUSTER_CONFIG_FILE =
@@ -22,7 +40,8 @@ interface ClusterSettings {
       CLUSTER.integer("cluster-port", 0, 0, 65535).with(IMMUTABLE, EFFECTIVE);
 
   /** Milliseconds without contact after which a node counts as failing. */
-  Setting<Long> CLUSTER_NODE_TIMEOUT = CLUSTER.number("cluster-node-timeout", 15_000, 0);
+  Setting<Long> CLUSTER_NODE_TIMEOUT =
+      CLUSTER.number("cluster-node-timeout", 15_000, 0).with(EFFECTIVE);
 
   /** Node timeouts without its master after which a replica may not be promoted. */
   Setting<Integer> CLUSTER_REPLICA_VALIDITY_FACTOR =
@@ -41,24 +60,25 @@ interface ClusterSettings {
 
   /** Reject all keys while any slot is not served. */
   Setting<Boolean> CLUSTER_REQUIRE_FULL_COVERAGE =
-      CLUSTER.bool("cluster-require-full-coverage", true);
+      CLUSTER.bool("cluster-require-full-coverage", true).with(EFFECTIVE);
 
   /** Serve reads while the cluster is down. */
   Setting<Boolean> CLUSTER_ALLOW_READS_WHEN_DOWN =
-      CLUSTER.bool("cluster-allow-reads-when-down", false);
+      CLUSTER.bool("cluster-allow-reads-when-down", false).with(EFFECTIVE);
 
   /** Serve sharded publish/subscribe while the cluster is down. */
   Setting<Boolean> CLUSTER_ALLOW_PUBSUBSHARD_WHEN_DOWN =
-      CLUSTER.bool("cluster-allow-pubsubshard-when-down", true);
+      CLUSTER.bool("cluster-allow-pubsubshard-when-down", true).with(EFFECTIVE);
 
   /** Maximum bytes of the send buffer to another node; 0 is no limit. */
   Setting<Long> CLUSTER_LINK_SENDBUF_LIMIT = CLUSTER.memory("cluster-link-sendbuf-limit", 0, 0);
 
-  /** Address announced to other nodes. */
-  Setting<String> CLUSTER_ANNOUNCE_IP = CLUSTER.text("cluster-announce-ip", "");
+  /** Host of this node in cluster-nodes; read at the start. */
+  Setting<String> CLUSTER_ANNOUNCE_IP = CLUSTER.text("cluster-announce-ip", "").with(EFFECTIVE);
 
-  /** Port announced to other nodes; 0 is port. */
-  Setting<Integer> CLUSTER_ANNOUNCE_PORT = CLUSTER.integer("cluster-announce-port", 0, 0, 65535);
+  /** Port of this node in cluster-nodes, read at the start; 0 is port. */
+  Setting<Integer> CLUSTER_ANNOUNCE_PORT =
+      CLUSTER.integer("cluster-announce-port", 0, 0, 65535).with(EFFECTIVE);
 
   /** TLS port announced to other nodes; 0 is tls-port. */
   Setting<Integer> CLUSTER_ANNOUNCE_TLS_PORT =
@@ -90,18 +110,21 @@ interface ClusterSettings {
 
   /** Milliseconds for which writes may pause while a slot changes its node. */
   Setting<Long> CLUSTER_SLOT_MIGRATION_WRITE_PAUSE_TIMEOUT =
-      CLUSTER.number("cluster-slot-migration-write-pause-timeout", 10_000, 0);
+      CLUSTER.number("cluster-slot-migration-write-pause-timeout", 10_000, 0).with(EFFECTIVE);
 
   /** Count the use of each slot. */
-  Setting<Boolean> CLUSTER_SLOT_STATS_ENABLED = CLUSTER.bool("cluster-slot-stats-enabled", false);
+  Setting<Boolean> CLUSTER_SLOT_STATS_ENABLED =
+      CLUSTER.bool("cluster-slot-stats-enabled", false).with(EFFECTIVE);
 
   /** Secret that nodes prove to each other on the cluster bus; requirepass if empty. */
   Setting<String> CLUSTER_SECRET =
-      CLUSTER.text("cluster-secret", "").with(SECRET, IMMUTABLE, EFFECTIVE);
+      CLUSTER.text("cluster-secret", "").with(SECRET, IMMUTABLE, HIDDEN, EFFECTIVE);
 
   /** Milliseconds without a message from the leader before an election. */
   Setting<Integer> CLUSTER_ELECTION_TIMEOUT =
-      CLUSTER.integer("cluster-election-timeout", 1000, 100, 600_000).with(IMMUTABLE, EFFECTIVE);
+      CLUSTER
+          .integer("cluster-election-timeout", 1000, 100, 600_000)
+          .with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
   /** Answer reads under a short lease, without asking a majority each time. */
   Setting<Boolean> CLUSTER_LEASE_READS = CLUSTER.bool("cluster-lease-reads", false).with(EFFECTIVE);

@@ -2,6 +2,7 @@ package io.miniredis.server.engine.blocking;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.engine.client.QueuedCommand;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.client.SessionRegistry;
@@ -196,6 +197,23 @@ public final class BlockedClients {
     }
     answer(blockedClient, error ? UNBLOCKED : blockedClient.timeoutReply());
     return true;
+  }
+
+  /** Ends a client's wait with an error. All shards are locked. */
+  public void fail(BlockedClient blockedClient, String line) {
+    if (end(blockedClient)) {
+      answer(blockedClient, SharedReplies.encode("-" + line));
+    }
+  }
+
+  /**
+   * Waits until the thread that has served a client has logged the effects, which it does before it
+   * unlocks. Only then can the reply wait for their fsync or commit.
+   */
+  public void awaitLogged(Session session) {
+    if (session.waiter instanceof BlockedClient served && shards.lockUnless(busy, served.shards)) {
+      shards.unlock(served.shards);
+    }
   }
 
   /** A session's connection has ended. */

@@ -104,6 +104,7 @@ public final class ClientInfoLine {
             + (isTouched(session) ? "d" : "")
             + (session.closing() ? "c" : "")
             + (session.clientConnection().isUnixSocket() ? "U" : "")
+            + (session.readOnly ? "r" : "")
             + (session.noEvict() ? "e" : "")
             + (session.noTouch() ? "T" : "");
     return flags.isEmpty() ? "N" : flags;

@@ -65,6 +65,9 @@ public final class Session implements Subscriber {
   volatile long behindSince; // when its unread replies passed the soft limit, or 0
   public volatile @Nullable Mailbox mailbox; // of its event loop, from its first command on
   public volatile @Nullable TrackingState tracking; // its CLIENT TRACKING state, if on
+  public @Nullable CommitBarrier barrier; // of its unsent replies, in a cluster
+  public boolean readOnly; // READONLY
+  public byte asking; // commands that ASKING still applies to, itself included
   public long commands;
   public long readEvents;
   public long batches; // of commands that were decoded together
@@ -274,6 +277,8 @@ public final class Session implements Subscriber {
     }
     noEvict = false;
     noTouch = false;
+    readOnly = false;
+    asking = 0;
     fieldsets = null;
     user = users.defaultUser();
     authenticated = !users.needPassword();

@@ -2,9 +2,10 @@ package io.miniredis.server.engine.host;
 
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
-import io.miniredis.server.engine.ServerCron;
 import io.miniredis.server.engine.clock.AdjustableClock;
+import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 
 /**
  * Moves a server's clock forward from one event to the next, so that each happens at its own time
@@ -20,17 +21,17 @@ public final class ClockAdvancer {
   private static final long NEVER = Long.MAX_VALUE;
   private static final long MILLIS_A_SECOND = 1000;
 
-  private final Engine engine;
+  private final Supplier<List<Engine>> engines;
   private final AdjustableClock clock;
   private final Runnable settle;
   private final ReentrantLock one = new ReentrantLock(); // one thread at a time moves the clock
 
   /**
-   * @param clock the engine's
+   * @param engines the servers that share the clock
    * @param settle returns when the event loops have finished all work, and its consequences
    */
-  public ClockAdvancer(Engine engine, AdjustableClock clock, Runnable settle) {
-    this.engine = engine;
+  public ClockAdvancer(Supplier<List<Engine>> engines, AdjustableClock clock, Runnable settle) {
+    this.engines = engines;
     this.clock = clock;
     this.settle = settle;
   }
@@ -47,7 +48,7 @@ public final class ClockAdvancer {
       if (!stopped) {
         clock.run();
       }
-      engine.timerQueue().rearm();
+      rearmTimers();
       one.unlock();
     }
   }
@@ -60,7 +61,7 @@ public final class ClockAdvancer {
         clock.stop();
       } else {
         clock.run();
-        engine.timerQueue().rearm();
+        rearmTimers();
       }
     } finally {
       one.unlock();
@@ -72,27 +73,40 @@ public final class ClockAdvancer {
     one.lock();
     try {
       clock.restore();
-      engine.timerQueue().rearm();
+      rearmTimers();
     } finally {
       one.unlock();
     }
   }
 
+  private void rearmTimers() {
+    engines.get().forEach(engine -> engine.timerQueue().rearm());
+  }
+
   private void runUntil(long end) {
-    ServerCron serverCron = engine.serverCron();
     for (long next = next(end); next <= end - clock.nanos(); next = next(end)) {
       clock.move(next);
-      if (serverCron.runAllDue()) {
-        settle.run();
+      for (Engine engine : engines.get()) {
+        if (engine.serverCron().runAllDue()) {
+          settle.run();
+        }
       }
     }
     clock.move(end - clock.nanos());
-    serverCron.tick();
+    engines.get().forEach(engine -> engine.serverCron().tick());
     settle.run();
   }
 
   /** Nanoseconds until the next event, 0 if one is due. */
   private long next(long end) {
+    long next = NEVER;
+    for (Engine engine : engines.get()) {
+      next = Math.min(next, next(engine, end));
+    }
+    return next;
+  }
+
+  private long next(Engine engine, long end) {
     if (engine.busy().isOn()) {
       return NEVER;
     }

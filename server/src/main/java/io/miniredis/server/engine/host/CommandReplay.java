@@ -1,14 +1,19 @@
 package io.miniredis.server.engine.host;
 
+import io.miniredis.protocol.CommandDecoder;
+import io.miniredis.protocol.ProtocolException;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.CommandDispatcher;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.changelog.ChangeLog;
+import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.client.NoConnection;
 import io.miniredis.server.engine.client.Session;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +85,49 @@ public final class CommandReplay {
       dispatcher.memory().endReservation();
     }
     return error();
+  }
+
+  /**
+   * Runs whole units of a change log, up to the first error. All shards must be locked.
+   *
+   * @param propagates whether the effects are logged again
+   * @return the error, or null
+   */
+  public @Nullable String runAll(ByteBuffer units, boolean propagates) {
+    dispatcher.readClock();
+    dispatcher.access().configure();
+    try {
+      int from = units.arrayOffset() + units.position();
+      return runAll(units.array(), from, from + units.remaining());
+    } catch (ProtocolException e) {
+      return "ERR " + e.getMessage();
+    } finally {
+      if (propagates) {
+        engine.changeLog().commit();
+      }
+      engine.changeLog().unit().clear();
+      call.forget();
+    }
+  }
+
+  private @Nullable String runAll(byte[] bytes, int from, int to) throws ProtocolException {
+    CommandDecoder decoder = new CommandDecoder();
+    decoder.limits(Integer.MAX_VALUE, Effects.MOST, true);
+    String error = null;
+    for (int at = from; at < to && error == null; at = decoder.end()) {
+      if (!decoder.decode(bytes, at, to)) {
+        return "ERR incomplete command";
+      }
+      int[] offsets = new int[decoder.argc()];
+      int[] lengths = new int[decoder.argc()];
+      Arrays.setAll(offsets, decoder::offset);
+      Arrays.setAll(lengths, decoder::length);
+      call.show(bytes, offsets, lengths, 0, offsets.length);
+      if (!call.argIs(0, "MULTI") && !call.argIs(0, "EXEC")) {
+        error = run(bytes, offsets, lengths, offsets.length);
+      }
+    }
+    return error;
   }
 
   private @Nullable String error() {

@@ -5,6 +5,7 @@ import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.client.SessionTermination;
+import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.metrics.LatencyMonitor;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,7 +101,7 @@ public final class EngineReset {
 
   /** Logs the reset as FLUSHALL and FUNCTION FLUSH, which have the same effect. */
   private void log() {
-    if (engine.changeLog().isOn()) {
+    if (engine.changeLog().isOn() && !engine.conditions().has(ServerConditions.REPLICA)) {
       Effects unit = engine.changeLog().unit();
       unit.begin(0, engine.config().nameOf("FLUSHALL")).end();
       unit.begin(0, engine.config().nameOf("FUNCTION")).add("FLUSH").end();

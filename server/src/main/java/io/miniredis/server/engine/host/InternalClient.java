@@ -4,6 +4,7 @@ import io.miniredis.protocol.CommandDecoder;
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.engine.CommandDispatcher;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.client.CommitBarrier;
 import io.miniredis.server.engine.client.NoConnection;
 import io.miniredis.server.engine.client.OffloadedTask;
 import io.miniredis.server.engine.client.Session;
@@ -89,6 +90,12 @@ public final class InternalClient implements AutoCloseable {
     if (work != null) {
       work.await();
     }
+  }
+
+  /** Waits until a cluster has committed its commands; false if their outcome is unknown. */
+  public boolean awaitCommit() {
+    CommitBarrier barrier = session.barrier;
+    return barrier == null || barrier.commit().join();
   }
 
   private static byte[] error(String line) {

@@ -43,6 +43,15 @@ public final class ServerConditions {
   /** Commands are measured by their keys (HOTKEYS); this holds no command back. */
   public static final int HOT_KEYS = 1 << 11;
 
+  /** The server is a node of a cluster. */
+  public static final int CLUSTER = 1 << 16;
+
+  /** The node does not lead its group: only the group's log changes its data. */
+  public static final int REPLICA = 1 << 17;
+
+  /** The conditions under which nothing expires or is evicted. */
+  public static final int FROZEN = PAUSED | REPLICA;
+
   /** The conditions that can hold a command back, or need a special treatment of it. */
   public static final int HOLDING = ~(NOTIFIED | LOGGED | SNAPSHOT | SUBSCRIBED | HOT_KEYS);
 

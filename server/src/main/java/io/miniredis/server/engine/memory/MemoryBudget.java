@@ -108,7 +108,7 @@ public final class MemoryBudget {
    * The bytes at which keys are evicted or commands refused: {@code maxmemory}, or {@link
    * #heapLimit} if that is less or {@code maxmemory} is not set.
    */
-  long limit() {
+  public long limit() {
     return limit;
   }
 

@@ -43,6 +43,9 @@ class SettingsTest {
           "cluster-slot-migration-handoff-max-lag-bytes",
           "cluster-slot-migration-write-pause-timeout",
           "cluster-slot-stats-enabled",
+          "cluster-snapshot-log-size",
+          "cluster-lease-reads",
+          "cluster-force-recovery",
           "active-defrag-cycle-us",
           "availability-zone",
           "bitmap-default-roaring",
@@ -192,6 +195,10 @@ class SettingsTest {
             "metrics-port",
             "backupdirname",
             "preload-file",
+            "cluster-nodes",
+            "cluster-join",
+            "cluster-secret",
+            "cluster-election-timeout",
             "rdb-key-save-delay",
             "transport",
             "use-exit-on-panic",
@@ -204,6 +211,7 @@ class SettingsTest {
         .filteredOn(Setting::secret)
         .extracting(Setting::name)
         .containsExactlyInAnyOrder(
+            "cluster-secret",
             "masterauth",
             "masteruser",
             "requirepass",

@@ -1,4 +1,4 @@
-package io.miniredis.server.command.generic;
+package io.miniredis.server.persistence;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.persistence.rdb.DumpPayload;
@@ -8,13 +8,13 @@ import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Slice;
 
 /** The serialized value that DUMP replies with and MIGRATE sends. */
-final class KeyDump {
+public final class KeyDump {
   private static final Slice NO_TEXT = new Slice();
 
   private KeyDump() {}
 
   /** The value of a key, which must exist. */
-  static byte[] of(Call call, int arg) {
+  public static byte[] of(Call call, int arg) {
     Value value = call.peek(arg);
     Slice text = value == null ? call.peekString(arg) : null;
     RdbOutput out = new RdbOutput(true);

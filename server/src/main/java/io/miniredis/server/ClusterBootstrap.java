@@ -1,0 +1,91 @@
+package io.miniredis.server;
+
+import static java.util.Objects.requireNonNull;
+
+import io.miniredis.server.cluster.ClusterLayout;
+import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.local.LocalNetwork;
+import io.miniredis.server.cluster.spi.ClusterProvider;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.ConfigException;
+import io.miniredis.server.engine.Engine;
+import io.miniredis.server.net.NetworkServer;
+import io.miniredis.server.persistence.Persistence;
+import java.io.IOException;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Makes a server with {@code cluster-enabled yes} a node. */
+final class ClusterBootstrap {
+  private ClusterBootstrap() {}
+
+  /**
+   * Starts the node and listens: in this order if the port is known, so that no client comes early.
+   */
+  static void open(
+      Engine engine,
+      NetworkServer network,
+      MiniRedis.Builder builder,
+      @Nullable EmbeddedCluster cluster)
+      throws IOException {
+    if (!builder.seeds.isEmpty()) {
+      throw new ConfigException("load(...) is not for the nodes of a cluster");
+    }
+    Persistence.of(engine).useGroupLog(builder.keepsData());
+    if (builder.freePort || builder.freeTlsPort) {
+      network.listen(builder.freePort, builder.freeTlsPort);
+      if (cluster == null) { // an embedded cluster first collects all ports
+        join(engine, network.port(), network.tlsPort(), builder.keepsData());
+      }
+      return;
+    }
+    int port = engine.config().integer(Settings.PORT);
+    if (cluster == null) {
+      join(engine, port, engine.config().integer(Settings.TLS_PORT), builder.keepsData());
+    } else {
+      cluster.join(engine, port);
+    }
+    network.listen(false, false);
+  }
+
+  static boolean hasLeader(Engine engine) {
+    return requireNonNull(ClusterNode.of(engine)).hasLeader();
+  }
+
+  /**
+   * Starts the node that the settings describe.
+   *
+   * @param port the plain port, or 0; likewise {@code tlsPort}
+   */
+  private static void join(Engine engine, int port, int tlsPort, boolean keepsData)
+      throws IOException {
+    Config config = engine.config();
+    List<Integer> ports = Stream.of(port, tlsPort).filter(p -> p != 0).toList();
+    ClusterLayout layout =
+        ClusterLayout.of(
+            config,
+            ConnectionUri.host(config),
+            config.isOn(Settings.TLS_CLUSTER) ? ports.reversed() : ports,
+            keepsData ? Persistence.of(engine).file() : null);
+    ClusterNode.start(engine, layout, provider(layout, keepsData));
+  }
+
+  private static ClusterProvider provider(ClusterLayout layout, boolean keepsData) {
+    if (keepsData) {
+      return ServiceLoader.load(ClusterProvider.class, ClusterProvider.class.getClassLoader())
+          .findFirst()
+          .orElseThrow(
+              () ->
+                  new ConfigException(
+                      "cluster-enabled needs io.miniredis:mini-redis-cluster on the class path; MiniRedis.cluster(n) does not"));
+    }
+    if (!layout.seeds().stream().allMatch(layout.self()::equals)) {
+      throw new ConfigException(
+          "a node with cluster-nodes or cluster-join needs a dir for its log");
+    }
+    return new LocalNetwork();
+  }
+}

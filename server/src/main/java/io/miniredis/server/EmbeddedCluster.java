@@ -1,0 +1,404 @@
+package io.miniredis.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.miniredis.server.cluster.ClusterLayout;
+import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.SlotSet;
+import io.miniredis.server.cluster.local.LocalNetwork;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.config.type.ConfigException;
+import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.clock.AdjustableClock;
+import io.miniredis.server.engine.host.ClockAdvancer;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.value.bytes.HashSlot;
+import io.miniredis.server.value.bytes.Slice;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A Redis Cluster within this JVM, for tests. Its nodes are ordinary servers that redirect,
+ * replicate and move slots as those of a real cluster do; only their logs are in memory. No
+ * acknowledged write is lost, whatever happens to the nodes.
+ *
+ * <pre>{@code
+ * try (EmbeddedCluster cluster = MiniRedis.cluster(3).replicas(1).start()) {
+ *   RedisClusterClient client = RedisClusterClient.create(cluster.uri());
+ *   cluster.stop(cluster.masterOf("cart:7"));
+ * }
+ * }</pre>
+ *
+ * <p>A method that changes the cluster returns when all nodes know the change. One thread at a time
+ * may call these, while any number of clients work. They throw {@link IllegalArgumentException} for
+ * a server that is no node of this cluster.
+ */
+public final class EmbeddedCluster implements AutoCloseable {
+  private final Consumer<MiniRedis.Builder> settings;
+  private final LocalNetwork network = new LocalNetwork();
+  private final List<MiniRedis> nodes = new CopyOnWriteArrayList<>();
+  private final List<NodeAddress> addresses = new ArrayList<>();
+  private final List<List<NodeAddress>> groups = new ArrayList<>();
+  final AdjustableClock time;
+  final ClockAdvancer clockAdvancer;
+
+  private EmbeddedCluster(Builder builder) {
+    settings = builder.settings;
+    time = new AdjustableClock(nodeBuilder().clock);
+    clockAdvancer =
+        new ClockAdvancer(
+            () -> running().map(MiniRedis::engine).toList(),
+            time,
+            () -> running().forEach(MiniRedis::awaitQuiescence));
+    try {
+      IntStream.range(0, builder.masters).forEach(i -> groups.add(new ArrayList<>()));
+      for (int i = 0; i < builder.masters * (1 + builder.replicas); i++) {
+        MiniRedis node = nodeBuilder().port(0).buildNode(this);
+        nodes.add(node);
+        addresses.add(new NodeAddress(node.host(), node.port(), 0));
+        groups.get(i % builder.masters).add(addresses.getLast());
+      }
+      nodes.forEach(node -> join(node.engine(), node.port()));
+      converge();
+    } catch (RuntimeException | Error e) {
+      close();
+      throw e;
+    }
+  }
+
+  private MiniRedis.Builder nodeBuilder() {
+    MiniRedis.Builder builder =
+        MiniRedis.builder().config("io-threads", "1").config("cluster-snapshot-log-size", "4mb");
+    settings.accept(builder);
+    if (builder.freeTlsPort) {
+      throw new ConfigException("an embedded cluster has no TLS");
+    }
+    return builder.config("cluster-enabled", "yes");
+  }
+
+  /** Makes the server with this port a node. */
+  void join(Engine engine, int port) {
+    try {
+      ClusterNode.start(
+          engine, ClusterLayout.founding(addresses.get(indexOf(port)), groups, null), network);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** The hash slot of a key, 0 to 16383. */
+  public static int slotOf(String key) {
+    return HashSlot.of(Slice.of(key.getBytes(UTF_8)));
+  }
+
+  /** All nodes, stopped ones included: first the initial masters, in the order of their slots. */
+  public List<MiniRedis> nodes() {
+    return List.copyOf(nodes);
+  }
+
+  /** One of the {@link #nodes}, counted from 0. */
+  public MiniRedis node(int index) {
+    return nodes.get(index);
+  }
+
+  /** {@code host:port} of all nodes. */
+  public List<String> addresses() {
+    return addresses.stream().map(NodeAddress::endpoint).toList();
+  }
+
+  /** The URI of a running node, from which a client discovers the others. */
+  public String uri() {
+    return running()
+        .findFirst()
+        .orElseThrow(() -> new IllegalStateException("no node is running"))
+        .uri();
+  }
+
+  /** The masters that are running and not cut off. */
+  public List<MiniRedis> masters() {
+    return running().filter(node -> part(node).hasLeader() && part(node).isMaster()).toList();
+  }
+
+  /**
+   * The master that serves a key.
+   *
+   * @throws IllegalStateException if there is none
+   */
+  public MiniRedis masterOf(String key) {
+    int slot = slotOf(key);
+    return masters().stream()
+        .filter(master -> slotsOf(master).contains(slot))
+        .findFirst()
+        .orElseThrow(() -> new IllegalStateException("no master serves the slot " + slot));
+  }
+
+  /** The running replicas in the shard of a node. */
+  public List<MiniRedis> replicasOf(MiniRedis node) {
+    List<NodeAddress> group = groups.get(indexOf(node) % groups.size());
+    return running()
+        .filter(other -> group.contains(part(other).self()) && !part(other).isMaster())
+        .toList();
+  }
+
+  /**
+   * Runs a command on the master of its keys, or on the first master if it has none: see {@link
+   * MiniRedis#execute(String...)}.
+   */
+  public Reply execute(String... words) {
+    MiniRedis first =
+        masters().stream()
+            .findFirst()
+            .orElseThrow(() -> new IllegalStateException("no master is running"));
+    try {
+      return first.execute(words);
+    } catch (CommandException e) {
+      String error = String.valueOf(e.getMessage());
+      if (!error.startsWith("MOVED ")) {
+        throw e;
+      }
+      return node(indexOf(Integer.parseInt(error.substring(error.lastIndexOf(':') + 1))))
+          .execute(words);
+    }
+  }
+
+  /** The clock that all nodes share. */
+  public ServerClock clock() {
+    return node(0).clock();
+  }
+
+  /**
+   * Promotes a replica as CLUSTER FAILOVER does: clients are redirected, and get no error.
+   *
+   * @param node the replica, or a master whose first replica is meant
+   * @return the new master
+   * @throws IllegalStateException if there is no such replica, or it cannot reach its master
+   */
+  public MiniRedis failover(MiniRedis node) {
+    MiniRedis current = node(indexOf(node));
+    MiniRedis successor =
+        replicasOf(current).stream()
+            .filter(
+                replica ->
+                    part(replica).hasLeader() && (replica == current || part(current).isMaster()))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new IllegalStateException(
+                        "a failover needs a replica that is connected to its master"));
+    change(() -> part(successor).membership().failover());
+    return successor;
+  }
+
+  /**
+   * Moves slots with their keys to a master, as CLUSTER MIGRATION does. Clients may go on writing.
+   *
+   * @param first the first slot, from 0
+   * @param last the last slot, included; at most 16383
+   * @throws IllegalStateException if the target is no master, or a slot has none
+   */
+  public void moveSlots(int first, int last, MiniRedis target) {
+    move(SlotSet.range(first, last), node(indexOf(target)));
+  }
+
+  private void move(SlotSet slots, MiniRedis target) {
+    List<MiniRedis> masters = masters();
+    if (!masters.contains(target)) {
+      throw new IllegalStateException("slots can only move to a running master");
+    }
+    SlotSet orphaned = masters.stream().map(EmbeddedCluster::slotsOf).reduce(slots, SlotSet::minus);
+    if (!orphaned.isEmpty()) {
+      throw new IllegalStateException("no master serves the slots " + orphaned);
+    }
+    for (MiniRedis source : masters) {
+      SlotSet share = slots.intersection(slotsOf(source));
+      if (source != target && !share.isEmpty()) {
+        change(
+            () -> {
+              part(target).importer().start(share).await();
+              if (!part(source).awaitTrimmed()) {
+                throw new IllegalStateException(
+                    "the keys of the slots " + share + " are still on their old node");
+              }
+            });
+      }
+    }
+  }
+
+  /**
+   * Stops a node as a crash does. A replica takes over from a master; without one the cluster is
+   * down until the node {@linkplain #start starts} again.
+   */
+  public void stop(MiniRedis node) {
+    int index = indexOf(node);
+    network.setConnected(List.of(addresses.get(index)), false);
+    node(index).close();
+    converge();
+  }
+
+  /**
+   * Starts a stopped node on its old port, with the data of its shard.
+   *
+   * @return the new server, which replaces the stopped one in {@link #nodes}
+   * @throws IllegalStateException if the node is running
+   */
+  public MiniRedis start(MiniRedis node) {
+    int index = indexOf(node);
+    if (node(index).isRunning()) {
+      throw new IllegalStateException("the node is running");
+    }
+    node(index).close(); // waits for a SHUTDOWN that is under way
+    network.setConnected(List.of(addresses.get(index)), true);
+    nodes.set(index, nodeBuilder().port(addresses.get(index).port()).buildNode(this));
+    converge();
+    return node(index);
+  }
+
+  /**
+   * Cuts nodes off from all other nodes until {@link #heal}. Clients still reach them, and get
+   * CLUSTERDOWN. Replicas take over from masters that are cut off.
+   */
+  public void partition(MiniRedis... minority) {
+    network.setConnected(
+        Stream.of(minority).map(node -> addresses.get(indexOf(node))).toList(), false);
+    converge();
+  }
+
+  /** Ends all partitions. */
+  public void heal() {
+    network.setConnected(addresses, true);
+    converge();
+  }
+
+  /**
+   * Restores the initial state for the next test: all nodes run, in their first roles and with
+   * their first slots, and each is reset as by {@link MiniRedis#reset()}.
+   */
+  public void reset() {
+    running().forEach(node -> node.engine().busy().forceKill());
+    heal();
+    nodes.stream().filter(node -> !node.isRunning()).forEach(this::start);
+    List<MiniRedis> founders = nodes().subList(0, groups.size());
+    founders.stream().filter(node -> !part(node).isMaster()).forEach(this::failover);
+    for (MiniRedis node : nodes) { // masters first: replicas must not get older writes afterwards
+      node.resetNode(MiniRedis.Connections.KEEP);
+      part(node).announceUsers();
+      part(node).sync();
+    }
+    founders.forEach(master -> change(() -> part(master).slots().closeAll()));
+    for (int i = 0; i < founders.size(); i++) {
+      restoreSlots(founders.get(i), SlotSet.share(i, founders.size()));
+    }
+  }
+
+  private void restoreSlots(MiniRedis master, SlotSet slots) {
+    SlotSet unassigned = slots.minus(part(master).topology().assigned());
+    if (!unassigned.isEmpty()) {
+      change(() -> part(master).slots().add(unassigned));
+    }
+    move(slots, master);
+  }
+
+  /** Stops all nodes. */
+  @Override
+  public void close() {
+    running().forEach(node -> node.engine().busy().forceKill());
+    network.setConnected(addresses, false);
+    nodes.forEach(MiniRedis::close);
+  }
+
+  private void change(Runnable work) {
+    try {
+      work.run();
+    } catch (CommandError e) {
+      throw new IllegalStateException(e.line(), e);
+    }
+    converge();
+  }
+
+  private void converge() {
+    running().forEach(node -> part(node).sync());
+    running().forEach(node -> part(node).heartbeats().refresh());
+  }
+
+  private Stream<MiniRedis> running() {
+    return nodes.stream().filter(MiniRedis::isRunning);
+  }
+
+  private int indexOf(MiniRedis node) {
+    ClusterNode part = ClusterNode.of(node.engine());
+    return indexOf(part == null ? node.port() : part.self().port());
+  }
+
+  private int indexOf(int port) {
+    return IntStream.range(0, addresses.size())
+        .filter(i -> addresses.get(i).port() == port)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "the server on port " + port + " is no node of this cluster"));
+  }
+
+  private static ClusterNode part(MiniRedis node) {
+    return requireNonNull(ClusterNode.of(node.engine()));
+  }
+
+  private static SlotSet slotsOf(MiniRedis node) {
+    return part(node).topology().own().slots();
+  }
+
+  /** Configures and starts a cluster. Each node has one event loop and a free port. */
+  public static final class Builder {
+    private static final int MAX_MASTERS = 100;
+    private static final int MAX_REPLICAS = 10;
+
+    private final int masters;
+    private int replicas;
+    private Consumer<MiniRedis.Builder> settings = node -> {};
+
+    Builder(int masters) {
+      this.masters = within("masters", masters, 1, MAX_MASTERS);
+    }
+
+    /** The number of replicas of each master, 0 (the default) to 10. */
+    public Builder replicas(int count) {
+      replicas = within("replicas", count, 0, MAX_REPLICAS);
+      return this;
+    }
+
+    /** Sets a setting of all nodes, by its name in redis.conf. */
+    public Builder config(String name, String... values) {
+      return eachNode(node -> node.config(name, values));
+    }
+
+    /** Configures all nodes: password, clock, settings. The cluster chooses their ports. */
+    public Builder eachNode(Consumer<MiniRedis.Builder> more) {
+      settings = settings.andThen(more);
+      return this;
+    }
+
+    /**
+     * Starts the nodes, and returns when all slots are served.
+     *
+     * @throws io.miniredis.server.config.type.ConfigException if a setting is invalid
+     */
+    public EmbeddedCluster start() {
+      return new EmbeddedCluster(this);
+    }
+
+    private static int within(String name, int value, int min, int max) {
+      if (value < min || value > max) {
+        throw new IllegalArgumentException(
+            name + " must be from " + min + " to " + max + ", was " + value);
+      }
+      return value;
+    }
+  }
+}

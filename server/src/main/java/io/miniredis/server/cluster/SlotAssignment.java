@@ -1,0 +1,178 @@
+package io.miniredis.server.cluster;
+
+import io.miniredis.server.engine.spec.CommandError;
+import java.util.function.Consumer;
+
+/**
+ * Changes the slots of this group by hand: CLUSTER ADDSLOTS, DELSLOTS, SETSLOT. The methods wait
+ * for the commit, so they are not for an event loop, and report failures as {@link CommandError}.
+ */
+public final class SlotAssignment {
+  private final ClusterNode node;
+
+  SlotAssignment(ClusterNode node) {
+    this.node = node;
+    node.rpc.handleBlocking(ClusterRpc.Request.ADOPT_SLOT, (in, out) -> adopt(in.slot()));
+  }
+
+  public void add(SlotSet slots) {
+    change(
+        state -> {
+          refuse(slots.intersection(node.topology().assigned()), "ERR Slot %s is already busy");
+          requireTrimmed(state, slots);
+          state.addSlots(slots, node.topology().epoch() + 1);
+        });
+  }
+
+  /** Gives up slots. Their keys stay. */
+  public void remove(SlotSet slots) {
+    change(
+        state -> {
+          refuse(slots.minus(node.topology().assigned()), "ERR Slot %s is already unassigned");
+          refuse(slots.minus(state.group.slots()), "ERR I'm not the owner of hash slot %s");
+          state.removeSlots(slots);
+        });
+  }
+
+  public void removeAll() {
+    change(
+        state -> {
+          if (!node.engine.keyCounts().isEmpty()) {
+            throw CommandError.of("ERR DB must be empty to perform CLUSTER FLUSHSLOTS.");
+          }
+          state.removeSlots(SlotSet.ALL);
+        });
+  }
+
+  /** Deletes the keys of slots that this group does not serve. */
+  public void trim(SlotSet slots) {
+    change(
+        state -> {
+          refuse(slots.intersection(state.group.slots()), "ERR the slot %s is served by this node");
+          if (state.isAnyOpen(slots)) {
+            throw CommandError.of("ERR a slot is being imported");
+          }
+          state.garbage = state.garbage.plus(slots);
+        });
+  }
+
+  /** Makes the epoch of this group the highest; false if it is that already. */
+  public boolean bumpEpoch() {
+    Topology topology = node.topology();
+    if (topology.epoch() > 0 && topology.own().epoch() == topology.epoch()) {
+      return false;
+    }
+    change(state -> state.addSlots(SlotSet.EMPTY, node.topology().epoch() + 1));
+    return true;
+  }
+
+  public void setMigrating(int slot, String target) {
+    change(
+        state -> {
+          refuse(
+              SlotSet.range(slot, slot).minus(state.group.slots()),
+              "ERR I'm not the owner of hash slot %s");
+          state.migrating.put(slot, otherMaster(target).id());
+        });
+  }
+
+  public void setImporting(int slot, String source) {
+    SlotSet one = SlotSet.range(slot, slot);
+    change(
+        state -> {
+          refuse(
+              one.intersection(state.group.slots()), "ERR I'm already the owner of hash slot %s");
+          requireTrimmed(state, one);
+          state.importing.put(slot, otherMaster(source).id());
+        });
+  }
+
+  public void setStable(int slot) {
+    change(
+        state -> {
+          state.migrating.remove(slot);
+          state.importing.remove(slot);
+        });
+  }
+
+  /** Makes all slots stable. */
+  public void closeAll() {
+    if (node.data.state.isAnyOpen(SlotSet.ALL)) {
+      change(
+          state -> {
+            state.migrating.clear();
+            state.importing.clear();
+          });
+    }
+  }
+
+  /** Gives a slot to a master. The previous owner must agree, and have no key of it. */
+  public void setOwner(int slot, String id) {
+    GroupInfo target = master(id, "ERR Unknown node ");
+    if (target.leader().equals(node.self())) {
+      adopt(slot);
+    } else if (!target.slots().contains(slot)) {
+      node.rpc.call(target.leader(), ClusterRpc.Request.ADOPT_SLOT, out -> out.number(slot));
+      node.heartbeats().exchange(target.leader());
+    }
+  }
+
+  private void adopt(int slot) {
+    Topology topology = node.topology();
+    SlotSet one = SlotSet.range(slot, slot);
+    if (!topology.assigned().contains(slot)) {
+      add(one);
+    } else if (!topology.own().slots().contains(slot)) {
+      node.importer().start(one, false).await();
+    } else if (node.data.state.isAnyOpen(one)) {
+      setStable(slot);
+    }
+  }
+
+  void requireEmpty(int slot) {
+    if (!node.keys().inSlot(slot, 1).isEmpty()) {
+      throw CommandError.of(
+          "ERR Can't assign hashslot "
+              + slot
+              + " to a different node while I still hold keys for this hash slot.");
+    }
+  }
+
+  private GroupInfo otherMaster(String id) {
+    if (id.equals(node.self().id())) {
+      throw CommandError.of("ERR Target node is myself");
+    }
+    return master(id, "ERR I don't know about node ");
+  }
+
+  private GroupInfo master(String id, String unknown) {
+    GroupInfo group = node.topology().groupOfNode(id);
+    if (group == null) {
+      throw CommandError.of(unknown + id);
+    }
+    if (!group.leader().id().equals(id)) {
+      throw CommandError.of("ERR Target node is not a master");
+    }
+    return group;
+  }
+
+  private static void requireTrimmed(GroupState state, SlotSet slots) {
+    refuse(
+        slots.intersection(state.garbage), "TRYAGAIN Old keys of slot %s are still being deleted");
+  }
+
+  private static void refuse(SlotSet offending, String error) {
+    if (!offending.isEmpty()) {
+      throw CommandError.of(error.replace("%s", Integer.toString(offending.first())));
+    }
+  }
+
+  private void change(Consumer<GroupState> edit) {
+    node.awaitElection();
+    node.member.commit(
+        () -> {
+          node.requireNoMigration();
+          node.member.update(edit);
+        });
+  }
+}

@@ -1,0 +1,236 @@
+package io.miniredis.server.cluster;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.replication.Tenure;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.scripting.Scripting;
+import io.miniredis.server.value.Value;
+import io.miniredis.server.value.bytes.HashSlot;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The source's side of a move of slots; {@link SlotImporter} describes the protocol. It copies all
+ * keys of the slots, and again those that were written meanwhile, until few are left.
+ */
+final class SlotExporter {
+  private static final Logger LOG = LoggerFactory.getLogger(SlotExporter.class);
+  private static final int BATCH_BYTES = 512 * 1024;
+  private static final int FEW_KEYS = 256;
+  private static final int SPARE_BATCHES = 64;
+  private static final long IDLE_NANOS = 60_000_000_000L;
+  private static final CommandError GONE =
+      CommandError.of("ERR the source has given up the migration");
+
+  private final ClusterNode node;
+  private volatile @Nullable Export current; // replaced under the locks of all shards
+
+  SlotExporter(ClusterNode node) {
+    this.node = node;
+    node.rpc.handleBlocking(
+        ClusterRpc.Request.EXPORT_BEGIN, (in, out) -> node.member.commit(() -> begin(in)));
+    node.rpc.handleBlocking(ClusterRpc.Request.EXPORT_NEXT, this::next);
+    node.rpc.handleBlocking(ClusterRpc.Request.EXPORT_END, (in, out) -> settle());
+  }
+
+  boolean isActive() {
+    return current != null || node.data.state.handoff != null;
+  }
+
+  void written(byte[] key, int offset, int length) {
+    Export export = current;
+    if (export != null && export.task.slots.contains(HashSlot.of(key, offset, length))) {
+      export.written.add(new String(key, offset, length, ISO_8859_1));
+    }
+  }
+
+  private void begin(WireReader in) {
+    node.requireNoMigration();
+    GroupState.Handoff handoff = new GroupState.Handoff(in.text(), in.text(), in.slots());
+    MigrationTask task =
+        new MigrationTask(node, in.text(), handoff.slots(), node.self(), in.address());
+    boolean withKeys = in.flag();
+    if (!task.slots.minus(node.topology().own().slots()).isEmpty()) {
+      throw CommandError.of("ERR the source is not the owner of the slots");
+    }
+    if (withKeys && node.data.state.isAnyOpen(task.slots)) {
+      throw SlotImporter.NOT_STABLE;
+    }
+    String promised = node.data.state.migrating.get(task.slots.first());
+    if (promised != null && !promised.equals(handoff.target())) {
+      throw CommandError.of("ERR the slot is migrating to another node");
+    }
+    current = new Export(task, handoff, withKeys);
+    task.enter(MigrationTask.State.SEND_BULK_AND_STREAM);
+    if (withKeys) {
+      node.register(task);
+    }
+  }
+
+  /**
+   * Responds with the next piece of a batch, whether more of it follow, and whether it is the last.
+   */
+  private void next(WireReader in, WireWriter out) {
+    Export export = current;
+    if (export == null || !export.handoff.attempt().equals(in.text())) {
+      throw GONE;
+    }
+    export.usedNanos = System.nanoTime();
+    if (!export.batch.hasRemaining()) {
+      node.member.commit(export.tenure, export::fillBatch);
+    }
+    byte[] piece = new byte[Math.min(export.batch.remaining(), 2 * BATCH_BYTES)];
+    export.batch.get(piece);
+    out.bytes(piece)
+        .flag(export.batch.hasRemaining())
+        .flag(export.released)
+        .number(node.topology().epoch());
+  }
+
+  /** Asks the target for the outcome of the open export or handoff, and ends it if there is one. */
+  void settle() {
+    Export export = current;
+    if (export != null && export.isAbandoned()) {
+      node.exclusively(() -> endExport(export.handoff, false));
+    }
+    GroupState.Handoff handoff = export == null ? node.data.state.handoff : export.handoff;
+    if (handoff == null || node.member.serving() == null) {
+      return;
+    }
+    SlotImporter.Outcome outcome = outcome(handoff);
+    if (outcome != SlotImporter.Outcome.OPEN) {
+      node.member.commit(() -> end(handoff, outcome == SlotImporter.Outcome.TAKEN));
+    }
+  }
+
+  private SlotImporter.Outcome outcome(GroupState.Handoff handoff) {
+    GroupInfo target = node.topology().group(handoff.target());
+    if (target == null) { // forgotten or founded anew
+      return SlotImporter.Outcome.DECLINED;
+    }
+    WireReader in =
+        node.rpc.call(
+            target.leader(),
+            ClusterRpc.Request.IMPORT_OUTCOME,
+            out -> out.text(target.id()).text(handoff.attempt()));
+    SlotImporter.Outcome outcome = SlotImporter.Outcome.valueOf(in.text());
+    node.heartbeats().learn(ClusterMetadata.read(in));
+    return outcome;
+  }
+
+  private void end(GroupState.Handoff handoff, boolean taken) {
+    Export export = current;
+    boolean hasKeys = export == null || export.withKeys;
+    if (handoff.equals(node.data.state.handoff)) {
+      LOG.info(
+          "The slots {} {}", handoff.slots(), taken ? "have moved to another shard" : "stay here");
+      node.member.update(
+          state -> {
+            state.handoff = null;
+            if (taken) {
+              state.removeSlots(handoff.slots());
+              state.garbage = hasKeys ? state.garbage.plus(handoff.slots()) : state.garbage;
+            }
+          });
+      node.router.redirectBlockedClients();
+    }
+    endExport(handoff, taken);
+  }
+
+  private void endExport(GroupState.Handoff handoff, boolean taken) {
+    Export export = current;
+    if (export != null && export.handoff.equals(handoff)) {
+      current = null;
+      export.task.finish(taken ? MigrationTask.State.COMPLETED : MigrationTask.State.FAILED);
+    }
+  }
+
+  private final class Export {
+    final MigrationTask task;
+    final GroupState.Handoff handoff;
+    final boolean withKeys;
+    final Tenure tenure = node.member.requireServing();
+    final Set<String> written = ConcurrentHashMap.newKeySet();
+    volatile ByteBuffer batch = ByteBuffer.allocate(0);
+    volatile long usedNanos = System.nanoTime();
+    volatile boolean released;
+    private final long flushes = node.keys().flushes();
+    private final Deque<String> scanned = new ArrayDeque<>();
+    private final Set<String> linked = new HashSet<>();
+    private long cursor;
+    private boolean scanComplete;
+    private long batchesLeft = SPARE_BATCHES; // to catch up with the writers
+
+    Export(MigrationTask task, GroupState.Handoff handoff, boolean withKeys) {
+      this.task = task;
+      this.handoff = handoff;
+      this.withKeys = withKeys;
+    }
+
+    boolean isAbandoned() {
+      return tenure.hasEnded() || !task.isActive() || System.nanoTime() - usedNanos > IDLE_NANOS;
+    }
+
+    void fillBatch() {
+      if (!task.isActive() || flushes != node.keys().flushes()) {
+        throw GONE;
+      }
+      KeyBatch next = new KeyBatch();
+      if (!withKeys) {
+        node.slots().requireEmpty(task.slots.first());
+        release();
+      } else if (!scanComplete || !scanned.isEmpty()) {
+        scanSome();
+        copySome(scanned, next);
+      } else if (written.size() > FEW_KEYS && batchesLeft-- > 0) {
+        copySome(written, next);
+      } else {
+        written.addAll(linked);
+        written.forEach(name -> next.copy(name, node.keys().open(name)));
+        Scripting.functions(node.engine).sources().forEach(next::loadLibrary);
+        release();
+      }
+      batch = ByteBuffer.wrap(next.toBytes());
+    }
+
+    private void scanSome() {
+      batchesLeft++;
+      if (scanned.isEmpty()) {
+        cursor = node.keys().scan(cursor, task.slots, scanned);
+        scanComplete = cursor == 0;
+      }
+    }
+
+    private void copySome(Collection<String> names, KeyBatch into) {
+      Iterator<String> each = names.iterator();
+      while (each.hasNext() && into.size() < BATCH_BYTES) {
+        String name = each.next();
+        each.remove();
+        Call key = node.keys().open(name);
+        Value value = key.peek(1);
+        if (value != null && value.linkedHash() != 0) {
+          linked.add(name); // the timers of an early copy would write to its dead letter queue
+        } else {
+          into.copy(name, key);
+        }
+      }
+    }
+
+    private void release() {
+      released = true;
+      task.enter(MigrationTask.State.HANDOFF);
+      node.member.update(state -> state.handoff = handoff);
+    }
+  }
+}

@@ -1,0 +1,246 @@
+package io.miniredis.server.cluster;
+
+import static java.util.Objects.requireNonNull;
+
+import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.replication.Tenure;
+import io.miniredis.server.engine.spec.CommandError;
+import java.io.ByteArrayOutputStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves slots to this group while clients write (CLUSTER MIGRATION IMPORT). The move is a two-phase
+ * commit between two logs, and the target decides:
+ *
+ * <ol>
+ *   <li>The target pulls batches of keys, and writes them to its log.
+ *   <li>With the last batch the source commits a handoff, and stops serving the slots.
+ *   <li>The target commits that it has taken them.
+ *   <li>The source asks for the outcome until it gets one. It drops the slots, or serves them
+ *       again.
+ * </ol>
+ *
+ * <p>An attempt belongs to one tenure of the target's leader. So an attempt that a leader finds
+ * neither running nor in its log can never be taken, and no slot is served by two groups.
+ */
+public final class SlotImporter {
+  static final CommandError NOT_STABLE =
+      CommandError.of("ERR all slot states must be STABLE to start a slot migration task.");
+  private static final Logger LOG = LoggerFactory.getLogger(SlotImporter.class);
+  private static final int MAX_RETRIES = 20;
+  private static final long RETRY_MILLIS = 50;
+
+  enum Outcome {
+    OPEN,
+    TAKEN,
+    DECLINED
+  }
+
+  private final ClusterNode node;
+  private volatile @Nullable Import current; // replaced under the locks of all shards
+
+  SlotImporter(ClusterNode node) {
+    this.node = node;
+    node.rpc.handleBlocking(
+        ClusterRpc.Request.IMPORT_OUTCOME,
+        (in, out) -> {
+          node.member.commit(() -> out.text(outcome(in.text(), in.text())));
+          node.heartbeats().metadata().write(out);
+        });
+  }
+
+  private Outcome outcome(String group, String attempt) {
+    if (!group.equals(node.data.state.group.id())) {
+      throw CommandError.of("ERR This node belongs to another shard");
+    }
+    if (node.data.state.taken.containsValue(attempt)) {
+      return Outcome.TAKEN;
+    }
+    Import running = current;
+    return running != null && running.task.isActive() && running.attempt.equals(attempt)
+        ? Outcome.OPEN
+        : Outcome.DECLINED;
+  }
+
+  /** The slots that are being imported. */
+  SlotSet slots() {
+    Import running = current;
+    return running != null && running.task.isActive() ? running.task.slots : SlotSet.EMPTY;
+  }
+
+  /** Begins to import slots of one other group. Not for an event loop. */
+  public MigrationTask start(SlotSet slots) {
+    return start(slots, true);
+  }
+
+  /**
+   * @param withKeys false for one slot whose keys MIGRATE has moved
+   */
+  MigrationTask start(SlotSet slots, boolean withKeys) {
+    if (node.member.serving() == null) {
+      throw CommandError.of("ERR slot migration not allowed on replica.");
+    }
+    Import next = new Import(slots, source(slots), withKeys);
+    node.exclusively(
+        () -> {
+          node.requireNoMigration();
+          source(slots); // another import may just have taken them
+          if (withKeys && node.data.state.isAnyOpen(slots)) {
+            throw NOT_STABLE;
+          }
+          current = next;
+        });
+    if (withKeys) {
+      node.register(next.task);
+    }
+    node.threads.onWorker(next::run);
+    return next.task;
+  }
+
+  private GroupInfo source(SlotSet slots) {
+    Topology topology = node.topology();
+    SlotSet unassigned = slots.minus(topology.assigned());
+    if (!unassigned.isEmpty()) {
+      throw CommandError.of("ERR slot has no owner: " + unassigned.first());
+    }
+    GroupInfo source = requireNonNull(topology.owner(slots.first()));
+    if (!slots.minus(source.slots()).isEmpty()) {
+      throw CommandError.of("ERR slots belong to different source nodes");
+    }
+    if (source.equals(topology.own())) {
+      throw CommandError.of("ERR this node is already the owner of the slot range");
+    }
+    return source;
+  }
+
+  private final class Import {
+    final MigrationTask task;
+    volatile String attempt = "";
+    private final Tenure tenure = node.member.requireServing();
+    private final boolean withKeys;
+    private long flushes;
+
+    Import(SlotSet slots, GroupInfo source, boolean withKeys) {
+      this.withKeys = withKeys;
+      task = new MigrationTask(node, node.newId(), slots, source.leader(), node.self());
+    }
+
+    void run() {
+      try {
+        for (int retry = 0;
+            retry <= (withKeys ? MAX_RETRIES : 0) && task.isActive() && !tenure.hasEnded();
+            retry++) {
+          task.retries = retry;
+          ClusterThreads.sleep(retry * RETRY_MILLIS);
+          tryOnce();
+        }
+      } finally {
+        task.finish(MigrationTask.State.FAILED);
+        node.changed();
+      }
+    }
+
+    private void tryOnce() {
+      try {
+        GroupInfo source = source(task.slots);
+        attempt = node.newId();
+        try {
+          prepare(source);
+          transfer(source);
+        } finally {
+          attempt = "";
+          // only a shortcut: the source also asks by itself
+          ClusterThreads.await(
+              node.rpc
+                  .send(source.leader(), ClusterRpc.Request.EXPORT_END, out -> {})
+                  .handle((in, failure) -> true));
+        }
+        LOG.info("Imported the slots {} from {}", task.slots, source.leader().endpoint());
+        task.finish(MigrationTask.State.COMPLETED);
+      } catch (CommandError e) {
+        if (task.isActive()) {
+          task.lastError = e.line().replaceFirst("^ERR ", "");
+          LOG.warn("Importing the slots {} failed: {}", task.slots, task.lastError);
+        }
+      }
+    }
+
+    private void prepare(GroupInfo source) {
+      node.heartbeats().exchange(source.leader()); // the source must know this group
+      step(
+          () -> {
+            flushes = node.keys().flushes();
+            if (withKeys) {
+              node.member.update(state -> state.garbage = state.garbage.plus(task.slots));
+            }
+          });
+      if (!node.data.state.garbage.intersection(task.slots).isEmpty()) {
+        node.trimmer.deleteKeys(task.slots, this::step);
+      }
+      node.rpc.call(
+          source.leader(),
+          ClusterRpc.Request.EXPORT_BEGIN,
+          out ->
+              out.text(attempt)
+                  .text(node.data.state.group.id())
+                  .slots(task.slots)
+                  .text(task.id())
+                  .text(node.self())
+                  .flag(withKeys));
+      task.enter(MigrationTask.State.ACCUMULATE_BUFFER);
+    }
+
+    private void transfer(GroupInfo source) {
+      while (true) {
+        ByteArrayOutputStream batch = new ByteArrayOutputStream();
+        WireReader in;
+        do {
+          in =
+              node.rpc.call(
+                  source.leader(), ClusterRpc.Request.EXPORT_NEXT, out -> out.text(attempt));
+          batch.writeBytes(in.bytes());
+        } while (in.flag());
+        if (in.flag()) {
+          long epoch = in.number();
+          step(() -> take(batch.toByteArray(), source, epoch));
+          return;
+        }
+        step(() -> store(batch.toByteArray()));
+      }
+    }
+
+    private void store(byte[] batch) {
+      if (flushes != node.keys().flushes()) {
+        throw CommandError.of("ERR the keys were flushed during the migration");
+      }
+      MemoryBudget memory = node.engine.memory();
+      if (batch.length > 0 && memory.used() + batch.length > memory.limit()) {
+        throw CommandError.of("ERR the keys do not fit in the memory of the destination");
+      }
+      node.data.execute(batch);
+    }
+
+    private void take(byte[] lastBatch, GroupInfo source, long sourceEpoch) {
+      store(lastBatch);
+      task.enter(MigrationTask.State.TAKEOVER);
+      node.member.update(
+          state -> {
+            state.addSlots(task.slots, Math.max(sourceEpoch, node.topology().epoch()) + 1);
+            state.taken.put(source.id(), attempt);
+          });
+    }
+
+    private void step(Runnable work) {
+      node.member.commit(
+          tenure,
+          () -> {
+            if (!task.isActive()) {
+              throw CommandError.of("ERR the migration was cancelled");
+            }
+            work.run();
+          });
+    }
+  }
+}

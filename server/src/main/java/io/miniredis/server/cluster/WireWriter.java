@@ -1,0 +1,56 @@
+package io.miniredis.server.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** Encodes messages between nodes, and the state of a group. {@link WireReader} decodes them. */
+final class WireWriter {
+  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+  WireWriter number(long value) {
+    out.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(value).array());
+    return this;
+  }
+
+  WireWriter flag(boolean value) {
+    out.write(value ? 1 : 0);
+    return this;
+  }
+
+  WireWriter bytes(byte[] value) {
+    number(value.length);
+    out.writeBytes(value);
+    return this;
+  }
+
+  /** Writes a string, an address or a constant of an enum. */
+  WireWriter text(Object value) {
+    return bytes(value.toString().getBytes(UTF_8));
+  }
+
+  WireWriter slots(SlotSet slots) {
+    return list(slots.ranges(), range -> number(range.first()).number(range.last()));
+  }
+
+  <T> WireWriter list(Collection<T> elements, Consumer<T> writer) {
+    number(elements.size());
+    elements.forEach(writer);
+    return this;
+  }
+
+  <K, V> WireWriter map(Map<K, V> map, BiConsumer<K, V> writer) {
+    number(map.size());
+    map.forEach(writer);
+    return this;
+  }
+
+  byte[] toBytes() {
+    return out.toByteArray();
+  }
+}

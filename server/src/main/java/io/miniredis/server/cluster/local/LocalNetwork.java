@@ -1,0 +1,68 @@
+package io.miniredis.server.cluster.local;
+
+import io.miniredis.server.cluster.spi.ClusterBus;
+import io.miniredis.server.cluster.spi.ClusterProvider;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.config.Config;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/** Connects nodes of one JVM. A node that is cut off reaches no other node, nor its group's log. */
+public final class LocalNetwork implements ClusterProvider {
+  private final Map<List<NodeAddress>, LocalGroup> groups = new ConcurrentHashMap<>();
+  private final Map<NodeAddress, Function<byte[], CompletableFuture<byte[]>>> handlers =
+      new ConcurrentHashMap<>();
+  private final Set<NodeAddress> cutOff = ConcurrentHashMap.newKeySet();
+
+  @Override
+  public Services open(Config config, NodeAddress self, List<NodeAddress> members) {
+    LocalGroup group = groups.computeIfAbsent(members, m -> new LocalGroup());
+    return new Services(group.logOf(self), new Bus(self));
+  }
+
+  /** Cuts nodes off or connects them again, and waits for the elections that follow. */
+  public void setConnected(Collection<NodeAddress> nodes, boolean connected) {
+    if (connected) {
+      cutOff.removeAll(nodes);
+    } else {
+      cutOff.addAll(nodes);
+    }
+    groups.values().forEach(group -> group.setCutOff(Set.copyOf(cutOff)));
+  }
+
+  public boolean isConnected(NodeAddress node) {
+    return !cutOff.contains(node);
+  }
+
+  private final class Bus implements ClusterBus {
+    private final NodeAddress self;
+
+    Bus(NodeAddress self) {
+      this.self = self;
+    }
+
+    @Override
+    public void start(Function<byte[], CompletableFuture<byte[]>> handler) {
+      handlers.put(self, handler);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> request(NodeAddress node, byte[] message) {
+      var handler = handlers.get(node);
+      return handler != null && isConnected(self) && isConnected(node)
+          ? handler.apply(message)
+          : CompletableFuture.failedFuture(new IOException(node.endpoint() + " is unreachable"));
+    }
+
+    @Override
+    public void close() {
+      handlers.remove(self);
+    }
+  }
+}

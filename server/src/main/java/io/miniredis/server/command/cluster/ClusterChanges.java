@@ -1,0 +1,133 @@
+package io.miniredis.server.command.cluster;
+
+import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.SlotAssignment;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.command.shared.ContainerErrors;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.spec.CommandError;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+
+/** The subcommands that change slots or members. Each replies when its change is committed. */
+final class ClusterChanges {
+  private static final CommandError NESTED =
+      CommandError.of("ERR The cluster cannot be changed inside a transaction or a script");
+  private static final CommandError BAD_SETSLOT =
+      CommandError.of(
+          "ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP");
+
+  private ClusterChanges() {}
+
+  static void addSlots(Call call, ClusterNode node) {
+    change(call, node.slots()::add, SlotArguments.list(call, 2));
+  }
+
+  static void addSlotsRange(Call call, ClusterNode node) {
+    change(call, node.slots()::add, SlotArguments.ranges(call, 2));
+  }
+
+  static void delSlots(Call call, ClusterNode node) {
+    change(call, node.slots()::remove, SlotArguments.list(call, 2));
+  }
+
+  static void delSlotsRange(Call call, ClusterNode node) {
+    change(call, node.slots()::remove, SlotArguments.ranges(call, 2));
+  }
+
+  static void flushSlots(Call call, ClusterNode node) {
+    change(call, node.slots()::removeAll);
+  }
+
+  /** Replies when the deletion has begun. */
+  static void trimSlots(Call call, ClusterNode node) {
+    if (!call.argIs(1, "RANGES")) {
+      throw CommandError.of("ERR missing ranges argument");
+    }
+    if (call.longArg(2) != (call.argc() - 3) / 2 || call.argc() % 2 == 0) {
+      throw CommandError.of("ERR invalid number of ranges");
+    }
+    change(call, node.slots()::trim, SlotArguments.ranges(call, 3));
+  }
+
+  static void bumpEpoch(Call call, ClusterNode node) {
+    boolean bumped = offload(call, node.slots()::bumpEpoch);
+    call.reply().simple((bumped ? "BUMPED " : "STILL ") + node.topology().own().epoch());
+  }
+
+  static void saveConfig(Call call, ClusterNode node) {
+    change(call, node::sync);
+  }
+
+  /** Checked in this order: that this node is a master, the slot, the action, the other node. */
+  static void setSlot(Call call, ClusterNode node) {
+    if (!node.isMaster()) {
+      throw CommandError.of("ERR Please use SETSLOT only with masters.");
+    }
+    int slot = SlotArguments.slot(call, 2);
+    if (call.argc() != (call.argIs(3, "STABLE") ? 4 : 5)) {
+      throw BAD_SETSLOT;
+    }
+    String other = call.arg(call.argc() - 1).toString();
+    SlotAssignment slots = node.slots();
+    switch (call.arg(3).toString().toUpperCase(Locale.ROOT)) {
+      case "STABLE" -> change(call, () -> slots.setStable(slot));
+      case "MIGRATING" -> change(call, () -> slots.setMigrating(slot, other));
+      case "IMPORTING" -> change(call, () -> slots.setImporting(slot, other));
+      case "NODE" -> change(call, () -> slots.setOwner(slot, other));
+      default -> throw BAD_SETSLOT;
+    }
+  }
+
+  static void meet(Call call, ClusterNode node) {
+    if (call.argc() > 5) {
+      throw ContainerErrors.arguments(call);
+    }
+    String address = call.arg(2) + ":" + port(call, 3, "base");
+    NodeAddress other;
+    try {
+      other = NodeAddress.parse(call.argc() == 5 ? address + "@" + port(call, 4, "bus") : address);
+    } catch (IllegalArgumentException e) {
+      throw CommandError.of("ERR Invalid node address specified: " + address);
+    }
+    change(call, node.membership()::meet, other);
+  }
+
+  private static long port(Call call, int arg, String kind) {
+    return call.longArg(
+        arg, CommandError.of("ERR Invalid " + kind + " port specified: " + call.arg(arg)));
+  }
+
+  static void forget(Call call, ClusterNode node) {
+    change(call, node.membership()::forget, call.arg(2).toString());
+  }
+
+  /** FORCE and TAKEOVER also need the master: without one, only a majority can elect the next. */
+  static void failover(Call call, ClusterNode node) {
+    if (call.argc() > 3) {
+      throw ContainerErrors.arguments(call);
+    }
+    if (call.argc() == 3 && !call.argIs(2, "FORCE") && !call.argIs(2, "TAKEOVER")) {
+      throw CommandError.SYNTAX;
+    }
+    change(call, node.membership()::failover);
+  }
+
+  private static <T> void change(Call call, Consumer<T> work, T argument) {
+    change(call, () -> work.accept(argument));
+  }
+
+  private static void change(Call call, Runnable work) {
+    call.reply().simple(offload(call, Executors.callable(work, "OK")));
+  }
+
+  /** A transaction holds locks that the commit needs. */
+  static <T> T offload(Call call, Callable<T> work) {
+    if (call.isNested()) {
+      throw NESTED;
+    }
+    return call.offload(work);
+  }
+}

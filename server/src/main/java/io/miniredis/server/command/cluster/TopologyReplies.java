@@ -1,0 +1,225 @@
+package io.miniredis.server.command.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.GroupInfo;
+import io.miniredis.server.cluster.Heartbeats;
+import io.miniredis.server.cluster.SlotSet;
+import io.miniredis.server.cluster.Topology;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.command.shared.ReplyMap;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.spec.CommandError;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The subcommands that describe nodes and their slots. */
+final class TopologyReplies {
+  private TopologyReplies() {}
+
+  static void myId(Call call, ClusterNode node) {
+    call.reply().bulk(node.self().id());
+  }
+
+  static void myShardId(Call call, ClusterNode node) {
+    call.reply().bulk(node.topology().own().id());
+  }
+
+  static void info(Call call, ClusterNode node) {
+    Topology topology = node.topology();
+    int failed = slotsOf(topology, topology::hasFailed);
+    int suspected =
+        slotsOf(
+            topology,
+            master -> !topology.hasFailed(master) && !node.heartbeats().link(master).connected());
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("cluster_state", node.isUp() ? "ok" : "fail");
+    fields.put("cluster_slots_assigned", topology.assigned().size());
+    fields.put("cluster_slots_ok", topology.assigned().size() - suspected - failed);
+    fields.put("cluster_slots_pfail", suspected);
+    fields.put("cluster_slots_fail", failed);
+    fields.put("cluster_known_nodes", topology.nodes().size());
+    fields.put(
+        "cluster_size",
+        topology.groups().stream().filter(group -> !group.slots().isEmpty()).count());
+    fields.put("cluster_current_epoch", topology.epoch());
+    fields.put("cluster_my_epoch", topology.own().epoch());
+    fields.putAll(node.statistics());
+    StringBuilder text = new StringBuilder();
+    fields.forEach((name, value) -> text.append(name).append(':').append(value).append("\r\n"));
+    verbatim(call, text);
+  }
+
+  private static int slotsOf(Topology topology, Predicate<NodeAddress> master) {
+    return topology.groups().stream()
+        .filter(group -> master.test(group.leader()))
+        .mapToInt(group -> group.slots().size())
+        .sum();
+  }
+
+  static void nodes(Call call, ClusterNode node) {
+    Topology topology = node.topology();
+    StringBuilder text = new StringBuilder();
+    for (GroupInfo group : topology.groups()) {
+      masterFirst(group)
+          .forEach(member -> text.append(line(node, topology, group, member)).append('\n'));
+    }
+    verbatim(call, text);
+  }
+
+  static void replicas(Call call, ClusterNode node) {
+    Topology topology = node.topology();
+    GroupInfo group = groupOfArgument(call, topology);
+    if (!group.leader().id().equals(call.arg(2).toString())) {
+      throw CommandError.of("ERR The specified node is not a master");
+    }
+    call.reply().array(group.replicas().size());
+    group.replicas().forEach(replica -> call.reply().bulk(line(node, topology, group, replica)));
+  }
+
+  /** Nodes exchange no failure reports, so only the opinion of this one counts. */
+  static void failureReports(Call call, ClusterNode node) {
+    Topology topology = node.topology();
+    call.reply()
+        .integer(
+            groupOfArgument(call, topology).members().stream()
+                .filter(
+                    member ->
+                        topology.hasFailed(member) && member.id().equals(call.arg(2).toString()))
+                .count());
+  }
+
+  private static GroupInfo groupOfArgument(Call call, Topology topology) {
+    GroupInfo group = topology.groupOfNode(call.arg(2).toString());
+    if (group == null) {
+      throw CommandError.of("ERR Unknown node " + call.arg(2));
+    }
+    return group;
+  }
+
+  private static String line(
+      ClusterNode node, Topology topology, GroupInfo group, NodeAddress member) {
+    boolean myself = member.equals(node.self());
+    boolean master = member.equals(group.leader());
+    Heartbeats.Link link = node.heartbeats().link(member);
+    StringJoiner line = new StringJoiner(" ").add(member.id()).add(member.toString());
+    line.add(
+        (myself ? "myself," : "")
+            + (master ? "master" : "slave")
+            + (topology.hasFailed(member) ? ",fail" : ""));
+    line.add(master ? "-" : group.leader().id())
+        .add("0 " + link.answeredMillis() + " " + group.epoch());
+    line.add(link.connected() ? "connected" : "disconnected");
+    if (master) {
+      group
+          .slots()
+          .ranges()
+          .forEach(
+              range ->
+                  line.add(
+                      range.first() + (range.first() == range.last() ? "" : "-" + range.last())));
+    }
+    if (master && myself) {
+      topology.migrating().forEach((slot, to) -> line.add("[" + slot + "->-" + to.id() + "]"));
+      topology.importing().forEach((slot, from) -> line.add("[" + slot + "-<-" + from.id() + "]"));
+    }
+    return line.toString();
+  }
+
+  static void slots(Call call, ClusterNode node) {
+    Topology topology = node.topology();
+    Map<SlotSet.Range, List<NodeAddress>> ranges =
+        new TreeMap<>(Comparator.comparingInt(SlotSet.Range::first));
+    for (GroupInfo group : topology.groups()) {
+      List<NodeAddress> members =
+          masterFirst(group)
+              .filter(member -> member.equals(group.leader()) || !topology.hasFailed(member))
+              .toList();
+      group.slots().ranges().forEach(range -> ranges.put(range, members));
+    }
+    ReplyWriter reply = call.reply();
+    reply.array(ranges.size());
+    ranges.forEach(
+        (range, members) -> {
+          reply.array(2L + members.size());
+          reply.integer(range.first());
+          reply.integer(range.last());
+          for (NodeAddress member : members) {
+            reply.array(4);
+            reply.bulk(member.host());
+            reply.integer(member.port());
+            reply.bulk(member.id());
+            reply.map(0);
+          }
+        });
+  }
+
+  static void shards(Call call, ClusterNode node) {
+    Topology topology = node.topology();
+    ReplyWriter reply = call.reply();
+    reply.array(topology.groups().size());
+    for (GroupInfo group : topology.groups()) {
+      ReplyMap shard = new ReplyMap(reply);
+      List<SlotSet.Range> ranges = group.slots().ranges();
+      shard.key("slots").array(2L * ranges.size());
+      for (SlotSet.Range range : ranges) {
+        reply.integer(range.first());
+        reply.integer(range.last());
+      }
+      shard.key("nodes").array(group.members().size());
+      masterFirst(group).forEach(member -> describe(call, node, group, member));
+      shard.end();
+    }
+  }
+
+  private static void describe(Call call, ClusterNode node, GroupInfo group, NodeAddress member) {
+    ReplyMap map = new ReplyMap(call.reply());
+    map.put("id", member.id());
+    map.put(
+        call.engine().serverControl().tlsPort() == node.self().port() ? "tls-port" : "port",
+        member.port());
+    map.put("ip", member.host());
+    map.put("endpoint", member.host());
+    map.put("role", member.equals(group.leader()) ? "master" : "replica");
+    map.put("replication-offset", node.heartbeats().link(member).offset());
+    map.put("health", node.topology().hasFailed(member) ? "fail" : "online");
+    map.end();
+  }
+
+  /** Lists the links to other nodes; those from them are not known. */
+  static void links(Call call, ClusterNode node) {
+    List<NodeAddress> peers =
+        node.topology().nodes().stream()
+            .filter(peer -> !peer.equals(node.self()) && node.heartbeats().link(peer).connected())
+            .toList();
+    call.reply().array(peers.size());
+    for (NodeAddress peer : peers) {
+      long queued = node.pubsub().queuedBytes(peer);
+      ReplyMap map = new ReplyMap(call.reply());
+      map.put("direction", "to");
+      map.put("node", peer.id());
+      map.put("create-time", node.heartbeats().link(peer).createdMillis());
+      map.put("events", queued == 0 ? "r" : "rw");
+      map.put("send-buffer-allocated", queued);
+      map.put("send-buffer-used", queued);
+      map.end();
+    }
+  }
+
+  private static Stream<NodeAddress> masterFirst(GroupInfo group) {
+    return Stream.concat(Stream.of(group.leader()), group.replicas().stream());
+  }
+
+  private static void verbatim(Call call, CharSequence text) {
+    byte[] bytes = text.toString().getBytes(UTF_8);
+    call.reply().verbatim("txt", bytes, 0, bytes.length);
+  }
+}

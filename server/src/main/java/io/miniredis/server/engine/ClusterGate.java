@@ -1,0 +1,291 @@
+package io.miniredis.server.engine;
+
+import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.server.engine.ClusterRouting.Access;
+import io.miniredis.server.engine.blocking.BlockedClient;
+import io.miniredis.server.engine.client.CommitBarrier;
+import io.miniredis.server.engine.client.Session;
+import io.miniredis.server.engine.client.Transaction;
+import io.miniredis.server.engine.spec.Arguments;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.CommandFlag;
+import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.engine.spec.KeyFinder;
+import io.miniredis.server.value.bytes.HashSlot;
+import io.miniredis.server.value.bytes.Slice;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides by its keys whether a command runs on this node of a cluster. Commands pass it twice:
+ * before they lock anything, and again under their locks, where the answer cannot change any more.
+ * Used by one thread at a time.
+ */
+public final class ClusterGate {
+  private static final int SEVERAL = -2;
+  private static final String CROSS_SLOT = "CROSSSLOT Keys in request don't hash to the same slot";
+  private static final String SPLIT = "TRYAGAIN Multiple keys request during rehashing of slot";
+
+  private final Engine engine;
+  private final ClusterRouting cluster;
+  private final KeyFinder keys = new KeyFinder();
+  private final Arguments queued = new Arguments() {};
+  private @Nullable KeyReader reader;
+
+  // of the command that was examined last
+  private int slot;
+  private Access access = Access.READ;
+  private boolean usesData;
+  private boolean asking;
+  private boolean waits;
+
+  private int scriptSlot; // of the keys that the running script has declared or used
+
+  public ClusterGate(Engine engine, ClusterRouting cluster) {
+    this.engine = engine;
+    this.cluster = cluster;
+  }
+
+  /** The first check. Returns the error line, or null; {@link #holds} is to follow then. */
+  @Nullable String refusal(Session session, CommandTable.Row row, Call call) {
+    waits = false;
+    if (runsQueued(session, row.spec)) {
+      return null; // a redirection of EXEC is no EXECABORT: the second check replies
+    }
+    examine(session, row, call);
+    String refusal = route();
+    waits = ClusterRouting.WAIT.equals(refusal);
+    if (refusal == null || waits) {
+      return null;
+    }
+    endAsking(session);
+    return refusal;
+  }
+
+  /** Holds back the command that was checked last, if its slot is changing its node. */
+  boolean holds(Session session) {
+    return waits
+        && engine.pausedCommands().holdWhile(session, () -> ClusterRouting.WAIT.equals(route()));
+  }
+
+  /** The second check: runs a command whose shards are locked, redirects it, or holds it back. */
+  CommandDispatcher.Outcome run(
+      CommandRunner runner, Call call, CommandTable.Row row, ReplyWriter reply, long mark) {
+    Session session = call.session();
+    examine(session, row, call);
+    asking |= call.isServed();
+    String refusal = route();
+    while (ClusterRouting.WAIT.equals(refusal) && !call.isServed()) {
+      waits = true;
+      if (holds(session)) {
+        return CommandDispatcher.Outcome.HELD;
+      }
+      refusal = route();
+    }
+    CommitBarrier barrier = null;
+    if (refusal == null && usesData && access != Access.CHANNEL) {
+      barrier = cluster.barrier(); // also for ASK, which reports that a key is missing
+      refusal = refusalByKeys(session, row.spec, call);
+    }
+    CommandDispatcher.Outcome outcome = CommandDispatcher.Outcome.DONE;
+    if (refusal == null) {
+      outcome = runCounted(runner, call, row, reply, mark);
+    } else {
+      runner.refuse(row, reply, refusal);
+      if (runsQueued(session, row.spec)) {
+        engine.watchedKeys().discard(session);
+      }
+    }
+    if (!call.isServed() && outcome != CommandDispatcher.Outcome.HELD) {
+      delayReplies(session, barrier);
+      endAsking(session);
+    }
+    return outcome;
+  }
+
+  private CommandDispatcher.Outcome runCounted(
+      CommandRunner runner, Call call, CommandTable.Row row, ReplyWriter reply, long mark) {
+    int used = slot;
+    scriptSlot = used;
+    if (used < 0 || !cluster.countsUsage()) {
+      return runner.runMeasured(call, row, reply, mark);
+    }
+    long begin = engine.clock().nanos();
+    CommandDispatcher.Outcome outcome = runner.runMeasured(call, row, reply, mark);
+    if (outcome == CommandDispatcher.Outcome.DONE) {
+      cluster.countUsage(used, engine.clock().nanos() - begin, call, reply.sizeSince(mark));
+    }
+    return outcome;
+  }
+
+  /** An unsent reply of a deposed leader keeps its barrier, which closes the connection. */
+  private static void delayReplies(Session session, @Nullable CommitBarrier barrier) {
+    if (barrier != null && (session.barrier == null || session.barrier.isSealed())) {
+      session.barrier = barrier;
+    }
+  }
+
+  private static void endAsking(Session session) {
+    if (session.asking > 0 && !session.isInTransaction()) {
+      session.asking--;
+    }
+  }
+
+  /** The error line for a command that a script calls, or null. */
+  @Nullable String refusalInScript(
+      Session session, CommandSpec spec, Arguments args, boolean oneSlot) {
+    examine(session, spec, args, spec.is(CommandFlag.WRITE));
+    if (access == Access.WRITE && cluster.barrier() == null) {
+      return ClusterRouting.READ_ONLY;
+    }
+    String refusal = route();
+    if (refusal == null && access != Access.CHANNEL && slot != scriptSlot) {
+      refusal = refusalByKeys(session, spec, args);
+    }
+    if (refusal != null) {
+      return inScript(refusal, spec);
+    }
+    if (oneSlot && slot >= 0) {
+      if (scriptSlot >= 0 && slot != scriptSlot) {
+        return "ERR Script attempted to access keys that do not hash to the same slot";
+      }
+      scriptSlot = slot;
+    }
+    return null;
+  }
+
+  private static String inScript(String refusal, CommandSpec spec) {
+    return switch (CommandError.codeOf(refusal)) {
+      case "CROSSSLOT" ->
+          "ERR Command '"
+              + spec.fullName()
+              + "' in script attempted to access keys that don't hash to the same slot";
+      case "TRYAGAIN" ->
+          "ERR Unable to execute command '"
+              + spec.fullName()
+              + "' in script because undeclared keys were accessed during rehashing of the slot";
+      case "CLUSTERDOWN" -> "ERR Script attempted to access a key while the cluster is down";
+      default -> "ERR Script attempted to access a non local key in a cluster node";
+    };
+  }
+
+  /**
+   * Redirects the blocked clients whose slots this node no longer serves. All shards are locked.
+   *
+   * @param waiting gives the error for a slot whose next node is unknown, or null to wait on
+   */
+  public void redirectBlocked(IntFunction<@Nullable String> waiting) {
+    for (Session session : engine.sessionRegistry().all()) {
+      if (session.waiter instanceof BlockedClient blocked) {
+        CommandSpec spec = blocked.command.spec();
+        blocked.command.show(queued);
+        examine(session, spec, queued, true);
+        asking = true;
+        String refusal = slot < 0 ? null : route();
+        refusal = ClusterRouting.WAIT.equals(refusal) ? waiting.apply(slot) : refusal;
+        if (refusal != null) {
+          engine.blockedClients().fail(blocked, refusal);
+        }
+      }
+    }
+    queued.forget();
+  }
+
+  private @Nullable String route() {
+    if (slot == SEVERAL) {
+      return CROSS_SLOT;
+    }
+    return usesData ? cluster.refusal(slot, access, asking) : null;
+  }
+
+  private void examine(Session session, CommandTable.Row row, Call call) {
+    boolean writes = CommandChecks.is(CommandFlag.WRITE, row, call, session.transactionIfAny());
+    examine(session, row.spec, call, writes);
+  }
+
+  private void examine(Session session, CommandSpec spec, Arguments args, boolean writes) {
+    slot = HashSlot.NONE;
+    usesData = writes;
+    asking = session.asking > 0 || spec.is(CommandFlag.ASKING);
+    if (runsQueued(session, spec)) {
+      forEachQueued(session, this::addKeys);
+    } else {
+      addKeys(spec, args);
+    }
+    if (spec.is(CommandFlag.PUBSUB)) {
+      access = Access.CHANNEL;
+    } else if (writes) {
+      access = Access.WRITE;
+    } else {
+      // replicas serve no blocked clients
+      access = session.readOnly && !spec.is(CommandFlag.BLOCKING) ? Access.STALE_READ : Access.READ;
+    }
+  }
+
+  private static boolean runsQueued(Session session, CommandSpec spec) {
+    return spec.locks() == CommandSpec.Locks.TRANSACTION && session.isInTransaction();
+  }
+
+  private void forEachQueued(Session session, BiConsumer<CommandSpec, Arguments> visitor) {
+    Transaction transaction = session.transaction();
+    for (int i = 0; i < transaction.size(); i++) {
+      transaction.command(i).show(queued);
+      visitor.accept(transaction.command(i).spec(), queued);
+    }
+    queued.forget();
+  }
+
+  private void addKeys(CommandSpec spec, Arguments args) {
+    usesData |= spec.runsScripts || spec.is(CommandFlag.READONLY);
+    if (spec.singleKey > 0) {
+      addKey(args, spec.singleKey);
+    } else if (spec.keySpecs.length > 0) {
+      keys.find(spec, args);
+      for (int i = 0; i < keys.count(); i++) {
+        addKey(args, keys.index(i));
+      }
+      for (int i = 0; i < spec.channels().count(args.argc()); i++) {
+        addKey(args, spec.channels().first() + i);
+      }
+    }
+  }
+
+  private void addKey(Arguments args, int index) {
+    int own = HashSlot.of(args.buffer(), args.offset(index), args.length(index));
+    slot = slot == HashSlot.NONE || slot == own ? own : SEVERAL;
+    usesData = true;
+  }
+
+  /** Checks where the keys are while MIGRATE moves those of their slot. */
+  private @Nullable String refusalByKeys(Session session, CommandSpec spec, Arguments args) {
+    String ask = cluster.askRedirection(slot);
+    if ((ask == null && !cluster.isImporting(slot)) || spec.name().equals("MIGRATE")) {
+      return null;
+    }
+    Map<String, Boolean> exists = new HashMap<>();
+    if (runsQueued(session, spec)) {
+      forEachQueued(session, (each, its) -> lookUp(each, its, exists));
+    } else {
+      lookUp(spec, args, exists);
+    }
+    if (!exists.containsValue(false)) {
+      return null;
+    }
+    boolean split = ask == null ? exists.size() > 1 : exists.containsValue(true);
+    return split ? SPLIT : ask;
+  }
+
+  private void lookUp(CommandSpec spec, Arguments args, Map<String, Boolean> exists) {
+    if (reader == null) {
+      reader = new KeyReader(engine);
+    }
+    keys.find(spec, args);
+    for (int i = 0; i < keys.count(); i++) {
+      Slice key = args.arg(keys.index(i));
+      exists.put(key.toString(), reader.exists(key));
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package io.miniredis.server.engine;
+
+import io.miniredis.server.engine.client.CommitBarrier;
+import io.miniredis.server.engine.spec.Arguments;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster as the engine sees it. Role and slots of a node change only under the locks of all
+ * shards, so an answer is exact for a caller that holds one of them.
+ */
+public interface ClusterRouting {
+  /** The refusal of a command that should wait: a leader or a slot's owner is about to change. */
+  String WAIT = "TRYAGAIN The hash slot is changing its node";
+
+  /** The refusal of a write without keys on a replica. */
+  String READ_ONLY = "READONLY You can't write against a read only replica.";
+
+  /** The use that a command makes of its slot. */
+  enum Access {
+    WRITE,
+    READ,
+    /** A read after READONLY, which a replica may serve. */
+    STALE_READ,
+    /** Sharded pub/sub, which every node of the slot's group serves. */
+    CHANNEL
+  }
+
+  /**
+   * Returns the error line for a command, or null if this node serves it.
+   *
+   * @param slot negative for a command without keys
+   */
+  @Nullable String refusal(int slot, Access access, boolean asking);
+
+  /** The ASK error for missing keys of a slot; null unless the slot is in state MIGRATING. */
+  @Nullable String askRedirection(int slot);
+
+  /** Whether a slot is in state IMPORTING. */
+  boolean isImporting(int slot);
+
+  /** The barrier for replies; null unless this node serves as the leader. */
+  @Nullable CommitBarrier barrier();
+
+  /** Reports that a key may be created, changed or deleted. Its shard is locked. */
+  void keyWritten(byte[] key, int offset, int length);
+
+  /** Reports that all keys are deleted. */
+  void flushed();
+
+  /** Whether {@code cluster-slot-stats-enabled} is on. */
+  boolean countsUsage();
+
+  /** Counts a command for CLUSTER SLOT-STATS. */
+  void countUsage(int slot, long nanos, Arguments command, long replyBytes);
+}

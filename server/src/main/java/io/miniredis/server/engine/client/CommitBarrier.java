@@ -1,0 +1,27 @@
+package io.miniredis.server.engine.client;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** Decides whether replies of a cluster's leader may leave. Thread-safe. */
+public interface CommitBarrier {
+  /**
+   * Reports true when all commands so far are committed and their reads were current, or false if
+   * that will never be known.
+   *
+   * @param batching runs a task behind the caller's current work, whose requests then share a round
+   * @param result runs in any thread, and must not block
+   */
+  void await(Executor batching, Consumer<Boolean> result);
+
+  /** Whether the leader has stopped in order, with all its commands committed. */
+  boolean isSealed();
+
+  /** As {@link #await}, for a caller that is no event loop. */
+  default CompletableFuture<Boolean> commit() {
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    await(Runnable::run, result::complete);
+    return result;
+  }
+}

@@ -1,0 +1,51 @@
+package io.miniredis.server.engine.replication;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * An entry of a group's log.
+ *
+ * @param tenure the random id of the {@link Tenure} that proposed it
+ * @param sequence its number in that tenure, from 0
+ */
+public record ReplicationEntry(Kind kind, long tenure, long sequence, ByteBuffer payload) {
+  static final int HEADER_BYTES = 1 + 2 * Long.BYTES;
+  private static final List<Kind> KINDS = List.of(Kind.values());
+
+  /** The meaning of the payload. Logs contain the ordinals. */
+  public enum Kind {
+    /** The first entry of a tenure. */
+    START,
+    /** The beginning of the next entry's payload, which is too large for one. */
+    PART,
+    /** Units of the change log. */
+    EFFECTS,
+    /** The group's slots and its knowledge of the cluster. */
+    STATE,
+    /** The moment of a snapshot. */
+    SNAPSHOT,
+    /** An RDB file with the initial data. */
+    DATASET
+  }
+
+  public static ReplicationEntry parse(ByteBuffer data) throws IOException {
+    ByteBuffer in = data.slice();
+    int kind = in.remaining() < HEADER_BYTES ? -1 : in.get();
+    if (kind < 0 || kind >= KINDS.size()) {
+      throw new IOException(
+          "the group's log has an entry of an unknown kind; a newer version may have written it");
+    }
+    return new ReplicationEntry(KINDS.get(kind), in.getLong(), in.getLong(), in.slice());
+  }
+
+  byte[] toBytes() {
+    return ByteBuffer.allocate(HEADER_BYTES + payload.remaining())
+        .put((byte) kind.ordinal())
+        .putLong(tenure)
+        .putLong(sequence)
+        .put(payload.slice())
+        .array();
+  }
+}

@@ -1,0 +1,235 @@
+package io.miniredis.server.engine.replication;
+
+import io.miniredis.server.cluster.spi.GroupLog;
+import io.miniredis.server.engine.client.CommitBarrier;
+import io.miniredis.server.engine.replication.ReplicationEntry.Kind;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * One uninterrupted period in which a node leads its group. It turns the change log into entries,
+ * and releases replies.
+ *
+ * <p>A leader runs commands at once. Their effects and their waiting replies collect in the open
+ * round. A round with effects becomes an entry, whose commit also proves that the round's reads
+ * were current. A round without effects asks the log to confirm the leadership instead. Rounds
+ * complete in order, since a read may have seen the effects of an earlier one. Few rounds are in
+ * flight, so they grow under load.
+ *
+ * <p>The monitor is taken after the locks of shards and of the change log. Nothing blocks under it.
+ */
+public final class Tenure implements CommitBarrier {
+  private static final int MAX_PAYLOAD = GroupLog.MAX_ENTRY_BYTES - ReplicationEntry.HEADER_BYTES;
+  private static final int MAX_ENTRIES_IN_FLIGHT = 8;
+  private static final int MAX_READS_IN_FLIGHT = 2;
+  private static final int MAX_UNSENT = 16;
+
+  private static final class Round {
+    final List<Consumer<Boolean>> waiters = new ArrayList<>();
+    long sequence; // of the entry that must be committed
+    boolean unconfirmed;
+  }
+
+  private final long id = UUID.randomUUID().getLeastSignificantBits();
+  private final GroupLog log;
+  private final long term;
+  private final Runnable onFailure;
+  private final Deque<Round> rounds = new ArrayDeque<>();
+  private final Deque<byte[]> unsent = new ArrayDeque<>();
+  private Round open = new Round();
+  private byte[] buffer = new byte[1024];
+  private int length;
+  private boolean flushScheduled;
+  private int readsInFlight;
+
+  // sequence numbers
+  private long created = -1;
+  private long lastChange = -1;
+  private long proposed = -1;
+  private long committed = -1;
+
+  private volatile boolean overloaded;
+  private volatile boolean ended;
+  private volatile boolean sealed;
+
+  /**
+   * @param onFailure runs if the tenure ends by itself; it must not block
+   */
+  public Tenure(GroupLog log, long term, Runnable onFailure) {
+    this.log = log;
+    this.term = term;
+    this.onFailure = onFailure;
+  }
+
+  public long id() {
+    return id;
+  }
+
+  /** Adds a unit of the change log to the open round. */
+  public synchronized void append(byte[] bytes, int offset, int size) {
+    long before = created;
+    write(bytes, offset, size);
+    if (created != before) {
+      closeRound(Kind.EFFECTS); // followers must buffer parts until their round ends
+    }
+  }
+
+  /** Proposes an entry behind all effects so far. */
+  public synchronized void propose(Kind kind, byte[] payload) {
+    if (length > 0) {
+      closeRound(Kind.EFFECTS);
+    }
+    write(payload, 0, payload.length);
+    closeRound(kind);
+  }
+
+  private void write(byte[] bytes, int offset, int size) {
+    int done = 0;
+    while (done < size) {
+      if (length == MAX_PAYLOAD) {
+        createEntry(Kind.PART);
+      }
+      int n = Math.min(size - done, MAX_PAYLOAD - length);
+      if (length + n > buffer.length) {
+        buffer = Arrays.copyOf(buffer, Math.min(MAX_PAYLOAD, 2 * (length + n)));
+      }
+      System.arraycopy(bytes, offset + done, buffer, length, n);
+      length += n;
+      done += n;
+    }
+  }
+
+  private void createEntry(Kind kind) {
+    unsent.add(
+        new ReplicationEntry(kind, id, ++created, ByteBuffer.wrap(buffer, 0, length)).toBytes());
+    lastChange = length > 0 ? created : lastChange;
+    length = 0;
+  }
+
+  private void closeRound(Kind kind) {
+    createEntry(kind);
+    takeOpenRound();
+    send();
+  }
+
+  private Round takeOpenRound() {
+    Round round = open;
+    open = new Round();
+    round.sequence = created;
+    rounds.add(round);
+    return round;
+  }
+
+  private void send() {
+    while (!ended && !unsent.isEmpty() && proposed - committed < MAX_ENTRIES_IN_FLIGHT) {
+      proposed++;
+      log.propose(term, unsent.remove(), this::fail);
+    }
+    overloaded = !ended && unsent.size() > MAX_UNSENT;
+  }
+
+  @Override
+  public synchronized void await(Executor batching, Consumer<Boolean> result) {
+    if (sealed || ended) {
+      result.accept(sealed);
+      return;
+    }
+    open.waiters.add(result);
+    if (!flushScheduled) {
+      flushScheduled = true;
+      batching.execute(this::flush);
+    }
+  }
+
+  /** Closes the open round, unless it is empty or too many are in flight. */
+  public synchronized void flush() {
+    flushScheduled = false;
+    if (length > 0) {
+      if (created - committed < MAX_ENTRIES_IN_FLIGHT) {
+        closeRound(Kind.EFFECTS);
+      }
+    } else if (!open.waiters.isEmpty() && readsInFlight < MAX_READS_IN_FLIGHT) {
+      Round round = takeOpenRound();
+      round.unconfirmed = true;
+      readsInFlight++;
+      log.confirmLeadership(term, leads -> confirmed(round, leads));
+    }
+  }
+
+  private synchronized void confirmed(Round round, boolean leads) {
+    readsInFlight--;
+    if (!leads) { // perhaps a timeout: the fate of an entry decides
+      round.sequence = created + 1;
+      closeRound(Kind.EFFECTS);
+    }
+    round.unconfirmed = false;
+    advance();
+  }
+
+  /** Reports the commit of the next entry. Returns false if the tenure has ended before. */
+  public synchronized boolean committed(long sequence) {
+    if (ended) {
+      return false;
+    }
+    committed = sequence;
+    advance();
+    return true;
+  }
+
+  private void advance() {
+    while (!rounds.isEmpty()
+        && !rounds.element().unconfirmed
+        && rounds.element().sequence <= committed) {
+      rounds.remove().waiters.forEach(waiter -> waiter.accept(true));
+    }
+    send();
+    if (!flushScheduled && !open.waiters.isEmpty()) {
+      flush();
+    }
+  }
+
+  /** Whether writes should pause until more is committed. */
+  public boolean isOverloaded() {
+    return overloaded;
+  }
+
+  /** Commits everything, so that no reply is lost at the end. No further command may run. */
+  public CompletableFuture<Boolean> seal() {
+    return commit().thenApply(done -> sealed = done);
+  }
+
+  @Override
+  public boolean isSealed() {
+    return sealed;
+  }
+
+  public boolean hasEnded() {
+    return ended;
+  }
+
+  /** Ends the tenure because the log may lack one of its changes. */
+  public void fail() {
+    end();
+    onFailure.run();
+  }
+
+  /** Fails the waiting replies. Returns whether the memory has changes that are not committed. */
+  public synchronized boolean end() {
+    ended = true;
+    overloaded = false;
+    unsent.clear();
+    takeOpenRound();
+    while (!rounds.isEmpty()) {
+      rounds.remove().waiters.forEach(waiter -> waiter.accept(sealed));
+    }
+    return length > 0 || lastChange > committed;
+  }
+}

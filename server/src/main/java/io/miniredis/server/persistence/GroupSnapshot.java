@@ -1,0 +1,93 @@
+package io.miniredis.server.persistence;
+
+import io.miniredis.server.engine.Engine;
+import io.miniredis.server.persistence.disk.Disk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.channels.WritableByteChannel;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** The data of a cluster node in the RDB format, as the base of its group's log. */
+public final class GroupSnapshot implements AutoCloseable {
+  private final SnapshotFile file;
+  private final PersistenceJobs jobs;
+  private final AtomicBoolean closed = new AtomicBoolean();
+
+  private GroupSnapshot(SnapshotFile file, PersistenceJobs jobs) {
+    this.file = file;
+    this.jobs = jobs;
+    jobs.cancelBy(file::cancel);
+  }
+
+  /** Begins a snapshot of this moment; null while another one is written. */
+  public static @Nullable GroupSnapshot begin(Engine engine, FunctionStore functions) {
+    PersistenceJobs jobs = Persistence.of(engine).jobs;
+    if (!jobs.reserve(PersistenceJobs.Kind.REWRITE)) {
+      return null;
+    }
+    try {
+      return new GroupSnapshot(SnapshotFile.begin(engine, functions, true, () -> {}), jobs);
+    } catch (RuntimeException | Error e) {
+      jobs.release();
+      throw e;
+    }
+  }
+
+  /** Loads a snapshot, expired keys included, and leaves the channel positioned behind it. */
+  public static void load(Engine engine, FunctionStore functions, SeekableByteChannel in)
+      throws IOException {
+    RdbLoader.load(engine, functions, in, Path.of("snapshot"), RdbLoader.Kind.PREAMBLE);
+  }
+
+  /** Writes the snapshot and a trailer, without a sync. Returns the number of bytes. */
+  public long writeTo(WritableByteChannel out, byte[] trailer) throws IOException {
+    ChannelAppender appender = new ChannelAppender(out);
+    file.write(appender);
+    appender.write(ByteBuffer.wrap(trailer));
+    return appender.size();
+  }
+
+  @Override
+  public void close() {
+    if (closed.compareAndSet(false, true)) {
+      file.close();
+      jobs.release();
+    }
+  }
+
+  /** The owner of the channel syncs and closes it. */
+  private static final class ChannelAppender implements Disk.Appender {
+    private final WritableByteChannel out;
+    private long size;
+
+    ChannelAppender(WritableByteChannel out) {
+      this.out = out;
+    }
+
+    @Override
+    public void write(ByteBuffer bytes) throws IOException {
+      while (bytes.hasRemaining()) {
+        size += out.write(bytes);
+      }
+    }
+
+    @Override
+    public long size() {
+      return size;
+    }
+
+    @Override
+    public void truncate(long length) {
+      throw new UnsupportedOperationException("a snapshot only grows");
+    }
+
+    @Override
+    public void force() {}
+
+    @Override
+    public void close() {}
+  }
+}

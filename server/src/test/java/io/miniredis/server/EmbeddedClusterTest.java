@@ -1,0 +1,155 @@
+package io.miniredis.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.miniredis.server.cluster.ClusterFixture;
+import io.miniredis.server.testing.TestClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class EmbeddedClusterTest {
+  private static final String DOWN = "-CLUSTERDOWN The cluster is down";
+
+  @RegisterExtension final ClusterFixture nodes = new ClusterFixture();
+
+  @Test
+  void aReplicaTakesOverAndTheStoppedMasterCatchesUpFromASnapshot() {
+    EmbeddedCluster cluster = nodes.start(2, 1, "cluster-snapshot-log-size 1");
+    cluster.execute("SET", "b", "x".repeat(2_500_000));
+    cluster.execute(
+        "FUNCTION", "LOAD", "#!lua name=l\nredis.register_function('f', function() return 7 end)");
+    MiniRedis first = cluster.masterOf("b");
+
+    cluster.stop(first);
+    assertThat(nodes.send(1, "GET b")).isEqualTo("-MOVED 3300 " + nodes.address(2));
+    cluster.execute("APPEND", "b", "y");
+    cluster.failover(cluster.start(first));
+
+    assertThat(nodes.client(0).pipeline("STRLEN b", "FCALL f 0")).containsExactly(":2500001", ":7");
+  }
+
+  @Test
+  void withoutAReplicaTheClusterIsDownUntilTheMasterReturns() {
+    EmbeddedCluster cluster = nodes.start(2, 0);
+    cluster.execute("SET", "a", "1");
+    cluster.stop(cluster.node(1));
+    assertThat(nodes.send(0, "GET b")).isEqualTo(DOWN);
+    assertThat(nodes.send(0, "CLUSTER NODES")).contains("master,fail", "disconnected");
+    cluster.start(cluster.node(1));
+    assertThat(nodes.send(1, "GET a")).isEqualTo("1");
+    assertThat(nodes.send(0, "GET b")).isEqualTo("nil");
+  }
+
+  @Test
+  void aMasterThatIsCutOffServesNothing() {
+    EmbeddedCluster cluster = nodes.start(1, 1);
+    cluster.partition(cluster.node(0));
+    assertThat(nodes.client(0).pipeline("SET b 1", "GET b")).containsOnly(DOWN);
+    assertThat(nodes.send(1, "SET b 2")).isEqualTo("+OK");
+    cluster.heal();
+    assertThat(nodes.client(0).pipeline("GET b", "READONLY", "GET b"))
+        .containsExactly("-MOVED 3300 " + nodes.address(1), "+OK", "2");
+  }
+
+  @Test
+  void onlyMastersActOnTheSharedClock() {
+    EmbeddedCluster cluster = nodes.start(1, 1);
+    cluster.clock().freeze();
+    nodes.client(0).pipeline("SET b 1 EX 60", "Q.PUT jobs x DELAY 90000");
+    cluster.clock().advance(Duration.ofSeconds(61));
+    nodes.awaitReply(1, "DBSIZE", ":1");
+    cluster.failover(cluster.node(1));
+    cluster.clock().advance(Duration.ofSeconds(30));
+
+    assertThat(nodes.send(1, "Q.GET jobs")).contains(" x ");
+    assertThat(nodes.send(0, "DEBUG DIGEST")).isEqualTo(nodes.send(1, "DEBUG DIGEST"));
+    assertThat(List.of(nodes.send(0, "CLUSTER INFO"), nodes.send(1, "CLUSTER INFO")))
+        .allMatch(info -> info.contains("cluster_reloads:0"));
+  }
+
+  @Test
+  void onlyMastersEvict() {
+    EmbeddedCluster cluster = nodes.start(1, 1, "maxmemory-policy allkeys-random");
+    cluster.execute("SET", "b", "1");
+    assertThat(nodes.client(1).pipeline("CONFIG SET maxmemory 1", "DBSIZE")).endsWith(":1");
+    nodes.client(0).pipeline("CONFIG SET maxmemory 1", "DBSIZE");
+    nodes.awaitReply(1, "DBSIZE", ":0");
+  }
+
+  @Test
+  void messagesReachAllNodesInOrderAndShardChannelsEndWithTheirSlot() {
+    EmbeddedCluster cluster = nodes.start(2, 1);
+    TestClient far = nodes.client(3);
+    TestClient replica = nodes.client(2);
+    far.send("SUBSCRIBE", "news");
+    replica.send("SSUBSCRIBE", "b");
+    nodes.client(0).pipeline("PUBLISH news 1", "PUBLISH news 2", "SPUBLISH b 3");
+    assertThat(far.readMany(2)).containsExactly("[message news 1]", "[message news 2]");
+    assertThat(replica.read()).isEqualTo("[smessage b 3]");
+    cluster.moveSlots(3300, 3300, cluster.node(1));
+    assertThat(replica.read()).isEqualTo("[sunsubscribe b :0]");
+  }
+
+  @Test
+  void cachesAreInvalidatedOnReplicasAndWhenSlotsLeave() {
+    EmbeddedCluster cluster = nodes.start(2, 1);
+    TestClient client = nodes.client(2).resp3();
+    client.pipeline("READONLY", "CLIENT TRACKING ON", "GET b");
+    cluster.execute("SET", "b", "1");
+    assertThat(client.read()).isEqualTo(">[invalidate [b]]");
+    client.send("GET", "{b}absent");
+    cluster.moveSlots(3300, 3300, cluster.node(1));
+    assertThat(client.read()).isEqualTo(">[invalidate nil]");
+  }
+
+  @Test
+  void usersAreTheSameOnAllNodes() {
+    EmbeddedCluster cluster = nodes.start(2, 1);
+    cluster.stop(cluster.node(3));
+    nodes.send(2, "ACL SETUSER ada on >secret ~cart:* +get (~b +set)");
+    cluster.start(cluster.node(3));
+    nodes.awaitReply(3, "ACL LIST", nodes.send(2, "ACL LIST"));
+    assertThat(nodes.send(3, "ACL DELUSER ada")).isEqualTo(":1");
+    nodes.awaitReply(2, "ACL USERS", "[default]");
+  }
+
+  @Test
+  void waitCountsTheReplicas() {
+    nodes.start(1, 2);
+    assertThat(nodes.client(0).pipeline("SET b 1", "WAIT 1 0", "WAIT 2 0", "WAITAOF 1 2 0"))
+        .containsExactly("+OK", ":1", ":2", "[:1 :2]");
+  }
+
+  @Test
+  void resetRestoresNodesRolesSlotsAndEmptiness() {
+    EmbeddedCluster cluster = nodes.start(2, 1);
+    String slots = nodes.send(0, "CLUSTER SLOTS");
+    cluster.execute("SET", "b", "1");
+    cluster.moveSlots(0, 4000, cluster.node(1));
+    cluster.stop(cluster.node(0));
+    cluster.partition(cluster.node(1));
+
+    cluster.reset();
+
+    assertThat(nodes.send(0, "CLUSTER SLOTS")).isEqualTo(slots);
+    assertThat(IntStream.range(0, 4).mapToObj(node -> nodes.send(node, "DBSIZE")))
+        .containsOnly(":0");
+  }
+
+  @Test
+  void impossibleRequestsAreExplained() {
+    EmbeddedCluster cluster = nodes.start(1, 0);
+    MiniRedis node = cluster.node(0);
+    assertThatThrownBy(() -> MiniRedis.cluster(0))
+        .hasMessage("masters must be from 1 to 100, was 0");
+    assertThatThrownBy(() -> cluster.failover(node)).hasMessageContaining("needs a replica");
+    assertThatThrownBy(() -> cluster.moveSlots(0, 16384, node))
+        .hasMessageContaining("within 0-16383");
+    assertThatThrownBy(() -> cluster.start(node)).hasMessage("the node is running");
+    assertThatThrownBy(node::reset).hasMessageContaining("EmbeddedCluster.reset()");
+  }
+}

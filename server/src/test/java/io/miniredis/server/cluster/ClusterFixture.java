@@ -1,0 +1,78 @@
+package io.miniredis.server.cluster;
+
+import static java.util.Objects.requireNonNull;
+
+import io.miniredis.server.EmbeddedCluster;
+import io.miniredis.server.EngineAccess;
+import io.miniredis.server.MiniRedis;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.testing.TestClient;
+import io.miniredis.server.testing.TestServer;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/**
+ * An embedded cluster with raw clients, which ends after each test. The key {@code b} has the slot
+ * 3300, {@code c} 7365 and {@code a} 15495.
+ */
+public final class ClusterFixture implements AfterEachCallback {
+  private final List<TestClient> clients = new CopyOnWriteArrayList<>();
+  private @Nullable EmbeddedCluster cluster;
+
+  /** Starts the cluster; each setting is a name, a blank and a value. */
+  public EmbeddedCluster start(int masters, int replicas, String... settings) {
+    EmbeddedCluster.Builder builder =
+        MiniRedis.cluster(masters).replicas(replicas).config("enable-debug-command", "yes");
+    Stream.of(settings)
+        .map(line -> line.split(" "))
+        .forEach(words -> builder.config(words[0], words[1]));
+    cluster = builder.start();
+    return cluster;
+  }
+
+  public TestClient client(int node) {
+    TestClient client = new TestClient("127.0.0.1", port(node));
+    clients.add(client);
+    return client;
+  }
+
+  /** Sends words that blanks separate, on a new connection. */
+  public String send(int node, String line) {
+    try (TestClient client = new TestClient("127.0.0.1", port(node))) {
+      return client.send(line.split(" "));
+    }
+  }
+
+  public String address(int node) {
+    return requireNonNull(cluster).addresses().get(node);
+  }
+
+  public int port(int node) {
+    return Integer.parseInt(address(node).split(":")[1]);
+  }
+
+  public String id(int node) {
+    return NodeAddress.parse(address(node) + "@0").id();
+  }
+
+  public void awaitReply(int node, String line, String part) {
+    TestClient client = client(node);
+    TestServer.await(line + " has " + part, () -> client.send(line.split(" ")).contains(part));
+  }
+
+  ClusterNode node(int index) {
+    return requireNonNull(ClusterNode.of(EngineAccess.of(requireNonNull(cluster).node(index))));
+  }
+
+  @Override
+  public void afterEach(ExtensionContext context) {
+    clients.forEach(TestClient::close);
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+}

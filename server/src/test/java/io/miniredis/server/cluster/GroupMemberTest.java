@@ -1,0 +1,131 @@
+package io.miniredis.server.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miniredis.server.cluster.local.LocalNetwork;
+import io.miniredis.server.cluster.spi.ClusterProvider;
+import io.miniredis.server.cluster.spi.GroupLog;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.testing.TestClient;
+import io.miniredis.server.testing.TestServer;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A reply that had left too early would be read here in place of {@code closed}. */
+class GroupMemberTest {
+  @RegisterExtension final TestServer server = new TestServer();
+  private final ManualLog log = new ManualLog();
+  private GroupMember member;
+  private long term;
+
+  @BeforeEach
+  void lead() throws IOException {
+    NodeAddress self = new NodeAddress("127.0.0.1", server.port(), 0);
+    ClusterProvider provider =
+        (config, address, members) ->
+            new ClusterProvider.Services(
+                log, new LocalNetwork().open(config, address, members).bus());
+    member =
+        ClusterNode.start(
+                server.engine(),
+                ClusterLayout.founding(self, List.of(List.of(self)), null),
+                provider)
+            .member;
+    elect();
+    assertThat(committed("SET", "k", "old")).isEqualTo("+OK");
+  }
+
+  @Test
+  void aDeposedLeaderAnswersNeitherTheWriteNorItsReadersAndForgetsIt() {
+    TestClient writer = begin("SET", "k", "new");
+    log.nextProposal();
+    TestClient reader = begin("GET", "k");
+    log.nextQuestion().accept(true);
+    assertThat(server.client().send("PING")).isEqualTo("+PONG");
+
+    elect();
+
+    assertThat(List.of(writer.read(), reader.read())).containsOnly("closed");
+    assertThat(committed("GET", "k")).isEqualTo("old");
+  }
+
+  @Test
+  void aWriteThatIsCommittedAfterTheDepositionCountsOnce() {
+    begin("APPEND", "k", "er");
+    byte[] entry = log.nextProposal();
+    member.leaderLost();
+    log.commit(member, entry);
+    elect();
+    assertThat(committed("GET", "k")).isEqualTo("older");
+  }
+
+  @Test
+  void entriesBehindAGapAreSkipped() {
+    begin("APPEND", "k", "1");
+    log.nextProposal();
+    TestClient second = begin("APPEND", "k", "2");
+    log.commit(member, log.nextProposal());
+    assertThat(second.read()).isEqualTo("closed");
+    log.runUntil(member, () -> member.serving() != null);
+    assertThat(committed("GET", "k")).isEqualTo("old");
+  }
+
+  @Test
+  void halfOfALargeWriteIsNoWrite() {
+    begin("SET", "k", "x".repeat(GroupLog.MAX_ENTRY_BYTES));
+    log.commit(member, log.nextProposal());
+    log.nextProposal();
+    elect();
+    assertThat(committed("GET", "k")).isEqualTo("old");
+  }
+
+  @Test
+  void anUnconfirmedReadDependsOnTheNextEntry() {
+    TestClient lucky = begin("GET", "k");
+    log.nextQuestion().accept(false);
+    log.commit(member, log.nextProposal());
+    assertThat(lucky.read()).isEqualTo("old");
+
+    TestClient stale = begin("GET", "k");
+    log.nextQuestion().accept(false);
+    member.leaderLost();
+    assertThat(stale.read()).isEqualTo("closed");
+  }
+
+  @Test
+  void aBlockedClientGetsNoElementThatIsNotCommitted() {
+    TestClient consumer = begin("BLPOP", "list", "0");
+    TestServer.await("it blocks", () -> server.engine().blockedClients().waiting() == 1);
+    begin("RPUSH", "list", "x");
+    log.nextProposal();
+    member.leaderLost();
+    assertThat(consumer.read()).isEqualTo("closed");
+  }
+
+  @Test
+  void commandsFailWhenAnElectionTakesTooLong() {
+    member.leaderLost();
+    assertThat(server.client().pipeline("CONFIG SET cluster-node-timeout 1", "GET k"))
+        .endsWith("-CLUSTERDOWN The cluster is down");
+  }
+
+  private void elect() {
+    member.leads(++term);
+    log.runUntil(member, () -> member.serving() != null);
+  }
+
+  private TestClient begin(String... words) {
+    TestClient client = server.client();
+    client.write(words);
+    return client;
+  }
+
+  private String committed(String... words) {
+    TestClient client = begin(words);
+    log.runUntil(member, client::hasInput);
+    return client.read();
+  }
+}

@@ -1,0 +1,171 @@
+package io.miniredis.server.cluster;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miniredis.server.EmbeddedCluster;
+import io.miniredis.server.testing.TestClient;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class SlotImporterTest {
+  private static final SlotSet SLOT_OF_B = SlotSet.range(3300, 3300);
+
+  @RegisterExtension final ClusterFixture nodes = new ClusterFixture();
+
+  @Test
+  void valuesMoveWithTheirExpiriesProtectionAndFunctions() {
+    EmbeddedCluster cluster = nodes.start(2, 1);
+    cluster.clock().freeze();
+    assertThat(
+            nodes
+                .client(0)
+                .pipeline(
+                    "SET b 1 EX 99",
+                    "BLESS SET b NO-EVICT",
+                    "HSETEX {b}h EX 50 FIELDS 1 f v",
+                    "XADD {b}s * f v",
+                    "Q.CREATE {b}q DEADLETTER {b}dead",
+                    "Q.PUT {b}q job",
+                    "Q.GET {b}q"))
+        .noneMatch(reply -> reply.startsWith("-"));
+    byte[] large = new byte[1_500_000];
+    new Random(1).nextBytes(large);
+    nodes.client(0).send("SET", "{b}\u00ff", new String(large, ISO_8859_1));
+    cluster
+        .node(0)
+        .execute(
+            "FUNCTION",
+            "LOAD",
+            "#!lua name=l\nredis.register_function('f', function() return 7 end)");
+    String digest = nodes.send(0, "DEBUG DIGEST");
+
+    String id = nodes.send(1, "CLUSTER MIGRATION IMPORT 0 4000 5000 5000");
+    nodes.awaitReply(1, "CLUSTER MIGRATION STATUS ID " + id, "state completed");
+
+    assertThat(nodes.send(0, "CLUSTER MIGRATION STATUS ALL"))
+        .startsWith(
+            "[[id %s slots '0-4000 5000-5000' source %s dest %s operation migrate state completed"
+                .formatted(id, nodes.id(0), nodes.id(1)));
+    assertThat(nodes.client(1).pipeline("DEBUG DIGEST", "TTL b", "BLESS GET b", "FCALL f 0"))
+        .containsExactly(digest, ":99", "[NO-EVICT]", ":7");
+    assertThat(nodes.send(3, "DEBUG DIGEST")).isEqualTo(digest);
+    nodes.awaitReply(2, "DBSIZE", ":0");
+  }
+
+  @Test
+  void writersGetOnlyRedirectionsAndEachWriteCountsOnce() throws Exception {
+    EmbeddedCluster cluster = nodes.start(2, 1, "io-threads 2", "cluster-snapshot-log-size 4kb");
+    AtomicBoolean ended = new AtomicBoolean();
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      List<Future<Integer>> writers =
+          Stream.of("a", "b", "c")
+              .map(tag -> threads.submit(() -> count(cluster, tag, ended)))
+              .toList();
+      try {
+        for (int round = 0; round < 10; round++) {
+          cluster.moveSlots(0, 8000, cluster.masters().get(round % 2));
+          cluster.failover(cluster.masterOf("b"));
+        }
+      } finally {
+        ended.set(true);
+      }
+      for (Future<Integer> writer : writers) {
+        writer.get();
+      }
+    }
+  }
+
+  private int count(EmbeddedCluster cluster, String tag, AtomicBoolean ended) {
+    List<TestClient> clients = IntStream.range(0, 4).mapToObj(nodes::client).toList();
+    int node = 0;
+    int writes = 0;
+    while (!ended.get() || writes < 20) {
+      String reply = clients.get(node).send("INCR", "{" + tag + "}" + writes % 10);
+      if (reply.startsWith("-MOVED")) {
+        node = cluster.addresses().indexOf(reply.split(" ")[2]);
+      } else {
+        assertThat(reply).isEqualTo(":" + (writes++ / 10 + 1));
+      }
+    }
+    return writes;
+  }
+
+  @Test
+  void aHandoffThatWasNotTakenEndsWithTheSourcesNextMaster() {
+    EmbeddedCluster cluster = handOffAndCrash(false);
+    cluster.heal();
+    nodes.awaitReply(2, "GET b", "kept");
+  }
+
+  @Test
+  void aHandoffThatWasTakenIsCompletedByTheSourcesNextMaster() {
+    EmbeddedCluster cluster = handOffAndCrash(true);
+    cluster.heal();
+    nodes.awaitReply(2, "DBSIZE", ":0");
+    assertThat(nodes.send(2, "GET b")).isEqualTo("-MOVED 3300 " + nodes.address(1));
+  }
+
+  /** Leaves the source's replica with an open handoff and a target that it cannot reach. */
+  private EmbeddedCluster handOffAndCrash(boolean taken) {
+    EmbeddedCluster cluster =
+        nodes.start(
+            2,
+            1,
+            "cluster-require-full-coverage no",
+            "cluster-slot-migration-write-pause-timeout 0");
+    cluster.execute("SET", "b", "kept");
+    GroupMember source = nodes.node(0).member;
+    GroupMember target = nodes.node(1).member;
+    if (taken) {
+      target.commit(
+          () ->
+              target.update(
+                  state -> {
+                    state.addSlots(SLOT_OF_B, 0); // too old to win by its epoch
+                    state.taken.put("source", "attempt");
+                  }));
+    }
+    cluster.partition(cluster.node(1), cluster.node(3));
+    source.commit(
+        () ->
+            source.update(
+                state ->
+                    state.handoff =
+                        new GroupState.Handoff(
+                            "attempt", nodes.node(1).topology().own().id(), SLOT_OF_B)));
+    cluster.stop(cluster.node(0));
+    assertThat(nodes.client(2).pipeline("GET b", "GET c"))
+        .containsExactly("-CLUSTERDOWN The cluster is down", "nil");
+    return cluster;
+  }
+
+  @Test
+  void anImportGoesOnWhenTheSourceFailsOver() {
+    EmbeddedCluster cluster = nodes.start(2, 1);
+    cluster.execute("SET", "b", "1");
+    cluster.partition(cluster.node(0), cluster.node(2));
+    nodes.send(1, "CLUSTER MIGRATION IMPORT 3300 3300");
+    assertThat(nodes.send(1, "CLUSTER MIGRATION IMPORT 1 1")).contains("already in progress");
+    assertThat(
+            nodes
+                .client(1)
+                .pipeline("CLUSTER MIGRATION CANCEL ALL", "CLUSTER MIGRATION STATUS ALL")
+                .toString())
+        .contains(":1,", "state canceled");
+
+    nodes.send(1, "CLUSTER MIGRATION IMPORT 3300 3300");
+    cluster.stop(cluster.node(0));
+    cluster.heal();
+    nodes.awaitReply(1, "CLUSTER MIGRATION STATUS ALL", "state completed");
+    assertThat(nodes.send(1, "GET b")).isEqualTo("1");
+  }
+}
