@@ -55,6 +55,9 @@ public final class Values {
 
   /** Returns the bytes of a string or of a printed number. */
   public static byte[] bytes(Object value) {
+    if (value instanceof byte[] raw) {
+      return raw;
+    }
     if (value instanceof ByteBuffer binary) {
       byte[] bytes = new byte[binary.remaining()];
       binary.get(0, bytes);

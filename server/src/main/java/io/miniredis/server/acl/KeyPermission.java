@@ -15,6 +15,13 @@ record KeyPermission(Slice pattern, boolean read, boolean write) {
     return (read || !reads) && (write || !writes) && GlobPattern.matches(pattern, key);
   }
 
+  /** Whether the pattern matches every key with a prefix. One with a character class never does. */
+  boolean allowsPrefix(Slice prefix, boolean writes) {
+    String glob = pattern.toString();
+    boolean openEnded = glob.endsWith("*") && !glob.endsWith("\\*") && !glob.contains("[");
+    return openEnded && allows(prefix, true, writes);
+  }
+
   boolean isSamePattern(KeyPermission other) {
     return pattern.contentEquals(other.pattern);
   }

@@ -56,6 +56,17 @@ public final class User {
     return false;
   }
 
+  /** Whether the user may read, and perhaps write, all keys with a prefix, as an index needs. */
+  public boolean mayAccessPrefix(Slice prefix, boolean writes) {
+    for (AclSelector selector : userPermissions().selectors()) {
+      if (selector.allKeys()
+          || selector.keys().stream().anyMatch(rule -> rule.allowsPrefix(prefix, writes))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Whether the user may use a channel, or all channels of a pattern. */
   public boolean mayUseChannel(Slice channel, boolean pattern) {
     for (AclSelector selector : userPermissions().selectors()) {

@@ -28,6 +28,7 @@ import io.miniredis.server.command.transaction.TransactionCommands;
 import io.miniredis.server.command.vectorset.VectorSetCommands;
 import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.CommandTable;
+import io.miniredis.server.engine.Extensions;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -78,7 +79,8 @@ public final class Commands {
             LatencyCommands.all(),
             MemoryCommands.all(),
             ModuleCommands.all(),
-            SlowLogCommands.all())
+            SlowLogCommands.all(),
+            Extensions.commands())
         .flatMap(List::stream)
         .toList();
   }

@@ -523,7 +523,7 @@ public abstract class CallValues extends CallKeys {
     }
     Shard shard = keyspace(arg).shard;
     shard.changes += count;
-    if (shard.observed || conditions.has(ServerConditions.TRACKED | ServerConditions.NOTIFIED)) {
+    if (shard.observed || conditions.has(ServerConditions.LISTENED)) {
       engine
           .keyChanges()
           .notifyAll(buffer(), offset(arg), length(arg), hash(arg), database, event, session);

@@ -67,6 +67,7 @@ public final class Engine {
   private final ServerControl serverControl;
   private final Shards shards;
   private final KeyChanges keyChanges = new KeyChanges(this);
+  private final Extensions extensions = new Extensions(this);
   private final ObservedKeys observedKeys;
   private final WatchedKeys watchedKeys;
   private final ClientSideCaching clientSideCaching;
@@ -198,6 +199,10 @@ public final class Engine {
   /** Logs denials (ACL LOG) and disconnects clients that lost their permissions. */
   public AccessControl access() {
     return access;
+  }
+
+  public Extensions extensions() {
+    return extensions;
   }
 
   /** The ACL users. */

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Announces every change of a key, whether by a command, expiry or eviction: to blocked clients,
- * WATCH, client-side caches and keyspace notifications. Expiry and eviction are also propagated as
- * deletions. The key's shard must be locked.
+ * WATCH, client-side caches, extensions and keyspace notifications. Expiry and eviction are also
+ * propagated as deletions. The key's shard must be locked.
  */
 final class KeyChanges implements KeyspaceListener {
   private final Engine engine;
@@ -42,7 +42,7 @@ final class KeyChanges implements KeyspaceListener {
       @Nullable Session by) {
     Shard shard = engine.shards().of(hash);
     shard.changes++;
-    if (shard.observed || conditions.has(ServerConditions.TRACKED | ServerConditions.NOTIFIED)) {
+    if (shard.observed || conditions.has(ServerConditions.LISTENED)) {
       notifyAll(a, offset, length, hash, database, event, by);
     }
   }
@@ -74,6 +74,9 @@ final class KeyChanges implements KeyspaceListener {
     if (!observed.isEmpty() && event.effect() != KeyspaceEvent.Effect.NONE) {
       boolean touched = event.effect() == KeyspaceEvent.Effect.CHANGES;
       observed.changed(database, a, offset, length, hash, touched);
+    }
+    if (conditions.has(ServerConditions.INDEXED)) {
+      engine.extensions().keyChanged(database, new Slice().wrap(a, offset, length), event);
     }
     notifyKeyspaceEvent(a, offset, length, database, event);
   }
@@ -176,10 +179,12 @@ final class KeyChanges implements KeyspaceListener {
     if (cluster != null) {
       cluster.flushed();
     }
+    engine.extensions().emptying(database);
   }
 
   @Override
   public void swapping(int a, int b, long now) {
     engine.observedKeys().swapping(a, b, now);
+    engine.extensions().swapping(a, b);
   }
 }

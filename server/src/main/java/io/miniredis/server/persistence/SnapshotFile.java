@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,7 @@ final class SnapshotFile implements AppendOnlyFile.Base {
   // the state at the snapshot's moment
   private int version;
   private List<byte[]> functions = List.of();
+  private Map<String, byte[]> extensionData = Map.of();
   private List<List<byte[]>> protectedKeys = List.of(); // of each database
   private long changes;
 
@@ -64,6 +66,7 @@ final class SnapshotFile implements AppendOnlyFile.Base {
             () -> {
               version = version(engine.dataset());
               this.functions = functionStore.sources();
+              extensionData = engine.extensions().save();
               protectedKeys = engine.dataset().protectedKeys();
               changes = engine.changes();
               moment.run();
@@ -204,6 +207,7 @@ final class SnapshotFile implements AppendOnlyFile.Base {
     writer.writeAux("ctime", Long.toString(engine.clock().millis() / MILLIS));
     writer.writeAux("used-mem", Long.toString(engine.memory().used()));
     writer.writeAux("aof-base", isBase ? "1" : "0");
+    extensionData.forEach(writer::writeExtensionData);
     for (byte[] source : functions) {
       writer.writeFunction(Slice.of(source));
     }

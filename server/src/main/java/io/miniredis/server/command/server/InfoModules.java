@@ -15,5 +15,6 @@ final class InfoModules {
     for (RedisModule module : call.engine().commands().modules()) {
       text.put("module", "name=" + module.label() + ",ver=" + module.version() + DETAILS);
     }
+    call.engine().extensions().info().forEach(text::put);
   }
 }

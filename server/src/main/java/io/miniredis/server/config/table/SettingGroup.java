@@ -13,7 +13,8 @@ public enum SettingGroup {
   OBSERVING("Logs and observation"),
   PERSISTENCE("Persistence"),
   REPLICATION("Replication"),
-  CLUSTER("Cluster");
+  CLUSTER("Cluster"),
+  SEARCH("Search");
 
   /** The maximum number of settings in one group, as {@link Config}'s arrays are laid out. */
   public static final int ROOM = 64;

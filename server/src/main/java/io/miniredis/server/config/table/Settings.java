@@ -21,7 +21,8 @@ public final class Settings
         MonitoringSettings,
         PersistenceSettings,
         ReplicationSettings,
-        ClusterSettings {
+        ClusterSettings,
+        SearchSettings {
   private static final List<SettingTable> TABLES =
       List.of(
           SERVER,
@@ -33,7 +34,8 @@ public final class Settings
           OBSERVING,
           PERSISTENCE,
           REPLICATION,
-          CLUSTER);
+          CLUSTER,
+          SEARCH);
 
   private static final List<Setting<?>> ALL =
       TABLES.stream().<Setting<?>>flatMap(table -> table.rows().stream()).toList();

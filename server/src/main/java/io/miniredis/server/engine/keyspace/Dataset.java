@@ -61,6 +61,27 @@ public final class Dataset {
     return databases.protectedCount();
   }
 
+  /** A value with its key's expiry: milliseconds since the epoch, or {@code NO_EXPIRY}. */
+  public record StoredValue(Value value, long expiry) {}
+
+  /**
+   * Looks a key up without any side effect, even if it has expired. Its shard must be locked.
+   *
+   * @return null if the key does not exist or is a packed string
+   */
+  public @Nullable StoredValue peek(int database, Slice key) {
+    long hash = Hashing.hash(key);
+    DatabaseShard k = shards.of(hash).database(database);
+    int address = k.table.find(key.array(), key.offset(), key.length(), hash);
+    Value value = k.records.value(address);
+    return value == null ? null : new StoredValue(value, k.records.expiry(address));
+  }
+
+  /** Visits the keys of a database, expired ones too. The caller has all shards locked. */
+  public void forEachKey(int database, Databases.KeyVisitor visitor) {
+    databases.forEach(database, 0, visitor);
+  }
+
   /** Removes all keys of all databases. The caller has all shards locked. */
   public void clear() {
     long now = clock.millis();

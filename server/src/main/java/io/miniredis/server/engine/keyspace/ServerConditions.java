@@ -52,8 +52,15 @@ public final class ServerConditions {
   /** The conditions under which nothing expires or is evicted. */
   public static final int FROZEN = PAUSED | REPLICA;
 
+  /** An extension listens to changes of keys; this holds no command back. */
+  public static final int INDEXED = 1 << 20;
+
+  /** The conditions under which every change of a key has listeners. */
+  public static final int LISTENED = TRACKED | NOTIFIED | INDEXED;
+
   /** The conditions that can hold a command back, or need a special treatment of it. */
-  public static final int HOLDING = ~(NOTIFIED | LOGGED | SNAPSHOT | SUBSCRIBED | HOT_KEYS);
+  public static final int HOLDING =
+      ~(NOTIFIED | LOGGED | SNAPSHOT | SUBSCRIBED | HOT_KEYS | INDEXED);
 
   private volatile int bits;
 

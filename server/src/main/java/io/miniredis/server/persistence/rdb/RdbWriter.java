@@ -17,6 +17,9 @@ public final class RdbWriter {
   /** The name of the auxiliary field of a protected key, before the number of its database. */
   static final String PROTECTION = "no-evict-";
 
+  /** The name of the auxiliary field with an extension's data, before the extension's name. */
+  public static final String EXTENSION = "extension-";
+
   private final RdbOutput out;
   private final ValueWriter values = new ValueWriter();
 
@@ -39,6 +42,13 @@ public final class RdbWriter {
     out.writeByte(RdbOpcodes.AUX);
     out.writeString(Slice.of(name));
     out.writeString(Slice.of(text));
+  }
+
+  /** Writes the data of an extension as an auxiliary field, so that Redis can load the file. */
+  public void writeExtensionData(String extension, byte[] data) {
+    out.writeByte(RdbOpcodes.AUX);
+    out.writeString(Slice.of(EXTENSION + extension));
+    out.writeString(Slice.of(data));
   }
 
   /** Writes the source code of a function library. */

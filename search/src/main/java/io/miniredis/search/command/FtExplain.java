@@ -1,0 +1,41 @@
+package io.miniredis.search.command;
+
+import io.miniredis.search.argument.Utf8;
+import io.miniredis.search.execution.SearchQuery;
+import io.miniredis.search.index.Indexes;
+import io.miniredis.search.index.SearchIndex;
+import io.miniredis.search.query.QueryExplainer;
+import io.miniredis.search.query.QueryOptions;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.spec.CommandSpec;
+
+/** Replies with the tree of a query. The options are those of FT.SEARCH. */
+final class FtExplain {
+  static final CommandSpec EXPLAIN =
+      SearchCommands.reading("FT.EXPLAIN", -3, "index query [DIALECT dialect]")
+          .docs("1.0.0", "O(1)", "Returns the tree of a query.");
+  static final CommandSpec EXPLAINCLI =
+      SearchCommands.reading("FT.EXPLAINCLI", -3, "index query [DIALECT dialect]")
+          .docs("1.0.0", "O(1)", "Returns the tree of a query, line by line.");
+
+  private FtExplain() {}
+
+  static void explain(Call call) {
+    call.reply().bulk(Utf8.encode(tree(call)));
+  }
+
+  static void explainCli(Call call) {
+    String[] lines = tree(call).split("\n", -1);
+    call.reply().array(lines.length);
+    for (String line : lines) {
+      Utf8.simple(call.reply(), line);
+    }
+  }
+
+  private static String tree(Call call) {
+    SearchIndex index = Indexes.of(call).get(call, SearchCommands.text(call, 1));
+    QueryOptions options = new FtSearchOptions(call, 3).query;
+    return QueryExplainer.explain(
+        SearchQuery.parse(index, SearchCommands.text(call, 2), options).root());
+  }
+}

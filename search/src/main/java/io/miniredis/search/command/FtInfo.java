@@ -1,0 +1,263 @@
+package io.miniredis.search.command;
+
+import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.search.argument.Utf8;
+import io.miniredis.search.index.IndexContents;
+import io.miniredis.search.index.IndexStats;
+import io.miniredis.search.index.Indexes;
+import io.miniredis.search.index.InvertedIndex;
+import io.miniredis.search.index.SearchIndex;
+import io.miniredis.search.index.TermDictionary;
+import io.miniredis.search.query.QueryOptions;
+import io.miniredis.search.schema.Field;
+import io.miniredis.search.schema.FieldOption;
+import io.miniredis.search.schema.FieldType;
+import io.miniredis.search.schema.IndexDefinition;
+import io.miniredis.search.schema.IndexOption;
+import io.miniredis.search.schema.VectorOptions;
+import io.miniredis.search.text.Language;
+import io.miniredis.search.text.Tokenizer;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.spec.CommandSpec;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Replies with the definition and the figures of an index. */
+final class FtInfo {
+  static final CommandSpec SPEC =
+      SearchCommands.reading("FT.INFO", 2, "index")
+          .docs("1.0.0", "O(N) for N terms", "Returns the definition and statistics of an index.");
+
+  private static final double MEGABYTE = 1 << 20;
+
+  private final SearchIndex index;
+  private final IndexDefinition definition;
+  private final ReplyWriter reply;
+
+  private FtInfo(SearchIndex index, ReplyWriter reply) {
+    this.index = index;
+    this.reply = reply;
+    definition = index.definition();
+  }
+
+  static void execute(Call call) {
+    FtInfo info =
+        new FtInfo(Indexes.of(call).get(call, SearchCommands.text(call, 1)), call.reply());
+    Map<String, Object> all = new LinkedHashMap<>();
+    info.addDefinition(all);
+    info.addSizes(all);
+    info.addActivity(all, call);
+    info.write(all);
+  }
+
+  private void addDefinition(Map<String, Object> all) {
+    all.put("index_name", index.name());
+    all.put(
+        "index_options",
+        Stream.of(IndexOption.values())
+            .filter(option -> definition.has(option) && option != IndexOption.SKIPINITIALSCAN)
+            .toList());
+    all.put("index_definition", rule());
+    all.put("attributes", definition.fields().stream().map(this::attribute).toList());
+  }
+
+  private Map<String, @Nullable Object> rule() {
+    Map<String, @Nullable Object> rule = new LinkedHashMap<>();
+    rule.put("key_type", definition.onJson() ? "JSON" : "HASH");
+    rule.put("prefixes", definition.prefixes().stream().map(Utf8::decode).toList());
+    rule.put("filter", definition.filterText());
+    rule.put(
+        "default_language",
+        definition.language() == Language.ENGLISH
+            ? null
+            : Tokenizer.fold(definition.language().name()));
+    rule.put("language_field", definition.languageField());
+    rule.put("default_score", definition.score());
+    rule.put("score_field", definition.scoreField());
+    rule.put("payload_field", definition.payloadField());
+    rule.put("indexes_all", definition.indexesAll());
+    rule.values().removeIf(Objects::isNull);
+    return rule;
+  }
+
+  /** A map with a list of flags; in RESP2 one flat list. */
+  private Object attribute(Field field) {
+    Map<String, Object> facts = names(field);
+    facts.put("type", field.type());
+    switch (field.type()) {
+      case TEXT -> facts.put("WEIGHT", field.weight());
+      case TAG -> facts.put("SEPARATOR", field.separator());
+      case GEOSHAPE ->
+          facts.put("coord_system", field.has(FieldOption.FLAT) ? "FLAT" : "SPHERICAL");
+      case VECTOR -> addVector(facts, field.vector());
+      case NUMERIC, GEO -> {}
+    }
+    List<FieldOption> flags =
+        field.options().stream()
+            .filter(option -> option != FieldOption.FLAT && option != FieldOption.PHONETIC)
+            .toList();
+    if (reply.protocol() == 3) {
+      facts.put("flags", flags);
+      return facts;
+    }
+    List<Object> flat = new ArrayList<>();
+    facts.forEach((name, value) -> Collections.addAll(flat, name, value));
+    flat.addAll(flags);
+    return flat;
+  }
+
+  private static Map<String, Object> names(Field field) {
+    Map<String, Object> names = new LinkedHashMap<>();
+    names.put("identifier", field.path());
+    names.put("attribute", field.name());
+    return names;
+  }
+
+  private static void addVector(Map<String, Object> facts, VectorOptions vector) {
+    facts.put("algorithm", vector.algorithm());
+    facts.put("data_type", vector.type());
+    facts.put("dim", vector.dimensions());
+    facts.put("distance_metric", vector.metric());
+    if (vector.algorithm() == VectorOptions.Algorithm.HNSW) {
+      facts.put("M", vector.m());
+      facts.put("ef_construction", vector.efConstruction());
+    }
+  }
+
+  private void addSizes(Map<String, Object> all) {
+    IndexContents contents = index.contents();
+    InvertedIndex inverted = contents.inverted();
+    TermDictionary words = inverted.dictionary(InvertedIndex.WORDS);
+    TermDictionary variants = inverted.dictionary(InvertedIndex.VARIANTS);
+    long records =
+        words.records()
+            + variants.records()
+            + definition.fields().stream().mapToLong(inverted::records).sum();
+    long rest = Math.max(0, contents.heapBytes() - contents.vectorBytes() - inverted.bytes());
+    all.put("num_docs", index.size());
+    all.put("max_doc_id", contents.lastId());
+    all.put("num_terms", words.size() + variants.size());
+    all.put("num_records", records);
+    all.put("inverted_sz_mb", inverted.bytes() / MEGABYTE);
+    all.put("vector_index_sz_mb", contents.vectorBytes() / MEGABYTE);
+    all.put("total_inverted_index_blocks", inverted.segments());
+    all.putAll(zeros("offset_vectors_sz_mb"));
+    all.put("doc_table_size_mb", rest / MEGABYTE);
+    all.putAll(
+        zeros(
+            "sortable_values_size_mb",
+            "key_table_size_mb",
+            "tag_overhead_sz_mb",
+            "text_overhead_sz_mb"));
+    all.put("total_index_memory_sz_mb", contents.heapBytes() / MEGABYTE);
+    all.putAll(zeros("geoshapes_sz_mb"));
+    all.put("records_per_doc_avg", ratio(records, index.size()));
+    all.put("bytes_per_record_avg", ratio(inverted.bytes(), records));
+    all.put("offsets_per_term_avg", ratio(words.occurrences() + variants.occurrences(), records));
+    all.putAll(zeros("offset_bits_per_record_avg"));
+  }
+
+  private void addActivity(Map<String, Object> all, Call call) {
+    IndexStats stats = index.stats();
+    all.put("hash_indexing_failures", stats.errors().count());
+    all.put("total_indexing_time", stats.indexingMillis());
+    all.put("indexing", 0);
+    all.put("percent_indexed", 1.0);
+    all.put("number_of_uses", stats.queries());
+    all.put("cleaning", 0);
+    all.put(
+        "gc_stats",
+        zeros(
+            "bytes_collected",
+            "total_ms_run",
+            "total_cycles",
+            "average_cycle_time_ms",
+            "last_run_time_ms",
+            "gc_numeric_trees_missed",
+            "gc_blocks_denied"));
+    all.put("cursor_stats", cursors(call));
+    Set<String> stopWords = definition.customStopWords();
+    if (stopWords != null) {
+      all.put("stopwords_list", stopWords.stream().map(Utf8::encode).toList());
+    }
+    Map<String, Object> dialects = new LinkedHashMap<>();
+    for (int dialect = 1; dialect <= QueryOptions.MAX_DIALECT; dialect++) {
+      dialects.put("dialect_" + dialect, stats.wasQueriedIn(dialect) ? 1 : 0);
+    }
+    all.put("dialect_stats", dialects);
+    Map<String, Object> errors = errors(stats.errors());
+    errors.put("background indexing status", "OK");
+    all.put("Index Errors", errors);
+    all.put("field statistics", definition.fields().stream().map(this::statistics).toList());
+  }
+
+  private Map<String, Object> cursors(Call call) {
+    Map<String, Object> cursors = new LinkedHashMap<>();
+    cursors.put("global_idle", 0);
+    cursors.put("global_total", 0);
+    cursors.put(
+        "index_capacity", call.engine().config().number(Settings.SEARCH_INDEX_CURSOR_LIMIT));
+    cursors.put("index_total", 0);
+    return cursors;
+  }
+
+  private Map<String, Object> statistics(Field field) {
+    Map<String, Object> statistics = names(field);
+    statistics.put("Index Errors", errors(index.stats().errors(field)));
+    if (field.type() == FieldType.VECTOR) {
+      statistics.put("memory", index.contents().vectors(field).heapBytes());
+      statistics.put("marked_deleted", 0);
+    }
+    return statistics;
+  }
+
+  private static Map<String, Object> errors(IndexStats.IndexingErrors errors) {
+    Map<String, Object> facts = new LinkedHashMap<>();
+    facts.put("indexing failures", errors.count());
+    facts.put(
+        "last indexing error", Utf8.decode(errors.message().getBytes(StandardCharsets.ISO_8859_1)));
+    facts.put("last indexing error key", Utf8.encode(errors.key()));
+    return facts;
+  }
+
+  /** Figures of structures that only Redis has. */
+  private static Map<String, Object> zeros(String... names) {
+    Map<String, Object> zeros = new LinkedHashMap<>();
+    Stream.of(names).forEach(name -> zeros.put(name, 0.0));
+    return zeros;
+  }
+
+  private static double ratio(long dividend, long divisor) {
+    return divisor == 0 ? Double.NaN : (double) dividend / divisor;
+  }
+
+  private void write(Object value) {
+    switch (value) {
+      case Map<?, ?> map -> {
+        reply.map(map.size());
+        map.forEach(
+            (name, entry) -> {
+              write(name);
+              write(entry);
+            });
+      }
+      case List<?> list -> {
+        reply.array(list.size());
+        list.forEach(this::write);
+      }
+      case Double number -> reply.doubleValue(number);
+      case Number number -> reply.integer(number.longValue());
+      case byte[] bytes -> reply.bulk(bytes);
+      default -> Utf8.simple(reply, value.toString());
+    }
+  }
+}

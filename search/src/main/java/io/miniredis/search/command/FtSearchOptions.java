@@ -1,0 +1,126 @@
+package io.miniredis.search.command;
+
+import io.miniredis.search.argument.ArgumentCursor;
+import io.miniredis.search.argument.SearchError;
+import io.miniredis.search.query.QueryOptions;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.Call;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The options of FT.SEARCH. */
+final class FtSearchOptions {
+  final QueryOptions query;
+  final Highlighting highlighting = new Highlighting();
+
+  /** The fields of RETURN: from the name in the reply to the field or path. Empty for all. */
+  final Map<String, String> returned = new LinkedHashMap<>();
+
+  boolean withContent = true;
+  boolean withScores;
+  boolean withPayloads;
+  boolean withSortKeys;
+  @Nullable String sortBy;
+  boolean descending;
+  long offset;
+  long count = 10;
+  private final long maxResults;
+
+  FtSearchOptions(Call call, int first) {
+    query = new QueryOptions(call);
+    maxResults =
+        Math.min(
+            Integer.MAX_VALUE + 1L,
+            call.engine().config().number(Settings.SEARCH_MAX_SEARCH_RESULTS));
+    ArgumentCursor args = new ArgumentCursor(call, first);
+    while (args.hasNext()) {
+      if (!acceptFlag(args)
+          && !acceptOption(args)
+          && !query.accept(args)
+          && !query.acceptFilter(args)
+          && !highlighting.accept(args)) {
+        throw args.unknown();
+      }
+    }
+    if (query.explainsScores && !withScores) {
+      throw SearchError.PARSE_ARGS.of("EXPLAINSCORE must be accompanied with WITHSCORES");
+    }
+    count = Math.min(count, maxResults - offset);
+  }
+
+  private boolean acceptFlag(ArgumentCursor args) {
+    if (args.accept("NOCONTENT")) {
+      withContent = false;
+    } else if (args.accept("WITHSCORES")) {
+      withScores = true;
+    } else if (args.accept("WITHPAYLOADS")) {
+      withPayloads = true;
+    } else if (args.accept("WITHSORTKEYS")) {
+      withSortKeys = true;
+    } else if (args.accept("EXPLAINSCORE")) {
+      query.explainsScores = true;
+    } else {
+      return args.accept("WITHCOUNT") || args.accept("WITHOUTCOUNT"); // the count is always exact
+    }
+    return true;
+  }
+
+  private boolean acceptOption(ArgumentCursor args) {
+    if (args.accept("LIMIT")) {
+      readLimit(args);
+    } else if (args.accept("SORTBY")) {
+      readSortBy(args);
+    } else if (args.accept("RETURN")) {
+      readReturn(args.list("RETURN"));
+    } else if (args.accept("FORMAT")) {
+      if (!args.accept("STRING")) {
+        throw SearchError.PARSE_ARGS.of(
+            args.hasNext()
+                ? "FORMAT " + args.next() + " is not supported"
+                : "Need an argument for FORMAT");
+      }
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private void readLimit(ArgumentCursor args) {
+    String error =
+        args.remaining() < 2 ? "LIMIT requires two arguments" : "LIMIT needs two numeric arguments";
+    offset = args.natural(error);
+    count = args.natural(error);
+    if (count == 0 && offset != 0) {
+      throw SearchError.LIMIT_OVER.of("The `offset` of the LIMIT must be 0 when `num` is 0");
+    }
+    if (count > maxResults || offset > maxResults) {
+      throw SearchError.LIMIT_OVER.of(
+          (count > maxResults ? "LIMIT" : "OFFSET") + " exceeds maximum of " + maxResults);
+    }
+  }
+
+  private void readSortBy(ArgumentCursor args) {
+    if (sortBy != null || !args.hasNext()) {
+      throw SearchError.PARSE_ARGS.of(
+          sortBy != null ? "Multiple SORTBY steps are not allowed" : "Bad SORTBY arguments");
+    }
+    sortBy = args.next();
+    descending = !args.accept("ASC") && args.accept("DESC");
+  }
+
+  private void readReturn(ArgumentCursor fields) {
+    withContent &= fields.hasNext();
+    while (fields.hasNext()) {
+      String path = fields.next();
+      boolean renamed = fields.accept("AS");
+      if (renamed && !fields.hasNext()) {
+        throw SearchError.PARSE_ARGS.of("RETURN path AS name - must be accompanied with NAME");
+      }
+      if (renamed && fields.accept("AS")) {
+        throw SearchError.PARSE_ARGS.of("Alias for RETURN cannot be `AS`");
+      }
+      returned.putIfAbsent(renamed ? fields.next() : path, path);
+    }
+  }
+}

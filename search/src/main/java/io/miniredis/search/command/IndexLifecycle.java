@@ -1,0 +1,160 @@
+package io.miniredis.search.command;
+
+import static io.miniredis.search.command.SearchCommands.changed;
+import static io.miniredis.search.command.SearchCommands.reading;
+import static io.miniredis.search.command.SearchCommands.text;
+import static io.miniredis.search.command.SearchCommands.writing;
+
+import io.miniredis.search.argument.ArgumentCursor;
+import io.miniredis.search.argument.SearchError;
+import io.miniredis.search.argument.Utf8;
+import io.miniredis.search.index.IndexedDocument;
+import io.miniredis.search.index.Indexes;
+import io.miniredis.search.index.SearchIndex;
+import io.miniredis.search.schema.IndexDefinition;
+import io.miniredis.search.schema.IndexOption;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.spec.AclCategory;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.engine.spec.KeyspaceEvent;
+import io.miniredis.server.value.bytes.Slice;
+import java.util.Collection;
+import java.util.List;
+
+/** Creates, alters, drops and lists indexes. Existing keys are indexed before the reply. */
+final class IndexLifecycle {
+  static final CommandSpec CREATE =
+      writing(
+              "FT.CREATE",
+              -5,
+              "index [ON <HASH | JSON>] [PREFIX count prefix [prefix ...]] [FILTER filter]"
+                  + " [LANGUAGE language] [LANGUAGE_FIELD attribute] [SCORE score]"
+                  + " [SCORE_FIELD attribute] [PAYLOAD_FIELD attribute] [MAXTEXTFIELDS]"
+                  + " [TEMPORARY seconds] [NOOFFSETS] [NOHL] [NOFIELDS] [NOFREQS]"
+                  + " [STOPWORDS count [stopword [stopword ...]]] [SKIPINITIALSCAN]"
+                  + " SCHEMA field [field ...]")
+          .denyOom()
+          .docs("1.0.0", "O(N) for N keys", "Creates an index on hashes or JSON documents.");
+  static final CommandSpec ALTER =
+      writing("FT.ALTER", -6, "index [SKIPINITIALSCAN] SCHEMA ADD field options")
+          .denyOom()
+          .docs("1.0.0", "O(N) for N keys", "Adds fields to an index.");
+  static final CommandSpec DROPINDEX =
+      writing("FT.DROPINDEX", -2, "index [DD]")
+          .acl(AclCategory.SEARCH, AclCategory.DANGEROUS)
+          .docs(
+              "2.0.0",
+              "O(1), or O(N) for N deleted keys",
+              "Deletes an index, with DD its keys too.");
+  static final CommandSpec DROP =
+      writing("FT.DROP", -2, "index [KEEPDOCS]")
+          .acl(AclCategory.SEARCH, AclCategory.DANGEROUS)
+          .deprecated("2.0.0", "FT.DROPINDEX")
+          .docs("1.0.0", "O(N) for N deleted keys", "Deletes an index and its keys.");
+  static final CommandSpec LIST =
+      reading("FT._LIST", -1, "")
+          .acl(AclCategory.SEARCH, AclCategory.ADMIN)
+          .docs("2.0.0", "O(N) for N indexes", "Lists the indexes.");
+
+  private IndexLifecycle() {}
+
+  /** Checked in this order: the database, the name, the definition. */
+  static void create(Call call) {
+    if (call.database() != Indexes.DATABASE) {
+      throw CommandError.of("Cannot create index on db != 0");
+    }
+    Indexes indexes = Indexes.of(call);
+    if (indexes.contains(text(call, 1))) {
+      throw SearchError.INDEX_EXISTS.of("Index already exists");
+    }
+    IndexDefinition definition = new IndexDefinition(text(call, 1), ArgumentCursor.copy(call, 2));
+    SearchIndex index = indexes.create(definition);
+    try {
+      if (definition.isTemporary()) {
+        index.checkAccess(call, true); // its end deletes the keys
+      }
+      if (!definition.has(IndexOption.SKIPINITIALSCAN) && !index.rebuild() && !call.isReplayed()) {
+        throw CommandError.OUT_OF_HEAP;
+      }
+    } catch (CommandError refusal) {
+      indexes.drop(index);
+      throw refusal;
+    }
+    changed(call);
+  }
+
+  static void alter(Call call) {
+    SearchIndex index = Indexes.of(call).find(call, text(call, 1));
+    ArgumentCursor args = new ArgumentCursor(call, 2);
+    boolean scans = !args.accept("SKIPINITIALSCAN");
+    if (!args.accept("SCHEMA")) {
+      throw CommandError.of("ALTER must be followed by SCHEMA");
+    }
+    if (!args.accept("ADD")) {
+      throw CommandError.of("Unknown action passed to ALTER SCHEMA");
+    }
+    index.definition().addFields(ArgumentCursor.copy(call, args.position()));
+    if (scans) {
+      index.rebuild();
+    }
+    changed(call);
+  }
+
+  static void dropIndex(Call call) {
+    remove(call, hasFlag(call, "DD"));
+  }
+
+  static void drop(Call call) {
+    remove(call, !hasFlag(call, "KEEPDOCS"));
+  }
+
+  /** Some clients send an empty argument in place of the flag. */
+  private static boolean hasFlag(Call call, String flag) {
+    if (call.argc() > 3) {
+      throw CommandError.arity(call.spec());
+    }
+    boolean given = call.argc() == 3 && call.length(2) > 0;
+    if (given && !call.argIs(2, flag)) {
+      throw SearchError.ARG_UNRECOGNIZED.of("Unknown argument");
+    }
+    return given;
+  }
+
+  /** Propagates each deletion, since an index that is rebuilt from a file may cover more keys. */
+  private static void remove(Call call, boolean deletesKeys) {
+    Indexes indexes = Indexes.of(call);
+    SearchIndex index = indexes.find(call, text(call, 1));
+    List<IndexedDocument> documents = List.of();
+    if (deletesKeys) {
+      index.checkAccess(call, true);
+      documents = List.copyOf(indexes.get(call, index.name()).contents().documents());
+    }
+    indexes.drop(index);
+    call.useDatabase(Indexes.DATABASE);
+    if (call.isFollowed()) {
+      call.effect("FT.DROPINDEX").add(call.arg(1)).end();
+    }
+    documents.forEach(document -> delete(call, document.key()));
+    changed(call);
+  }
+
+  private static void delete(Call call, byte[] key) {
+    Call linked = call.linked(key);
+    if (linked.delete(1)) {
+      linked.changed(1, KeyspaceEvent.DEL);
+      if (call.isFollowed()) {
+        call.effect("DEL").add(Slice.of(key)).end();
+      }
+    }
+  }
+
+  static void list(Call call) {
+    if (call.argc() > 2) {
+      throw CommandError.arity(call.spec());
+    }
+    Collection<SearchIndex> all = Indexes.of(call).all();
+    call.reply().set(all.size());
+    all.forEach(index -> Utf8.simple(call.reply(), index.name()));
+  }
+}

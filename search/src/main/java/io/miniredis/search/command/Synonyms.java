@@ -1,0 +1,49 @@
+package io.miniredis.search.command;
+
+import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.search.argument.ArgumentCursor;
+import io.miniredis.search.argument.Utf8;
+import io.miniredis.search.index.Indexes;
+import io.miniredis.search.index.SearchIndex;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.spec.CommandSpec;
+import java.util.Map;
+import java.util.Set;
+
+/** The synonym groups of an index. */
+final class Synonyms {
+  static final CommandSpec UPDATE =
+      SearchCommands.writing("FT.SYNUPDATE", -4, "index group [SKIPINITIALSCAN] term [term ...]")
+          .denyOom()
+          .docs("1.2.0", "O(N) for N keys", "Adds words to a synonym group.");
+  static final CommandSpec DUMP =
+      SearchCommands.reading("FT.SYNDUMP", 2, "index")
+          .docs("1.2.0", "O(N) for N synonyms", "Returns the synonym groups of each word.");
+
+  private Synonyms() {}
+
+  static void update(Call call) {
+    ArgumentCursor args = new ArgumentCursor(call, 1);
+    SearchIndex index = Indexes.of(call).find(call, args.next());
+    String group = args.next();
+    boolean scans = !args.accept("SKIPINITIALSCAN");
+    index.variants().addSynonyms(group, args.rest());
+    if (scans) {
+      index.rebuild();
+    }
+    SearchCommands.changed(call);
+  }
+
+  static void dump(Call call) {
+    SearchIndex index = Indexes.of(call).find(call, SearchCommands.text(call, 1));
+    Map<String, Set<String>> words = index.variants().synonymGroups();
+    ReplyWriter reply = call.reply();
+    reply.map(words.size());
+    words.forEach(
+        (word, groups) -> {
+          reply.bulk(Utf8.encode(word));
+          reply.array(groups.size());
+          groups.forEach(group -> reply.bulk(Utf8.encode(group)));
+        });
+  }
+}

@@ -1,0 +1,5 @@
+/** The FT.* commands. */
+@NullMarked
+package io.miniredis.search.command;
+
+import org.jspecify.annotations.NullMarked;

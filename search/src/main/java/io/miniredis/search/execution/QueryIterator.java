@@ -1,0 +1,75 @@
+package io.miniredis.search.execution;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.lucene.search.DocIdSetIterator;
+
+/** The documents that match one node of a query, by ascending Lucene numbers. */
+abstract class QueryIterator {
+  static final int END = DocIdSetIterator.NO_MORE_DOCS;
+  static final int[] NO_POSITIONS = {};
+
+  final String type;
+  final List<QueryIterator> children;
+  final Deadline deadline;
+  double weight = 1;
+  int current = -1;
+  private long count;
+
+  QueryIterator(String type, List<QueryIterator> children, Deadline deadline) {
+    this.type = type;
+    this.children = children;
+    this.deadline = deadline;
+  }
+
+  /** Moves to the first match from {@code target} on, or to {@link #END}; never backwards. */
+  final int advance(int target) throws IOException {
+    if (current < target) {
+      deadline.spend(1);
+      current = seek(target);
+      count += current == END ? 0 : 1;
+    }
+    return current;
+  }
+
+  abstract int seek(int target) throws IOException;
+
+  /** An upper bound of the number of matches. */
+  abstract long cost();
+
+  /** The children that match the current document. */
+  List<QueryIterator> matching() {
+    return List.of();
+  }
+
+  /** The children that count for the score of the current document. */
+  List<QueryIterator> scoring() {
+    return matching();
+  }
+
+  /** The ascending positions of the matched words in the current document. */
+  int[] positions() throws IOException {
+    int[] all = NO_POSITIONS;
+    for (QueryIterator child : matching()) {
+      int[] more = child.positions();
+      all = Arrays.copyOf(all, all.length + more.length);
+      System.arraycopy(more, 0, all, all.length - more.length, more.length);
+    }
+    Arrays.sort(all);
+    return all;
+  }
+
+  void addMatchedTerms(List<String> terms) {
+    matching().forEach(child -> child.addMatchedTerms(terms));
+  }
+
+  String term() {
+    return "";
+  }
+
+  final IteratorProfile profile() {
+    return new IteratorProfile(
+        type, term(), count, children.stream().map(QueryIterator::profile).toList());
+  }
+}

@@ -1,0 +1,280 @@
+package io.miniredis.search.execution;
+
+import io.miniredis.search.argument.SearchError;
+import io.miniredis.search.argument.Utf8;
+import io.miniredis.search.index.IndexedDocument;
+import io.miniredis.search.index.InvertedIndex;
+import io.miniredis.search.index.SearchIndex;
+import io.miniredis.search.index.TermDictionary;
+import io.miniredis.search.query.QueryAttributes;
+import io.miniredis.search.query.QueryNode;
+import io.miniredis.search.query.QueryOptions;
+import io.miniredis.search.query.VectorQuery;
+import io.miniredis.search.schema.Field;
+import io.miniredis.search.schema.FieldOption;
+import io.miniredis.search.schema.FieldType;
+import io.miniredis.search.text.Tokenizer;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.value.bytes.Slice;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.lucene.index.PostingsEnum;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the iterators for the nodes of a query. */
+final class QueryPlanner {
+  private static final int MAX_PATTERN_LENGTH = 1024;
+  private static final int POSTINGS_BYTES = 8 << 10;
+  private static final int RESERVATION_BYTES = 4 << 20;
+  private static final int LOOKUP_STEPS = 8;
+  private static final int SCAN_STEPS = 2048;
+  private static final Pattern WILDCARD_CHARACTERS = Pattern.compile("[*?\\\\]");
+
+  /** The distances that range queries yield, by their names. */
+  final Map<String, Map<IndexedDocument, Double>> distances = new LinkedHashMap<>();
+
+  private final Call call;
+  private final SearchIndex index;
+  private final QueryOptions options;
+  private final Set<String> warnings;
+  private final InvertedIndex inverted;
+  private final List<IndexedDocument> documents;
+  private final RangeSearch ranges;
+  private final Deadline deadline;
+  private final long maxExpansions;
+  private final Map<String, TermDictionary> dictionaries = new HashMap<>();
+  private long unreserved;
+
+  QueryPlanner(Call call, SearchIndex index, QueryOptions options, Set<String> warnings) {
+    this.call = call;
+    this.index = index;
+    this.options = options;
+    this.warnings = warnings;
+    inverted = index.contents().inverted();
+    documents = inverted.documents();
+    ranges = new RangeSearch(inverted);
+    deadline = new Deadline(call.engine().clock(), options.timeoutMillis);
+    maxExpansions =
+        Math.min(
+            Integer.MAX_VALUE,
+            call.engine().config().number(Settings.SEARCH_MAX_PREFIX_EXPANSIONS));
+  }
+
+  QueryIterator plan(QueryNode root) throws IOException {
+    return plan(root, new TextScope(index.definition(), index.definition().fields(FieldType.TEXT)));
+  }
+
+  private QueryIterator plan(QueryNode node, TextScope scope) throws IOException {
+    return switch (node) {
+      case QueryNode.All n -> new WildcardIterator(List.of(), documents.size(), deadline);
+      case QueryNode.Nothing n -> union(List.of());
+      case QueryNode.Term n -> term(InvertedIndex.WORDS, checkEmpty(n.text(), scope.fields), scope);
+      case QueryNode.Expansion n ->
+          term(n.variant() ? InvertedIndex.VARIANTS : InvertedIndex.WORDS, n.text(), scope);
+      case QueryNode.TermPattern n -> pattern(InvertedIndex.WORDS, n.kind(), n.text(), scope);
+      case QueryNode.Fuzzy n ->
+          expansions(
+              InvertedIndex.WORDS,
+              dictionary(InvertedIndex.WORDS).similar(n.text(), n.distance(), maxExpansions + 1),
+              scope);
+      case QueryNode.Phrase n -> intersection(plan(n.children(), scope), 0, true);
+      case QueryNode.Intersection n -> intersection(n, QueryAttributes.NONE, scope);
+      case QueryNode.Union n -> union(plan(n.children(), scope));
+      case QueryNode.Not n -> new NotIterator(plan(n.child(), scope), documents.size(), deadline);
+      case QueryNode.Optional n ->
+          new WildcardIterator(List.of(plan(n.child(), scope)), documents.size(), deadline);
+      case QueryNode.InFields n ->
+          plan(n.child(), new TextScope(index.definition(), n.within(scope.fields)));
+      case QueryNode.Attributed n -> attributed(n, scope);
+      case QueryNode.Tags n -> tags(n);
+      case QueryNode.NumericRange n -> found("NUMERIC", ranges.numbers(n));
+      case QueryNode.GeoRadius n -> found("GEO", ranges.positions(n.field(), n.circle()));
+      case QueryNode.Shape n -> found("GEO-SHAPE", ranges.shapes(n));
+      case QueryNode.Missing n -> missing(n.field());
+      case QueryNode.Keys n ->
+          listed(
+              "ID-LIST",
+              n.keys().stream()
+                  .flatMap(
+                      key ->
+                          Stream.ofNullable(index.contents().document(Slice.of(Utf8.encode(key)))))
+                  .toList());
+      case QueryNode.VectorRange n -> vectorRange(n.vector(), n.radius());
+      case QueryNode.Knn n -> plan(n.filter(), scope); // SearchQuery picks from its hits
+    };
+  }
+
+  private List<QueryIterator> plan(List<QueryNode> nodes, TextScope scope) throws IOException {
+    List<QueryIterator> iterators = new ArrayList<>();
+    for (QueryNode node : nodes) {
+      iterators.add(plan(node, scope));
+    }
+    return iterators;
+  }
+
+  private QueryIterator attributed(QueryNode.Attributed node, TextScope scope) throws IOException {
+    QueryIterator iterator =
+        node.child() instanceof QueryNode.Intersection all
+            ? intersection(all, node.attributes(), scope)
+            : plan(node.child(), scope);
+    iterator.weight *= node.attributes().weight();
+    return iterator;
+  }
+
+  private QueryIterator intersection(
+      QueryNode.Intersection node, QueryAttributes given, TextScope scope) throws IOException {
+    return intersection(
+        plan(node.children(), scope),
+        given.slop() < 0 ? options.slop : given.slop(),
+        Objects.requireNonNullElse(given.inOrder(), options.inOrder));
+  }
+
+  private QueryIterator intersection(List<QueryIterator> all, int slop, boolean inOrder) {
+    return all.size() == 1
+        ? all.getFirst()
+        : new IntersectionIterator(all, slop, inOrder, deadline);
+  }
+
+  private QueryIterator union(List<QueryIterator> any) {
+    List<QueryIterator> left = any.stream().filter(child -> child.cost() > 0).toList();
+    return left.size() == 1 ? left.getFirst() : new UnionIterator(left, false, deadline);
+  }
+
+  private QueryIterator tags(QueryNode.Tags node) throws IOException {
+    Field field = node.field();
+    String name = InvertedIndex.nameOf(field);
+    List<QueryIterator> any = new ArrayList<>();
+    for (QueryNode child : node.children()) {
+      any.add(
+          child instanceof QueryNode.TermPattern pattern
+              ? pattern(name, pattern.kind(), field.normalizeTag(pattern.text()), null)
+              : term(name, checkEmpty(field.normalizeTag(tag(child)), List.of(field)), null));
+    }
+    return union(any);
+  }
+
+  private static String tag(QueryNode node) {
+    return node instanceof QueryNode.Intersection words
+        ? words.children().stream().map(QueryPlanner::tag).collect(Collectors.joining(" "))
+        : Tokenizer.unescape(((QueryNode.Term) node).text());
+  }
+
+  private static String checkEmpty(String term, List<Field> fields) {
+    if (term.isEmpty() && fields.stream().noneMatch(field -> field.has(FieldOption.INDEXEMPTY))) {
+      throw SearchError.SYNTAX.of(
+          "Use `INDEXEMPTY` in field creation in order to index and query for empty strings");
+    }
+    return term;
+  }
+
+  private QueryIterator missing(Field field) throws IOException {
+    QueryIterator iterator = term(InvertedIndex.MISSING, field.name(), null);
+    iterator.weight = 0;
+    return iterator;
+  }
+
+  private QueryIterator term(String field, String term, @Nullable TextScope scope)
+      throws IOException {
+    TermDictionary dictionary = dictionary(field);
+    int frequency = dictionary.documentFrequency(term);
+    deadline.spend(LOOKUP_STEPS + frequency);
+    if (frequency == 0) {
+      return union(List.of());
+    }
+    reserve((long) POSTINGS_BYTES * Math.min(frequency, inverted.segments()));
+    PostingsEnum postings =
+        dictionary.postings(scope == null ? PostingsEnum.NONE : PostingsEnum.PAYLOADS);
+    return new TermIterator(term, postings, frequency, index.size(), scope, deadline);
+  }
+
+  private QueryIterator pattern(
+      String field, QueryNode.PatternKind kind, String text, @Nullable TextScope scope)
+      throws IOException {
+    boolean wildcard = kind == QueryNode.PatternKind.WILDCARD;
+    if (text.length() > MAX_PATTERN_LENGTH) {
+      throw SearchError.LIMIT_OVER.of(
+          (wildcard ? "Wildcard" : kind)
+              + " query string is too long. Maximum allowed length is "
+              + MAX_PATTERN_LENGTH);
+    }
+    if (!wildcard
+        && Utf8.encode(text).length < call.engine().config().number(Settings.SEARCH_MIN_PREFIX)) {
+      return union(List.of());
+    }
+    String literal = WILDCARD_CHARACTERS.matcher(text).replaceAll("\\\\$0");
+    String pattern =
+        switch (kind) {
+          case PREFIX -> literal + "*";
+          case SUFFIX -> "*" + literal;
+          case INFIX -> "*" + literal + "*";
+          case WILDCARD -> text;
+        };
+    return expansions(field, dictionary(field).matching(pattern, maxExpansions + 1), scope);
+  }
+
+  private QueryIterator expansions(String field, List<String> terms, @Nullable TextScope scope)
+      throws IOException {
+    deadline.spend(SCAN_STEPS);
+    if (terms.size() > maxExpansions) {
+      warnings.add("Max prefix expansions limit was reached");
+    }
+    List<QueryIterator> any = new ArrayList<>();
+    for (int i = 0; i < Math.min(terms.size(), maxExpansions); i++) {
+      any.add(term(field, terms.get(i), scope));
+    }
+    return any.size() == 1 ? any.getFirst() : new UnionIterator(any, true, deadline);
+  }
+
+  private QueryIterator vectorRange(VectorQuery vector, double radius) {
+    Map<IndexedDocument, Double> within =
+        index
+            .contents()
+            .vectors(vector.field())
+            .within(vector.components(), radius, vector.epsilon());
+    String name = vector.distanceName();
+    if (name != null) {
+      distances.put(name, within);
+    }
+    return listed("METRIC - VECTOR DISTANCE", within.keySet());
+  }
+
+  private QueryIterator listed(String type, Collection<IndexedDocument> listed) {
+    BitSet numbers = new BitSet();
+    listed.forEach(
+        document ->
+            numbers.set(Collections.binarySearch(documents, document, IndexedDocument.ORDER)));
+    return found(type, numbers);
+  }
+
+  private QueryIterator found(String type, BitSet numbers) {
+    deadline.spend(documents.size());
+    reserve(numbers.size() / Byte.SIZE);
+    return new BitSetIterator(type, numbers, deadline);
+  }
+
+  private TermDictionary dictionary(String field) {
+    return dictionaries.computeIfAbsent(field, inverted::dictionary);
+  }
+
+  /** Reserves in batches, since the memory account ignores small amounts. */
+  private void reserve(long bytes) {
+    unreserved += bytes;
+    if (unreserved >= RESERVATION_BYTES) {
+      call.reserve(unreserved);
+      unreserved = 0;
+    }
+  }
+}

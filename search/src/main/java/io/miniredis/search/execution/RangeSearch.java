@@ -1,0 +1,114 @@
+package io.miniredis.search.execution;
+
+import io.miniredis.search.argument.SearchError;
+import io.miniredis.search.index.IndexedDocument;
+import io.miniredis.search.index.InvertedIndex;
+import io.miniredis.search.query.GeoCircle;
+import io.miniredis.search.query.QueryNode;
+import io.miniredis.search.schema.Field;
+import io.miniredis.search.schema.WellKnownText;
+import io.miniredis.server.value.string.GeoHash;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.apache.lucene.document.DoublePoint;
+import org.apache.lucene.document.DoubleRange;
+import org.apache.lucene.document.LatLonPoint;
+import org.apache.lucene.search.Query;
+import org.locationtech.jts.geom.Envelope;
+import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.prep.PreparedGeometry;
+import org.locationtech.jts.geom.prep.PreparedGeometryFactory;
+
+/** Finds numbers, positions and shapes in Lucene's k-d trees. */
+final class RangeSearch {
+  /** Lucene has another radius of the earth, and rounds positions. */
+  private static final double RADIUS_MARGIN = 1.001;
+
+  private static final double EQUATOR_METRES = 40_075_017;
+
+  private final InvertedIndex inverted;
+
+  RangeSearch(InvertedIndex inverted) {
+    this.inverted = inverted;
+  }
+
+  BitSet numbers(QueryNode.NumericRange range) throws IOException {
+    double min = range.min().value();
+    double max = range.max().value();
+    if (min > max) {
+      throw SearchError.SYNTAX.of(
+          String.format(
+              Locale.ROOT,
+              "Invalid numeric range (min > max): @%s:[%f %f]",
+              range.field().name(),
+              min,
+              max));
+    }
+    if (min == max && !(range.min().inclusive() && range.max().inclusive())) {
+      return new BitSet();
+    }
+    double low = range.min().inclusive() ? min : Math.nextUp(min);
+    double high = range.max().inclusive() ? max : Math.nextDown(max);
+    return inverted.matches(
+        DoublePoint.newRangeQuery(InvertedIndex.nameOf(range.field()), low, high + 0.0));
+  }
+
+  BitSet positions(Field field, GeoCircle circle) throws IOException {
+    double wider = Math.min(circle.metres() * RADIUS_MARGIN + 1, EQUATOR_METRES);
+    return refine(
+        LatLonPoint.newDistanceQuery(
+            InvertedIndex.nameOf(field), circle.latitude(), circle.longitude(), wider),
+        document -> containsAny(circle, document.coordinates(field)));
+  }
+
+  private static boolean containsAny(GeoCircle circle, double[] coordinates) {
+    for (int i = 0; i < coordinates.length; i += 2) {
+      if (GeoHash.distance(
+              circle.longitude(), circle.latitude(), coordinates[i], coordinates[i + 1])
+          <= circle.metres()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  BitSet shapes(QueryNode.Shape node) throws IOException {
+    Geometry given =
+        WellKnownText.parse(
+            node.wkt(),
+            reason -> SearchError.VALUE_BAD.of("Error querying geoshape index: " + reason));
+    PreparedGeometry prepared = PreparedGeometryFactory.prepare(given);
+    Predicate<Geometry> related =
+        switch (node.relation()) {
+          case WITHIN -> prepared::contains;
+          case CONTAINS -> prepared::within;
+          case INTERSECTS -> prepared::intersects;
+          case DISJOINT -> prepared::disjoint;
+        };
+    Envelope box = given.getEnvelopeInternal();
+    // The smallest margin covers both 0 and -0, which Lucene distinguishes.
+    box.expandBy(
+        node.relation() == QueryNode.Relation.DISJOINT
+            ? Double.POSITIVE_INFINITY
+            : Double.MIN_VALUE);
+    return refine(
+        DoubleRange.newIntersectsQuery(
+            InvertedIndex.nameOf(node.field()),
+            new double[] {box.getMinX(), box.getMinY()},
+            new double[] {box.getMaxX(), box.getMaxY()}),
+        document -> related.test(Objects.requireNonNull(document.shape(node.field()))));
+  }
+
+  private BitSet refine(Query candidates, Predicate<IndexedDocument> exact) throws IOException {
+    BitSet found = inverted.matches(candidates);
+    List<IndexedDocument> documents = inverted.documents();
+    for (int i = found.nextSetBit(0); i >= 0; i = found.nextSetBit(i + 1)) {
+      found.set(i, exact.test(documents.get(i)));
+    }
+    return found;
+  }
+}

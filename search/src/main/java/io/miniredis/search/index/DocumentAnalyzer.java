@@ -1,0 +1,284 @@
+package io.miniredis.search.index;
+
+import io.miniredis.search.argument.SearchError;
+import io.miniredis.search.argument.Utf8;
+import io.miniredis.search.index.Occurrences.Occurrence;
+import io.miniredis.search.schema.Field;
+import io.miniredis.search.schema.FieldOption;
+import io.miniredis.search.schema.IndexDefinition;
+import io.miniredis.search.schema.WellKnownText;
+import io.miniredis.search.text.Language;
+import io.miniredis.search.text.TermVariants;
+import io.miniredis.search.text.Tokenizer;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.string.GeoHash;
+import io.miniredis.server.value.vector.VectorType;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.apache.lucene.document.DoublePoint;
+import org.apache.lucene.document.DoubleRange;
+import org.apache.lucene.document.LatLonPoint;
+import org.apache.lucene.document.StringField;
+import org.apache.lucene.index.IndexWriter;
+import org.apache.lucene.index.IndexableField;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Envelope;
+import org.locationtech.jts.geom.Geometry;
+
+/** Turns one key's value into terms, points and vectors. It changes no index. */
+final class DocumentAnalyzer {
+  // Estimates of the heap that stays in use.
+  private static final int DOCUMENT_BYTES = 220;
+  private static final int VALUE_BYTES = 32;
+  private static final int TERM_BYTES = 4;
+  private static final int OCCURRENCE_BYTES = 2;
+  private static final int SHAPE_BYTES = 160;
+
+  /** The heap that analysis may need for a moment, for each character. */
+  private static final int WORK_BYTES = 64;
+
+  private static final int UNCHECKED_CHARS = 1 << 16;
+  private static final Pattern COORDINATE_SEPARATOR = Pattern.compile("[, ]");
+
+  private final Engine engine;
+  private final IndexDefinition definition;
+  private final TermVariants termVariants;
+  private final DocumentSource source;
+  private final Language language;
+  private final IndexedDocument document;
+  private final List<IndexableField> fields = new ArrayList<>();
+  private final List<FieldVectors> vectors = new ArrayList<>();
+  private final List<Occurrence> words = new ArrayList<>();
+  private final List<Occurrence> variants = new ArrayList<>();
+  private final Map<String, Long> frequencies = new HashMap<>();
+  private long position;
+  private long chars;
+
+  record FieldVectors(Field field, List<double[]> vectors) {}
+
+  DocumentAnalyzer(
+      Engine engine,
+      IndexDefinition definition,
+      TermVariants termVariants,
+      DocumentSource source,
+      byte[] key) {
+    this.engine = engine;
+    this.definition = definition;
+    this.termVariants = termVariants;
+    this.source = source;
+    language = source.language();
+    document = new IndexedDocument(key, definition.fields().size());
+    document.score = (float) source.score();
+    document.payload = source.payload();
+    document.heapBytes =
+        DOCUMENT_BYTES
+            + 2L * key.length
+            + (long) Integer.BYTES * document.values.length
+            + (document.payload == null ? 0 : document.payload.length);
+  }
+
+  /** Analyzes all fields. An invalid value is counted in {@code stats}, and the result is false. */
+  boolean analyze(IndexStats stats) {
+    for (Field field : definition.fields()) {
+      try {
+        if (!field.has(FieldOption.NOINDEX) || field.has(FieldOption.SORTABLE)) {
+          analyze(field);
+        }
+      } catch (CommandError invalid) {
+        stats.failed(field, invalid.line(), Utf8.decode(document.key()));
+        return false;
+      }
+    }
+    if (!words.isEmpty()) {
+      fields.add(Occurrences.field(InvertedIndex.WORDS, words));
+      fields.add(Occurrences.field(InvertedIndex.VARIANTS, variants));
+    }
+    document.heapBytes += (long) TERM_BYTES * frequencies.size();
+    return true;
+  }
+
+  IndexedDocument document() {
+    return document;
+  }
+
+  List<IndexableField> fields() {
+    return fields;
+  }
+
+  List<FieldVectors> vectors() {
+    return vectors;
+  }
+
+  private void analyze(Field field) {
+    List<Object> values = source.values(field);
+    if (values == null && field.has(FieldOption.INDEXMISSING)) {
+      fields.add(keyword(InvertedIndex.MISSING, field.name()));
+    }
+    if (values == null || values.isEmpty()) {
+      return;
+    }
+    checkSize(values);
+    document.heapBytes += (long) VALUE_BYTES * values.size();
+    document.values[field.number()] = sortValue(field, values.getFirst());
+    if (field.has(FieldOption.NOINDEX)) {
+      return;
+    }
+    switch (field.type()) {
+      case TEXT -> addTexts(field, values);
+      case TAG -> values.forEach(value -> addTags(field, (String) value));
+      case NUMERIC -> values.forEach(value -> addNumber(field, (Double) value));
+      case GEO -> addPositions(field, values);
+      case GEOSHAPE -> addShape(field, (String) values.getFirst());
+      case VECTOR -> addVectors(field, values.stream().map(double[].class::cast).toList());
+    }
+  }
+
+  private void checkSize(List<Object> values) {
+    for (Object value : values) {
+      chars += value instanceof String text ? text.length() + 1 : 1;
+    }
+    if (chars > UNCHECKED_CHARS
+        && chars * WORK_BYTES > engine.memory().heapLimit() - engine.memory().used()) {
+      throw SearchError.LIMIT_OVER.of("Not enough memory available to index the document");
+    }
+  }
+
+  private @Nullable Object sortValue(Field field, Object first) {
+    if (first instanceof String text && field.has(FieldOption.SORTABLE)) {
+      document.heapBytes += VALUE_BYTES + text.length();
+      return field.has(FieldOption.UNF) ? text : Tokenizer.fold(text);
+    }
+    return first instanceof Double ? first : null;
+  }
+
+  private void addTexts(Field field, List<Object> texts) {
+    for (int i = 0; i < texts.size(); i++) {
+      position += i == 0 ? 0 : engine.config().integer(Settings.SEARCH_MULTI_TEXT_SLOP) - 1;
+      String text = (String) texts.get(i);
+      if (text.isEmpty() && field.has(FieldOption.INDEXEMPTY)) {
+        addWord(field, "");
+      }
+      for (Tokenizer.Word word : Tokenizer.words(text, language)) {
+        if (!definition.isStopWord(word.term())) {
+          addWord(field, word.term());
+        }
+      }
+    }
+  }
+
+  private void addWord(Field field, String word) {
+    if (++position > IndexWriter.MAX_POSITION) {
+      throw SearchError.LIMIT_OVER.of("Document has too many words");
+    }
+    document.length += field.wordFrequency();
+    words.add(occurrence(field, word, field.wordFrequency()));
+    for (String variant :
+        termVariants.of(
+            word, language, !field.has(FieldOption.NOSTEM), field.has(FieldOption.PHONETIC))) {
+      variants.add(
+          occurrence(
+              field,
+              variant,
+              variant.startsWith(TermVariants.STEM)
+                  ? field.stemFrequency()
+                  : field.wordFrequency()));
+    }
+  }
+
+  private Occurrence occurrence(Field field, String term, long frequency) {
+    document.maxFrequency =
+        Math.max(document.maxFrequency, frequencies.merge(term, frequency, Long::sum));
+    document.heapBytes += OCCURRENCE_BYTES;
+    return new Occurrence(term, (int) position, field.number());
+  }
+
+  private void addTags(Field field, String text) {
+    if (field.separator().isEmpty()) {
+      addTag(field, text);
+      return;
+    }
+    int start = 0;
+    while (start <= text.length()) {
+      int separator = text.indexOf(field.separator(), start);
+      int end = separator < 0 ? text.length() : separator;
+      addTag(field, text.substring(start, end).strip());
+      start = end + 1;
+    }
+  }
+
+  private void addTag(Field field, String tag) {
+    if (!tag.isEmpty() || field.has(FieldOption.INDEXEMPTY)) {
+      fields.add(keyword(InvertedIndex.nameOf(field), field.normalizeTag(tag)));
+      document.heapBytes += tag.length();
+    }
+  }
+
+  private static IndexableField keyword(String field, String term) {
+    return new StringField(field, TermDictionary.encode(term), StringField.Store.NO);
+  }
+
+  private void addNumber(Field field, double number) {
+    fields.add(new DoublePoint(InvertedIndex.nameOf(field), number + 0.0)); // -0 becomes 0
+  }
+
+  private void addPositions(Field field, List<Object> texts) {
+    double[] coordinates = new double[2 * texts.size()];
+    for (int i = 0; i < texts.size(); i++) {
+      String[] parts = COORDINATE_SEPARATOR.split((String) texts.get(i), 2);
+      if (parts.length < 2) {
+        throw SearchError.PARSE_ARGS.of("Invalid geo string: missing separator");
+      }
+      double longitude = coordinate(parts[0]);
+      double latitude = coordinate(parts[1]);
+      if (!GeoHash.isPosition(longitude, latitude)) {
+        throw SearchError.GEO_COORDINATES_INVALID.of(
+            String.format(Locale.ROOT, "Invalid geo coordinates: %f, %f", longitude, latitude));
+      }
+      fields.add(new LatLonPoint(InvertedIndex.nameOf(field), latitude, longitude));
+      coordinates[2 * i] = longitude;
+      coordinates[2 * i + 1] = latitude;
+    }
+    document.values[field.number()] =
+        new IndexedDocument.Positions((String) document.value(field), coordinates);
+  }
+
+  private static double coordinate(String text) {
+    Slice number = Slice.of(text.strip());
+    if (!number.isDouble()) {
+      throw SearchError.PARSE_ARGS.of("Invalid geo string");
+    }
+    return number.asDouble();
+  }
+
+  private void addShape(Field field, String text) {
+    Geometry shape =
+        WellKnownText.parse(
+            text, reason -> SearchError.VALUE_BAD.of("Error indexing geoshape: " + reason));
+    Envelope box = shape.getEnvelopeInternal();
+    fields.add(
+        new DoubleRange(
+            InvertedIndex.nameOf(field),
+            new double[] {box.getMinX(), box.getMinY()},
+            new double[] {box.getMaxX(), box.getMaxY()}));
+    document.values[field.number()] = shape;
+    document.heapBytes += SHAPE_BYTES + (long) VALUE_BYTES * shape.getNumPoints();
+  }
+
+  private void addVectors(Field field, List<double[]> given) {
+    double max = field.vector().type() == VectorType.FLOAT64 ? Double.MAX_VALUE : Float.MAX_VALUE;
+    for (double[] vector : given) {
+      if (!Arrays.stream(vector).allMatch(component -> Math.abs(component) <= max)) {
+        throw SearchError.VALUE_BAD.of("Could not add vector with a component that is not finite");
+      }
+    }
+    vectors.add(new FieldVectors(field, given));
+  }
+}

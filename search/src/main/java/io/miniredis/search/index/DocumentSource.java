@@ -1,0 +1,100 @@
+package io.miniredis.search.index;
+
+import io.miniredis.search.argument.Utf8;
+import io.miniredis.search.expression.Expression;
+import io.miniredis.search.expression.Values;
+import io.miniredis.search.schema.Field;
+import io.miniredis.search.schema.IndexDefinition;
+import io.miniredis.search.text.Language;
+import io.miniredis.server.engine.keyspace.Dataset;
+import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.hash.HashValue;
+import io.miniredis.server.value.json.JsonValue;
+import io.miniredis.server.value.table.PackedRecord;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A key's value as an index sees it. Valid during one command. */
+public abstract sealed class DocumentSource permits HashSource, JsonSource {
+  static final long NEVER = Long.MAX_VALUE;
+
+  final IndexDefinition definition;
+  private final long expiry;
+
+  DocumentSource(IndexDefinition definition, long expiry) {
+    this.definition = definition;
+    this.expiry = expiry;
+  }
+
+  /** Null if the key has expired, or if its type is not the index's. */
+  static @Nullable DocumentSource of(
+      IndexDefinition definition, Dataset.@Nullable StoredValue stored, long now) {
+    if (stored == null) {
+      return null;
+    }
+    long expiry = stored.expiry() == PackedRecord.NO_EXPIRY ? NEVER : stored.expiry();
+    if (expiry <= now) {
+      return null;
+    }
+    if (definition.onJson()) {
+      return stored.value() instanceof JsonValue json
+          ? new JsonSource(definition, json, expiry)
+          : null;
+    }
+    return stored.value() instanceof HashValue hash && hash.size(now) > 0
+        ? new HashSource(definition, hash, expiry, now)
+        : null;
+  }
+
+  /**
+   * Loads a field of the schema by its name, or else a hash field or a JSON path.
+   *
+   * @param dialect from 3 on, a JSON path gives the text of an array of all matches, not the first
+   * @return a String, a Double, a byte[] if it is no text, or null if it is missing
+   */
+  public abstract @Nullable Object get(String nameOrPath, int dialect);
+
+  /** Loads all fields of a hash, or a JSON document under the name {@code $}. */
+  public abstract Map<String, Object> all(int dialect);
+
+  /**
+   * The values to index: Double for NUMERIC, double[] for VECTOR, else String.
+   *
+   * @return null if the field is missing
+   * @throws CommandError if a value does not fit the field's type
+   */
+  abstract @Nullable List<Object> values(Field field);
+
+  /** The time at which the key or one of its fields expires next, or {@link #NEVER}. */
+  long nextExpiry() {
+    return expiry;
+  }
+
+  boolean passesFilter(Slice key) {
+    Expression filter = definition.filter();
+    return filter == null
+        || filter.test(name -> name.equals("__key") ? Utf8.textOrBytes(key) : first(name));
+  }
+
+  public Language language() {
+    Language given =
+        first(definition.languageField()) instanceof String name ? Language.named(name) : null;
+    return given == null ? definition.language() : given;
+  }
+
+  double score() {
+    Double given = Values.number(first(definition.scoreField()));
+    return given == null ? definition.score() : given;
+  }
+
+  byte @Nullable [] payload() {
+    Object given = first(definition.payloadField());
+    return given == null ? null : Values.bytes(given);
+  }
+
+  /** As {@link #get}, with the first match of a JSON path. */
+  public @Nullable Object first(@Nullable String nameOrPath) {
+    return nameOrPath == null ? null : get(nameOrPath, 1);
+  }
+}

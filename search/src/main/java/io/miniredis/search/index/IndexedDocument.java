@@ -1,0 +1,88 @@
+package io.miniredis.search.index;
+
+import io.miniredis.search.schema.Field;
+import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
+import org.locationtech.jts.geom.Geometry;
+
+/** One version of a key in an index. A write replaces it by one with a higher id. */
+public final class IndexedDocument {
+  /** The order of indexing. */
+  public static final Comparator<IndexedDocument> ORDER =
+      Comparator.comparingLong(IndexedDocument::id);
+
+  private final byte[] key;
+
+  /** For each field: its sort value, positions, shape or vector ids. */
+  final @Nullable Object[] values;
+
+  long id;
+  long length;
+  long maxFrequency;
+  long heapBytes;
+  float score;
+  byte @Nullable [] payload;
+  boolean deleted;
+
+  /** The value of a GEO field: its first text, and longitudes and latitudes in turn. */
+  record Positions(@Nullable String sortValue, double[] coordinates) {}
+
+  IndexedDocument(byte[] key, int fields) {
+    this.key = key;
+    values = new Object[fields];
+  }
+
+  public byte[] key() {
+    return key;
+  }
+
+  public long id() {
+    return id;
+  }
+
+  /** The number of words, each counted with its field's weight. */
+  public long length() {
+    return length;
+  }
+
+  /** The weighted frequency of the most frequent term. */
+  public long maxFrequency() {
+    return maxFrequency;
+  }
+
+  /** The score from SCORE or SCORE_FIELD. */
+  public double score() {
+    return score;
+  }
+
+  public byte @Nullable [] payload() {
+    return payload;
+  }
+
+  public boolean isDeleted() {
+    return deleted;
+  }
+
+  /** The Double of a NUMERIC field, or the String of a SORTABLE one; null if it is missing. */
+  public @Nullable Object sortValue(Field field) {
+    return switch (value(field)) {
+      case String text -> text;
+      case Double number -> number;
+      case Positions positions -> positions.sortValue;
+      case null, default -> null;
+    };
+  }
+
+  /** The longitudes and latitudes of a GEO field, in turn. */
+  public double[] coordinates(Field field) {
+    return value(field) instanceof Positions positions ? positions.coordinates : new double[0];
+  }
+
+  public @Nullable Geometry shape(Field field) {
+    return (Geometry) value(field);
+  }
+
+  @Nullable Object value(Field field) {
+    return field.number() < values.length ? values[field.number()] : null; // FT.ALTER adds fields
+  }
+}

@@ -1,0 +1,192 @@
+package io.miniredis.search.index;
+
+import io.miniredis.search.argument.SearchError;
+import io.miniredis.search.argument.Utf8;
+import io.miniredis.search.schema.IndexDefinition;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.Extension;
+import io.miniredis.server.engine.host.InternalClient;
+import io.miniredis.server.engine.keyspace.ServerConditions;
+import io.miniredis.server.engine.spec.KeyspaceEvent;
+import io.miniredis.server.value.bytes.Slice;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+
+/** The indexes, aliases and dictionaries of one server. They change with all shards locked. */
+public final class Indexes implements Extension.State {
+  public static final String EXTENSION = "search";
+
+  /** The only database that has indexes, as in Redis. */
+  public static final int DATABASE = 0;
+
+  private final Engine engine;
+  private final Map<String, SearchIndex> byName = new LinkedHashMap<>();
+  private final Map<String, SearchIndex> aliases = new LinkedHashMap<>();
+  private final Map<String, NavigableSet<String>> dictionaries = new TreeMap<>();
+  private final List<SearchIndex> temporary = new CopyOnWriteArrayList<>(); // read without locks
+  private final AtomicLong heapBytes = new AtomicLong();
+
+  public Indexes(Engine engine) {
+    this.engine = engine;
+    engine.serverCron().alsoAtEachTick(this::dropIdle);
+  }
+
+  /** The indexes of a command's server. The command must lock all shards. */
+  public static Indexes of(Call call) {
+    return (Indexes) call.engine().extensions().state(EXTENSION);
+  }
+
+  /**
+   * Finds an index by its name or an alias, and makes it ready for queries.
+   *
+   * @throws CommandError if there is none, or if the user may not read all keys that it covers
+   */
+  public SearchIndex get(Call call, String name) {
+    SearchIndex index = find(call, name);
+    index.prepare(call.now());
+    return index;
+  }
+
+  /** As {@link #get}, for commands that use no documents. */
+  public SearchIndex find(Call call, String name) {
+    SearchIndex index = byName.getOrDefault(name, aliases.get(name));
+    if (index == null) {
+      throw SearchError.INDEX_NOT_FOUND.of("Index not found: " + name);
+    }
+    index.checkAccess(call, false);
+    index.touch();
+    return index;
+  }
+
+  public boolean contains(String name) {
+    return byName.containsKey(name);
+  }
+
+  public Collection<SearchIndex> all() {
+    return byName.values();
+  }
+
+  public Map<String, SearchIndex> aliases() {
+    return aliases;
+  }
+
+  /** The dictionaries of FT.DICTADD. */
+  public Map<String, NavigableSet<String>> dictionaries() {
+    return dictionaries;
+  }
+
+  /** Announces that a command has changed indexes, aliases or dictionaries. */
+  public void definitionChanged(Call call) {
+    engine.extensions().changed(call);
+  }
+
+  /** Adds an empty index, in place of one with the same name. */
+  public SearchIndex create(IndexDefinition definition) {
+    SearchIndex index = new SearchIndex(engine, definition, heapBytes::addAndGet);
+    SearchIndex old = byName.get(definition.name());
+    if (old != null) {
+      drop(old);
+    }
+    byName.put(definition.name(), index);
+    if (definition.isTemporary()) {
+      temporary.add(index);
+    }
+    return index;
+  }
+
+  public void drop(SearchIndex index) {
+    byName.remove(index.name());
+    temporary.remove(index);
+    aliases.values().removeIf(index::equals);
+    index.drop();
+  }
+
+  /** Drops by a command, so that it is propagated. A refused one runs again at the next tick. */
+  private void dropIdle() {
+    if (engine
+        .conditions()
+        .has(ServerConditions.BUSY | ServerConditions.LOADING | ServerConditions.PAUSED)) {
+      return;
+    }
+    for (SearchIndex index : temporary) {
+      if (index.isIdle()) {
+        try (InternalClient client = new InternalClient(engine)) {
+          client.run(
+              Stream.of(engine.config().nameOf("FT.DROPINDEX"), index.name(), "DD")
+                  .map(Utf8::encode)
+                  .toList());
+        }
+      }
+    }
+  }
+
+  @Override
+  public boolean listens() {
+    return !byName.isEmpty();
+  }
+
+  @Override
+  public void keyChanged(int database, Slice key, KeyspaceEvent event) {
+    if (database != DATABASE) {
+      return;
+    }
+    for (SearchIndex index : byName.values()) {
+      if (index.definition().covers(key)) {
+        index.keyChanged(key, event);
+      }
+    }
+  }
+
+  @Override
+  public void emptying(int database) {
+    if (database == DATABASE) {
+      List.copyOf(all()).forEach(this::drop);
+      dictionaries.clear();
+    }
+  }
+
+  @Override
+  public void swapping(int a, int b) {
+    if ((a == DATABASE) != (b == DATABASE)) {
+      all().forEach(SearchIndex::invalidate);
+    }
+  }
+
+  @Override
+  public byte[] save() {
+    return DefinitionCodec.encode(this);
+  }
+
+  @Override
+  public void loaded(byte[] data) throws IOException {
+    DefinitionCodec.decode(data, this);
+    all().forEach(SearchIndex::rebuild);
+  }
+
+  @Override
+  public long heapBytes() {
+    return heapBytes.get();
+  }
+
+  @Override
+  public void info(Map<String, Long> lines) {
+    lines.put("search_number_of_indexes", (long) byName.size());
+    lines.put("search_total_num_docs_in_indexes", sum(SearchIndex::size));
+    lines.put("search_used_memory_indexes", heapBytes());
+    lines.put("search_errors_indexing_failures", sum(index -> index.stats().errors().count()));
+  }
+
+  private long sum(ToLongFunction<SearchIndex> figure) {
+    return all().stream().mapToLong(figure).sum();
+  }
+}

@@ -1,0 +1,142 @@
+package io.miniredis.search.index;
+
+import io.miniredis.search.argument.SearchError;
+import io.miniredis.search.expression.Values;
+import io.miniredis.search.schema.Field;
+import io.miniredis.search.schema.FieldType;
+import io.miniredis.search.schema.IndexDefinition;
+import io.miniredis.search.schema.JsonPaths;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.value.json.JsonException;
+import io.miniredis.server.value.json.JsonKind;
+import io.miniredis.server.value.json.JsonNode;
+import io.miniredis.server.value.json.JsonNodes;
+import io.miniredis.server.value.json.JsonValue;
+import io.miniredis.server.value.json.path.JsonPath;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A JSON document. A field has several values if its path has several matches, or is an array. */
+final class JsonSource extends DocumentSource {
+  private static final int FIRST_DIALECT_WITH_ARRAYS = 3;
+
+  private final JsonNode root;
+
+  JsonSource(IndexDefinition definition, JsonValue value, long expiry) {
+    super(definition, expiry);
+    root = value.root();
+  }
+
+  @Override
+  public @Nullable Object get(String name, int dialect) {
+    Field field = definition.field(name);
+    JsonPath path =
+        field != null ? field.jsonPath() : name.startsWith("$") ? JsonPaths.parse(name) : null;
+    try {
+      List<JsonNode> matches = path == null ? List.of() : path.values(root);
+      return matches.isEmpty() ? null : loaded(matches, dialect);
+    } catch (JsonException overLimit) {
+      return null;
+    }
+  }
+
+  @Override
+  public Map<String, Object> all(int dialect) {
+    return Map.of("$", loaded(List.of(root), dialect));
+  }
+
+  private static Object loaded(List<JsonNode> matches, int dialect) {
+    if (dialect >= FIRST_DIALECT_WITH_ARRAYS) {
+      return JsonNodes.array(matches).toString();
+    }
+    JsonNode first = matches.getFirst();
+    return switch (first.kind()) {
+      case STRING -> first.asString();
+      case NUMBER -> first.asDouble();
+      case BOOLEAN -> first.isTrue() ? 1.0 : 0.0;
+      case NULL -> Values.NULL;
+      case ARRAY, OBJECT -> first.toString();
+    };
+  }
+
+  @Override
+  @Nullable List<Object> values(Field field) {
+    List<JsonNode> matches;
+    try {
+      matches = Objects.requireNonNull(field.jsonPath()).values(root);
+    } catch (JsonException overLimit) {
+      throw CommandError.of(overLimit.line());
+    }
+    if (matches.isEmpty()) {
+      return null;
+    }
+    boolean isList =
+        matches.size() == 1
+            && matches.getFirst().kind() == JsonKind.ARRAY
+            && field.type() != FieldType.VECTOR;
+    if (field.type() == FieldType.GEOSHAPE && (isList || matches.size() > 1)) {
+      throw invalid("Array type cannot represent a GEOMETRY field");
+    }
+    List<Object> values = new ArrayList<>();
+    for (JsonNode node : isList ? matches.getFirst().values() : matches) {
+      if (node.kind() != JsonKind.NULL) {
+        values.add(value(field, node));
+      }
+    }
+    return values;
+  }
+
+  private static Object value(Field field, JsonNode node) {
+    FieldType type = field.type();
+    return switch (node.kind()) {
+      case STRING -> {
+        check(
+            type != FieldType.NUMERIC && type != FieldType.VECTOR,
+            "String type can represent only TEXT, TAG, GEO or GEOMETRY field");
+        yield node.asString();
+      }
+      case NUMBER -> {
+        check(type == FieldType.NUMERIC, "Numeric type can represent only NUMERIC field");
+        yield node.asDouble();
+      }
+      case BOOLEAN -> {
+        check(type == FieldType.TAG, "Boolean type can represent only TAG field");
+        yield node.toString();
+      }
+      case ARRAY -> {
+        check(type == FieldType.VECTOR, "Nested arrays can represent only VECTOR field");
+        yield vector(node, field.vector().dimensions());
+      }
+      case OBJECT, NULL -> throw invalid("Object type is not supported");
+    };
+  }
+
+  private static double[] vector(JsonNode array, int dimensions) {
+    if (array.size() != dimensions) {
+      throw SearchError.VECTOR_LEN_BAD.of(
+          "Invalid vector length. Expected " + dimensions + ", got " + array.size());
+    }
+    double[] vector = new double[dimensions];
+    int at = 0;
+    for (JsonNode component : array.values()) {
+      if (component.kind() != JsonKind.NUMBER) {
+        throw SearchError.GENERIC.of("Invalid vector element at index " + at);
+      }
+      vector[at++] = component.asDouble();
+    }
+    return vector;
+  }
+
+  private static void check(boolean fits, String problem) {
+    if (!fits) {
+      throw invalid(problem);
+    }
+  }
+
+  private static CommandError invalid(String problem) {
+    return SearchError.JSON_TYPE_INVALID.of("Invalid JSON type: " + problem);
+  }
+}

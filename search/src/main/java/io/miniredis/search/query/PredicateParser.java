@@ -1,0 +1,219 @@
+package io.miniredis.search.query;
+
+import io.miniredis.search.argument.SearchError;
+import io.miniredis.search.query.QueryLexer.Kind;
+import io.miniredis.search.query.QueryLexer.QueryToken;
+import io.miniredis.search.query.QueryNode.Bound;
+import io.miniredis.search.schema.Field;
+import io.miniredis.search.schema.FieldOption;
+import io.miniredis.search.schema.FieldType;
+import io.miniredis.search.schema.IndexDefinition;
+import io.miniredis.search.text.Tokenizer;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.value.bytes.Slice;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Parses the parts of a query that test a field of any type but TEXT. */
+final class PredicateParser {
+  private static final Bound LOWEST = new Bound(Double.NEGATIVE_INFINITY, true);
+  private static final Bound HIGHEST = new Bound(Double.POSITIVE_INFINITY, true);
+  private static final Set<String> COMPARISONS = Set.of("==", "!=", ">=", "<=", ">", "<");
+
+  private final QueryLexer tokens;
+  private final IndexDefinition definition;
+
+  PredicateParser(QueryLexer tokens, IndexDefinition definition) {
+    this.tokens = tokens;
+    this.definition = definition;
+  }
+
+  /** Reads the test behind a field's name; null if words follow. */
+  @Nullable QueryNode predicate(QueryToken name) {
+    if (!tokens.isLegacy()) {
+      field(name);
+    }
+    if (tokens.at(Kind.SYMBOL) && COMPARISONS.contains(tokens.peek().text())) {
+      return comparison(name);
+    }
+    if (!tokens.peek(1).is("{") && !tokens.peek(1).is("[")) {
+      return null;
+    }
+    tokens.expect(":");
+    return tokens.take().is("{") ? tags(name) : bracketed(name);
+  }
+
+  private Field field(QueryToken name) {
+    Field field = definition.field(Tokenizer.unescape(name.text()));
+    if (field == null) {
+      throw tokens.error("Unknown field", name);
+    }
+    return field;
+  }
+
+  Field field(QueryToken name, FieldType type) {
+    Field field = field(name);
+    if (field.type() != type) {
+      throw tokens.error("Expected a " + type + " field", name);
+    }
+    return field;
+  }
+
+  /** Makes a node. In dialect 1, a wrong field is no error but matches nothing. */
+  private QueryNode on(QueryToken name, FieldType type, Function<Field, QueryNode> node) {
+    Field field = definition.field(Tokenizer.unescape(name.text()));
+    boolean wrong = field == null || field.type() != type;
+    return wrong && tokens.isLegacy() ? new QueryNode.Nothing() : node.apply(field(name, type));
+  }
+
+  private QueryNode comparison(QueryToken name) {
+    String operator = tokens.take().text();
+    Bound bound = new Bound(number(), operator.endsWith("="));
+    QueryNode range =
+        new QueryNode.NumericRange(
+            field(name, FieldType.NUMERIC),
+            operator.startsWith("<") ? LOWEST : bound,
+            operator.startsWith(">") ? HIGHEST : bound);
+    return operator.equals("!=") ? new QueryNode.Not(range) : range;
+  }
+
+  private QueryNode tags(QueryToken name) {
+    List<QueryNode> tags = new ArrayList<>();
+    do {
+      QueryNode pattern = tokens.pattern(UnaryOperator.identity());
+      tags.add(pattern != null ? pattern : tag());
+    } while (tokens.accept("|"));
+    tokens.expect("}");
+    return on(name, FieldType.TAG, field -> new QueryNode.Tags(field, tags));
+  }
+
+  private QueryNode tag() {
+    if (tokens.at(Kind.QUOTED) && !tokens.isLegacy()) {
+      return new QueryNode.Term(tokens.take().text(), true);
+    }
+    List<QueryNode> words = new ArrayList<>();
+    do {
+      words.add(new QueryNode.Term(tokens.value(), true));
+    } while (tokens.atValue());
+    return words.size() == 1 ? words.getFirst() : new QueryNode.Intersection(words);
+  }
+
+  private QueryNode bracketed(QueryToken name) {
+    if (tokens.at(Kind.WORD) && !tokens.isLegacy()) {
+      return tokens.acceptKeyword("VECTOR_RANGE") ? vectorRange(name) : shape(name);
+    }
+    Bound first = bound();
+    boolean single = tokens.peek().is("]") && first.inclusive() && !tokens.isLegacy();
+    Bound second = single ? first : bound();
+    if (tokens.accept("]")) {
+      return on(name, FieldType.NUMERIC, field -> new QueryNode.NumericRange(field, first, second));
+    }
+    double radius = number();
+    String unit = tokens.value();
+    tokens.expect("]");
+    GeoCircle circle = new GeoCircle(first.value(), second.value(), radius, unit);
+    return on(name, FieldType.GEO, field -> new QueryNode.GeoRadius(field, circle));
+  }
+
+  private Bound bound() {
+    boolean exclusive = tokens.accept("(");
+    QueryToken token = tokens.peek();
+    if (tokens.atValue() && tokens.resolve(token).startsWith("(")) {
+      return new Bound(parse(token, tokens.value().substring(1)), false);
+    }
+    return new Bound(number(), !exclusive);
+  }
+
+  private double number() {
+    int sign = tokens.peek(1).kind() == Kind.PARAMETER && tokens.accept("-") ? -1 : 1;
+    if (tokens.at(Kind.WORD)) {
+      throw tokens.syntaxError();
+    }
+    return sign * parse(tokens.peek(), tokens.value());
+  }
+
+  private double parse(QueryToken token, String value) {
+    Slice text = Slice.of(value);
+    if (!text.isDouble()) {
+      throw invalidNumber(token);
+    }
+    return text.asDouble();
+  }
+
+  private CommandError invalidNumber(QueryToken token) {
+    return token.kind() == Kind.PARAMETER
+        ? SearchError.NUMERIC_VALUE_INVALID.of(
+            "Invalid numeric value ("
+                + tokens.resolve(token)
+                + ") for parameter `"
+                + token.text().substring(1)
+                + "`")
+        : tokens.error("Syntax error", token);
+  }
+
+  private QueryNode shape(QueryToken name) {
+    for (QueryNode.Relation relation : QueryNode.Relation.values()) {
+      if (tokens.acceptKeyword(relation.name())) {
+        String wkt = tokens.resolve(tokens.expect(Kind.PARAMETER));
+        tokens.expect("]");
+        return new QueryNode.Shape(field(name, FieldType.GEOSHAPE), relation, wkt);
+      }
+    }
+    throw tokens.syntaxError();
+  }
+
+  private QueryNode vectorRange(QueryToken name) {
+    QueryToken given = tokens.peek();
+    double radius = number();
+    VectorQuery vector = vector(name, false);
+    tokens.expect("]");
+    if (radius < 0) {
+      throw VectorQuery.invalid(
+          "negative radius (" + tokens.resolve(given) + ") given in a range query");
+    }
+    return new QueryNode.VectorRange(vector, radius);
+  }
+
+  /** Reads the brackets behind {@code =>}. */
+  QueryNode knn(QueryNode filter) {
+    tokens.expect("[");
+    if (!tokens.acceptKeyword("KNN")) {
+      throw tokens.syntaxError();
+    }
+    QueryToken given = tokens.peek();
+    Slice k = Slice.of(tokens.value());
+    if (!k.isLong() || k.asLong() < 0) {
+      throw invalidNumber(given);
+    }
+    VectorQuery vector = vector(tokens.expect(Kind.FIELD), true);
+    while (!tokens.accept("]")) {
+      if (tokens.acceptKeyword("AS")) {
+        vector.yieldAs(Tokenizer.unescape(tokens.value()));
+      } else {
+        vector.set(tokens.expect(Kind.WORD).text(), tokens.value());
+      }
+    }
+    return new QueryNode.Knn(vector, k.asLong(), filter);
+  }
+
+  private VectorQuery vector(QueryToken name, boolean knn) {
+    QueryToken blob = tokens.expect(Kind.PARAMETER);
+    return new VectorQuery(
+        field(name, FieldType.VECTOR), blob.text().substring(1), tokens.parameter(blob), knn);
+  }
+
+  /** Reads the parentheses behind {@code ismissing}. */
+  QueryNode missing() {
+    tokens.expect("(");
+    Field field = field(tokens.expect(Kind.FIELD));
+    tokens.expect(")");
+    if (!field.has(FieldOption.INDEXMISSING)) {
+      throw SearchError.QUERY_BAD.of("'ismissing' requires defining the field with 'INDEXMISSING'");
+    }
+    return new QueryNode.Missing(field);
+  }
+}

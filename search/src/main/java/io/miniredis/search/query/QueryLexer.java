@@ -1,0 +1,253 @@
+package io.miniredis.search.query;
+
+import io.miniredis.search.argument.SearchError;
+import io.miniredis.search.argument.Utf8;
+import io.miniredis.search.text.Tokenizer;
+import io.miniredis.server.engine.spec.CommandError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The tokens of a query, read one at a time. Punctuation without a meaning counts as a blank. */
+final class QueryLexer {
+  private static final int MAX_TOKENS = 1 << 18;
+  private static final Pattern NUMBER =
+      Pattern.compile(
+          "[+-]?(?:(?:\\d++(?:\\.\\d++)?|(?<!\\w)\\.\\d++)(?:[eE][+-]?\\d++)?|(?i:inf(?:inity)?)\\b)");
+  private static final List<String> COMPARISONS = List.of("==", "!=", ">=", "<=", ">", "<");
+  private static final String SYMBOLS = "(){}[]|-~*%:;\"";
+
+  enum Kind {
+    WORD,
+    NUMBER,
+    FIELD,
+    PARAMETER,
+    QUOTED,
+    PREFIX,
+    SUFFIX,
+    INFIX,
+    WILDCARD,
+    SYMBOL,
+    END
+  }
+
+  /** The text keeps its escapes, and a parameter's {@code $}, but no quotes, stars or {@code @}. */
+  record QueryToken(Kind kind, String text, int offset) {
+    boolean is(String symbol) {
+      return kind == Kind.SYMBOL && text.equals(symbol);
+    }
+  }
+
+  private final String query;
+  private final QueryOptions options;
+  private final Matcher number;
+  private final List<QueryToken> tokens = new ArrayList<>();
+  private int next;
+
+  QueryLexer(String query, QueryOptions options) {
+    this.query = query;
+    this.options = options;
+    number = NUMBER.matcher(query).useTransparentBounds(true);
+    int at = 0;
+    while (at < query.length()) {
+      at = scan(at);
+    }
+    tokens.add(new QueryToken(Kind.END, "", tokens.isEmpty() ? 0 : tokens.getLast().offset));
+  }
+
+  /** Whether the query is in dialect 1. */
+  boolean isLegacy() {
+    return options.dialect == 1;
+  }
+
+  /** Adds the token that begins at an index, if any; returns the index behind it. */
+  private int scan(int at) {
+    char c = query.charAt(at);
+    boolean wildcard = !isLegacy() && query.startsWith("w'", at);
+    if (wildcard || c == '"' || (c == '\'' && !isLegacy())) {
+      int open = wildcard ? at + 1 : at;
+      int close = closingQuote(open);
+      if (close > 0) {
+        return add(wildcard ? Kind.WILDCARD : Kind.QUOTED, at, open + 1, close) + 1;
+      }
+    }
+    if (c == '@' && endOfWord(at + 1) > at + 1) {
+      return add(Kind.FIELD, at, at + 1, endOfWord(at + 1));
+    }
+    int start = c == '*' ? at + 1 : at;
+    int end = endOfValue(start);
+    if (end == start) {
+      return scanSymbol(at);
+    }
+    if (query.startsWith("*", end)) {
+      return add(c == '*' ? Kind.INFIX : Kind.PREFIX, at, start, end) + 1;
+    }
+    Kind kind =
+        switch (c) {
+          case '*' -> Kind.SUFFIX;
+          case '$' -> Kind.PARAMETER;
+          default -> endOfNumber(at) == end ? Kind.NUMBER : Kind.WORD;
+        };
+    return add(kind, at, start, end);
+  }
+
+  private int scanSymbol(int at) {
+    if (query.startsWith("=>", at)) {
+      return add(Kind.SYMBOL, at, at, at + 2);
+    }
+    for (String comparison : COMPARISONS) {
+      if (!isLegacy() && query.startsWith(comparison, at)) {
+        return add(Kind.SYMBOL, at, at, at + comparison.length());
+      }
+    }
+    return SYMBOLS.indexOf(query.charAt(at)) < 0 ? at + 1 : add(Kind.SYMBOL, at, at, at + 1);
+  }
+
+  private int add(Kind kind, int offset, int start, int end) {
+    if (tokens.size() == MAX_TOKENS) {
+      throw SearchError.LIMIT_OVER.of("Query is limited to " + MAX_TOKENS + " tokens");
+    }
+    tokens.add(new QueryToken(kind, query.substring(start, end), offset));
+    return end;
+  }
+
+  private int closingQuote(int open) {
+    int at = open + 1;
+    while (at < query.length() && query.charAt(at) != query.charAt(open)) {
+      at += query.charAt(at) == '\\' ? 2 : 1;
+    }
+    return at < query.length() ? at : -1;
+  }
+
+  private int endOfValue(int start) {
+    if (query.startsWith("$", start) && endOfWord(start + 1) > start + 1) {
+      return endOfWord(start + 1);
+    }
+    return Math.max(endOfWord(start), endOfNumber(start));
+  }
+
+  private int endOfNumber(int start) {
+    return number.region(start, query.length()).lookingAt() ? number.end() : start;
+  }
+
+  private int endOfWord(int start) {
+    int at = start;
+    while (at < query.length()) {
+      char c = query.charAt(at);
+      if (Tokenizer.isEscape(query, at)) {
+        at++;
+      } else if (c < ' ' || c == '\\' || Tokenizer.isSeparator(c)) {
+        break;
+      }
+      at++;
+    }
+    return at;
+  }
+
+  // ---- reading
+
+  QueryToken peek() {
+    return peek(0);
+  }
+
+  QueryToken peek(int ahead) {
+    return tokens.get(Math.min(next + ahead, tokens.size() - 1));
+  }
+
+  boolean at(Kind kind) {
+    return peek().kind == kind;
+  }
+
+  QueryToken take() {
+    return tokens.get(next++);
+  }
+
+  QueryToken expect(Kind kind) {
+    if (!at(kind)) {
+      throw syntaxError();
+    }
+    return take();
+  }
+
+  boolean accept(String symbol) {
+    boolean found = peek().is(symbol);
+    next += found ? 1 : 0;
+    return found;
+  }
+
+  void expect(String symbol) {
+    if (!accept(symbol)) {
+      throw syntaxError();
+    }
+  }
+
+  boolean acceptKeyword(String keyword) {
+    boolean found = at(Kind.WORD) && peek().text.equalsIgnoreCase(keyword);
+    next += found ? 1 : 0;
+    return found;
+  }
+
+  /** Whether a word, a number or a parameter comes next. */
+  boolean atValue() {
+    return at(Kind.WORD) || at(Kind.NUMBER) || (at(Kind.PARAMETER) && !isLegacy());
+  }
+
+  /** Reads a word, a number, or the value of a parameter. */
+  String value() {
+    if (!atValue()) {
+      throw syntaxError();
+    }
+    return resolve(take());
+  }
+
+  /** The text of a token, or its value if it names a parameter. */
+  String resolve(QueryToken token) {
+    return token.text.startsWith("$") ? Utf8.decode(parameter(token)) : token.text;
+  }
+
+  byte[] parameter(QueryToken token) {
+    String name = token.text.substring(1);
+    byte[] value = options.params.get(name);
+    if (value == null) {
+      throw SearchError.PARAM_NOT_FOUND.of("Parameter not found `" + name + "`");
+    }
+    return value;
+  }
+
+  /** Reads a prefix, suffix, infix or wildcard pattern; null if none comes next. */
+  QueryNode.@Nullable TermPattern pattern(UnaryOperator<String> normalize) {
+    QueryNode.PatternKind kind =
+        switch (peek().kind) {
+          case PREFIX -> QueryNode.PatternKind.PREFIX;
+          case SUFFIX -> QueryNode.PatternKind.SUFFIX;
+          case INFIX -> QueryNode.PatternKind.INFIX;
+          case WILDCARD -> QueryNode.PatternKind.WILDCARD;
+          default -> null;
+        };
+    if (kind == null) {
+      return null;
+    }
+    String text = normalize.apply(resolve(take()));
+    return new QueryNode.TermPattern(
+        kind, kind == QueryNode.PatternKind.WILDCARD ? text : Tokenizer.unescape(text));
+  }
+
+  /** The error for the next token. It quotes the last token up to there that is no symbol. */
+  CommandError syntaxError() {
+    String near = "";
+    for (QueryToken token : tokens.subList(0, Math.min(next + 1, tokens.size() - 1))) {
+      if (token.kind != Kind.SYMBOL) {
+        near = token.kind == Kind.PARAMETER ? token.text.substring(1) : token.text;
+      }
+    }
+    return error("Syntax error", new QueryToken(Kind.WORD, near, peek().offset));
+  }
+
+  CommandError error(String problem, QueryToken token) {
+    int offset = Utf8.encode(query.substring(0, token.offset)).length;
+    return SearchError.SYNTAX.of(problem + " at offset " + offset + " near " + token.text);
+  }
+}

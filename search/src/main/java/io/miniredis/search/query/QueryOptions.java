@@ -1,0 +1,209 @@
+package io.miniredis.search.query;
+
+import io.miniredis.search.argument.ArgumentCursor;
+import io.miniredis.search.argument.SearchError;
+import io.miniredis.search.schema.Field;
+import io.miniredis.search.schema.FieldType;
+import io.miniredis.search.schema.IndexDefinition;
+import io.miniredis.search.text.Language;
+import io.miniredis.search.text.Tokenizer;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.value.bytes.Slice;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The options that decide which documents match a query, and their scores. */
+public final class QueryOptions {
+  public static final int MAX_DIALECT = 4;
+
+  public final Map<String, byte[]> params = new HashMap<>();
+  public int dialect;
+  public boolean verbatim;
+  public boolean keepsStopWords;
+  public String scorer;
+  public long tanhFactor;
+  public boolean explainsScores;
+
+  /** 0 for no limit. */
+  public long timeoutMillis;
+
+  /** -1 for no limit. */
+  public int slop = -1;
+
+  public boolean inOrder;
+
+  /** The bytes that the scorer HAMMING compares. */
+  public byte[] payload = {};
+
+  /** The filters that options add to the query. */
+  final List<Function<IndexDefinition, QueryNode>> filters = new ArrayList<>();
+
+  List<String> inFields = List.of();
+  Expander expander = Expander.DEFAULT;
+  @Nullable Language language;
+
+  /** The values of EXPANDER: all kinds of variants, or one. */
+  enum Expander {
+    DEFAULT,
+    SBSTEM,
+    SYNONYM,
+    PHONETIC
+  }
+
+  /** Begins with the server's defaults. */
+  public QueryOptions(Call call) {
+    Config config = call.engine().config();
+    dialect = config.integer(Settings.SEARCH_DEFAULT_DIALECT);
+    scorer = config.get(Settings.SEARCH_DEFAULT_SCORER);
+    tanhFactor = config.number(Settings.SEARCH_BM25STD_TANH_FACTOR);
+    timeoutMillis = config.number(Settings.SEARCH_TIMEOUT);
+  }
+
+  /** Reads the next option; false if it is none of these. */
+  public boolean accept(ArgumentCursor args) {
+    if (args.accept("PARAMS")) {
+      readParams(args.list("PARAMS"));
+    } else if (args.accept("DIALECT")) {
+      readDialect(args);
+    } else if (args.accept("TIMEOUT")) {
+      timeoutMillis =
+          args.natural(
+              args.hasNext()
+                  ? "TIMEOUT requires a non negative integer"
+                  : "Need argument for TIMEOUT");
+    } else if (args.accept("SCORER")) {
+      scorer = args.text("SCORER");
+    } else if (args.accept("BM25STD_TANH_FACTOR")) {
+      tanhFactor = args.integer("BM25STD_TANH_FACTOR", 1, 10_000);
+    } else if (args.accept("PAYLOAD")) {
+      payload = args.bytes("PAYLOAD");
+    } else if (args.accept("INKEYS")) {
+      QueryNode keys = new QueryNode.Keys(args.list("INKEYS").rest());
+      filters.add(definition -> keys);
+    } else {
+      return acceptTextOption(args);
+    }
+    return true;
+  }
+
+  private boolean acceptTextOption(ArgumentCursor args) {
+    if (args.accept("VERBATIM")) {
+      verbatim = true;
+    } else if (args.accept("NOSTOPWORDS")) {
+      keepsStopWords = true;
+    } else if (args.accept("SLOP")) {
+      slop = (int) args.integer("SLOP", -1, Integer.MAX_VALUE);
+    } else if (args.accept("INORDER")) {
+      inOrder = true;
+    } else if (args.accept("INFIELDS")) {
+      inFields = args.list("INFIELDS").rest();
+    } else if (args.accept("EXPANDER")) {
+      expander = args.oneOf("EXPANDER", Expander.values());
+    } else if (args.accept("LANGUAGE")) {
+      language = Language.named(args.text("LANGUAGE"));
+      if (language == null) {
+        throw SearchError.QUERY_BAD.of("No such language");
+      }
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private void readParams(ArgumentCursor pairs) {
+    if (!params.isEmpty()) {
+      throw SearchError.ADD_ARGS.of(
+          "Multiple PARAMS are not allowed. Parameters can be defined only once");
+    }
+    if (!pairs.hasNext() || pairs.remaining() % 2 != 0) {
+      throw SearchError.ADD_ARGS.of("Parameters must be specified in PARAM VALUE pairs");
+    }
+    while (pairs.hasNext()) {
+      String name = pairs.next();
+      if (params.put(name, pairs.nextBytes()) != null) {
+        throw SearchError.ADD_ARGS.of("Duplicate parameter `" + name + "`");
+      }
+    }
+  }
+
+  private void readDialect(ArgumentCursor args) {
+    String error =
+        args.hasNext()
+            ? "DIALECT requires a non negative integer >=1 and <= " + MAX_DIALECT
+            : "Need an argument for DIALECT";
+    long given = args.natural(error);
+    if (given < 1 || given > MAX_DIALECT) {
+      throw SearchError.PARSE_ARGS.of(error);
+    }
+    dialect = (int) given;
+  }
+
+  /** Reads FILTER or GEOFILTER of FT.SEARCH; false if neither comes next. */
+  public boolean acceptFilter(ArgumentCursor args) {
+    if (args.accept("FILTER")) {
+      require(args, 3, "FILTER");
+      String name = args.next();
+      QueryNode.Bound min = bound(args.next(), "lower");
+      QueryNode.Bound max = bound(args.next(), "upper");
+      addFilter(name, FieldType.NUMERIC, field -> new QueryNode.NumericRange(field, min, max));
+    } else if (args.accept("GEOFILTER")) {
+      require(args, 5, "GEOFILTER");
+      String name = args.next();
+      GeoCircle circle =
+          new GeoCircle(
+              args.number("<lon>"),
+              args.number("<lat>"),
+              args.number("<radius>"),
+              unit(args.next()));
+      addFilter(name, FieldType.GEO, field -> new QueryNode.GeoRadius(field, circle));
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private void addFilter(String name, FieldType type, Function<Field, QueryNode> node) {
+    filters.add(
+        definition -> {
+          Field field = definition.field(name);
+          if (field != null && field.type() == type) {
+            return node.apply(field);
+          }
+          if (dialect == 1) {
+            return new QueryNode.Nothing();
+          }
+          throw SearchError.QUERY_BAD.of(
+              field == null
+                  ? "Unknown Field '" + name + "'"
+                  : "Field is not a " + Tokenizer.fold(type.name()) + " field, field: " + name);
+        });
+  }
+
+  private static void require(ArgumentCursor args, int count, String option) {
+    if (args.remaining() < count) {
+      throw SearchError.PARSE_ARGS.of(option + " requires " + count + " arguments");
+    }
+  }
+
+  private static String unit(String name) {
+    if (!GeoCircle.isUnit(name)) {
+      throw SearchError.PARSE_ARGS.of("Unknown distance unit " + name);
+    }
+    return name;
+  }
+
+  private static QueryNode.Bound bound(String text, String end) {
+    boolean inclusive = !text.startsWith("(");
+    Slice number = Slice.of(inclusive ? text : text.substring(1));
+    if (!number.isDouble()) {
+      throw SearchError.PARSE_ARGS.of("Bad " + end + " range: " + text);
+    }
+    return new QueryNode.Bound(number.asDouble(), inclusive);
+  }
+}

@@ -1,0 +1,80 @@
+package io.miniredis.search.text;
+
+import io.miniredis.search.argument.Utf8;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.commons.codec.language.DoubleMetaphone;
+import org.tartarus.snowball.SnowballStemmer;
+
+/**
+ * Derives the terms that are indexed beside a word: {@code +stem}, {@code <SOUND} and {@code
+ * ~synonymGroup}. A query is expanded to the same terms. For one thread at a time.
+ */
+public final class TermVariants {
+  /** The first character of a stem's term. */
+  public static final String STEM = "+";
+
+  private final Map<Language, SnowballStemmer> stemmers = new EnumMap<>(Language.class);
+  private final Map<String, Set<String>> synonymGroups = new LinkedHashMap<>();
+  private final Config config;
+
+  public TermVariants(Config config) {
+    this.config = config;
+  }
+
+  /** The variants of a word in a document. */
+  public List<String> of(String word, Language language, boolean stemmed, boolean phonetic) {
+    List<String> variants = new ArrayList<>(synonyms(word));
+    if (stemmed && Utf8.encode(word).length >= config.integer(Settings.SEARCH_MIN_STEM_LEN)) {
+      String stem = stem(word, language);
+      if (!stem.equals(word)) {
+        variants.add(STEM + stem);
+      }
+    }
+    if (phonetic && word.length() >= config.integer(Settings.SEARCH_MIN_PHONETIC_TERM_LEN)) {
+      variants.addAll(sounds(word));
+    }
+    return variants;
+  }
+
+  public String stem(String word, Language language) {
+    SnowballStemmer stemmer = stemmers.computeIfAbsent(language, Language::stemmer);
+    if (stemmer == null) {
+      return word;
+    }
+    stemmer.setCurrent(word);
+    stemmer.stem();
+    return stemmer.getCurrent();
+  }
+
+  /** The term of a word's Double Metaphone code; none for a word without sound, as a number. */
+  public List<String> sounds(String word) {
+    String code = new DoubleMetaphone().doubleMetaphone(word);
+    return code == null || code.isEmpty() ? List.of() : List.of("<" + code);
+  }
+
+  /** The terms of a word's synonym groups. */
+  public List<String> synonyms(String word) {
+    Set<String> groups = synonymGroups.get(word);
+    return groups == null ? List.of() : groups.stream().map(group -> "~" + group).toList();
+  }
+
+  public void addSynonyms(String group, List<String> words) {
+    for (String word : words) {
+      synonymGroups.computeIfAbsent(Tokenizer.fold(word), w -> new LinkedHashSet<>()).add(group);
+    }
+  }
+
+  /** The groups of each word that has synonyms. */
+  public Map<String, Set<String>> synonymGroups() {
+    return Collections.unmodifiableMap(synonymGroups);
+  }
+}

@@ -1,0 +1,102 @@
+package io.miniredis.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miniredis.server.MiniRedis;
+import io.miniredis.server.engine.clock.ManualClock;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HexFormat;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Gives each test a server whose clock advances only on demand, and a {@link SearchClient}. */
+@SuppressWarnings("NullAway.Init") // set before each test
+public abstract class SearchTestBase {
+  @TempDir protected Path directory;
+  protected MiniRedis server;
+  protected SearchClient client;
+
+  @BeforeEach
+  final void startServer() {
+    start();
+  }
+
+  private void start(String... settings) {
+    MiniRedis.Builder builder =
+        MiniRedis.builder()
+            .port(0)
+            .clock(new ManualClock(1_700_000_000_000L))
+            .config("io-threads", "1")
+            .config("dir", directory.toString());
+    for (String setting : settings) {
+      builder.config(setting.split(" ")[0], setting.split(" ")[1]);
+    }
+    server = builder.build();
+    client = new SearchClient(server.port());
+  }
+
+  @AfterEach
+  final void stopServer() {
+    try {
+      client.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      server.close();
+    }
+  }
+
+  /** Starts a new server on the same files, with settings such as {@code "appendonly yes"}. */
+  protected final void restart(String... settings) {
+    stopServer();
+    start(settings);
+  }
+
+  protected final String send(String line) {
+    return client.send(line);
+  }
+
+  protected final String send(String... words) {
+    return client.send(words);
+  }
+
+  /** Sends commands that must not fail. */
+  protected final void given(String... lines) {
+    for (String line : lines) {
+      assertThat(send(line)).as(line).doesNotStartWith("-");
+    }
+  }
+
+  /** The keys that a query finds in the index {@code idx}, in the order of the reply. */
+  protected final String found(String query, String options) {
+    String reply = send("FT.SEARCH idx '" + query.replace("'", "\\'") + "' NOCONTENT " + options);
+    return reply.replaceAll("^\\[:\\d+ ?(.*)]$", "$1");
+  }
+
+  /** The same in dialect 2, and in the order of indexing. */
+  protected final String found(String query) {
+    return found(query, "DIALECT 2 SCORER DOCSCORE LIMIT 0 10000");
+  }
+
+  protected final void resp3() {
+    given("HELLO 3");
+  }
+
+  protected final void advance(Duration time) {
+    server.clock().advance(time);
+  }
+
+  /** A FLOAT32 vector as a word of a line. */
+  protected static String blob(float... components) {
+    ByteBuffer bytes =
+        ByteBuffer.allocate(Float.BYTES * components.length).order(ByteOrder.LITTLE_ENDIAN);
+    bytes.asFloatBuffer().put(components);
+    return '"' + HexFormat.of().withPrefix("\\x").formatHex(bytes.array()) + '"';
+  }
+}

@@ -1,0 +1,116 @@
+package io.miniredis.server.engine;
+
+import io.miniredis.server.engine.keyspace.ServerConditions;
+import io.miniredis.server.engine.keyspace.Shards;
+import io.miniredis.server.engine.spec.KeyspaceEvent;
+import io.miniredis.server.value.bytes.Slice;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.ServiceLoader;
+import org.jspecify.annotations.Nullable;
+
+/** The extensions on the class path, and the states of those that a server has used. */
+public final class Extensions {
+  private static final List<Extension> INSTALLED =
+      ServiceLoader.load(Extension.class, Extension.class.getClassLoader()).stream()
+          .map(ServiceLoader.Provider::get)
+          .toList();
+
+  private final Engine engine;
+
+  /** Changed with all shards locked, so one shard's lock is enough to read it. */
+  private final Map<Extension, Extension.State> states = new LinkedHashMap<>();
+
+  Extensions(Engine engine) {
+    this.engine = engine;
+  }
+
+  /** The commands of all extensions. */
+  public static List<CommandDefinition> commands() {
+    return INSTALLED.stream().flatMap(extension -> extension.commands().stream()).toList();
+  }
+
+  public static @Nullable Extension named(String name) {
+    return INSTALLED.stream().filter(e -> e.name().equals(name)).findFirst().orElse(null);
+  }
+
+  /** The state of an installed extension. All shards must be locked. */
+  public Extension.State state(String name) {
+    return states.computeIfAbsent(Objects.requireNonNull(named(name), name), this::start);
+  }
+
+  private Extension.State start(Extension extension) {
+    Extension.State state = extension.newState(engine);
+    engine.memory().include(state::heapBytes);
+    return state;
+  }
+
+  /** Propagates a command that has changed a state, and counts it for save points. */
+  public void changed(Call call) {
+    call.changedBeyondKeys();
+    engine.shards().at(0).changes++;
+    updateCondition();
+  }
+
+  private void updateCondition() {
+    engine
+        .conditions()
+        .update(
+            ServerConditions.INDEXED,
+            () -> states.values().stream().anyMatch(Extension.State::listens));
+  }
+
+  void keyChanged(int database, Slice key, KeyspaceEvent event) {
+    for (Extension.State state : states.values()) {
+      state.keyChanged(database, key, event);
+    }
+  }
+
+  void emptying(int database) {
+    for (Extension.State state : states.values()) {
+      state.emptying(database);
+      updateCondition();
+    }
+  }
+
+  void swapping(int a, int b) {
+    states.values().forEach(state -> state.swapping(a, b));
+  }
+
+  /** The data for a snapshot, by the extensions' names. All shards must be locked. */
+  public Map<String, byte[]> save() {
+    Map<String, byte[]> data = new LinkedHashMap<>();
+    states.forEach((extension, state) -> data.put(extension.name(), state.save()));
+    data.values().removeIf(bytes -> bytes.length == 0);
+    return data;
+  }
+
+  /**
+   * Ends the loading of a snapshot that had this data.
+   *
+   * @throws IOException if the data is invalid
+   */
+  public void loaded(Map<Extension, byte[]> data) throws IOException {
+    Shards shards = engine.shards();
+    shards.lock(shards.all());
+    try {
+      data.keySet().forEach(extension -> state(extension.name()));
+      for (Map.Entry<Extension, Extension.State> entry : states.entrySet()) {
+        entry.getValue().loaded(data.getOrDefault(entry.getKey(), new byte[0]));
+      }
+    } finally {
+      updateCondition();
+      shards.unlock(shards.all());
+    }
+  }
+
+  /** The lines for INFO modules. All shards must be locked. */
+  public Map<String, Long> info() {
+    Map<String, Long> lines = new LinkedHashMap<>();
+    states.values().forEach(state -> state.info(lines));
+    return lines;
+  }
+}
