@@ -46,6 +46,8 @@ public final class Main {
         new Entry(
             "an endless producer and its consumer over a server (--for s)",
             new EndlessQueueExample()));
+    all.put(
+        "semantic", new Entry("search by meaning in 200 documents", new SemanticSearchExample()));
     return all;
   }
 
