@@ -131,7 +131,8 @@ final class FtConfig {
           .config()
           .set(List.of(new Config.Pair(option.setting.name(), value)), false, false);
     } catch (ConfigException e) {
-      throw SearchError.PARSE_ARGS.of(String.valueOf(e.getMessage()));
+      throw SearchError.PARSE_ARGS.of(
+          "Invalid value for " + option + ", expected " + option.setting.takes());
     }
     call.reply().simple(args.hasNext() ? "EXCESSARGS" : "OK");
   }

@@ -130,8 +130,10 @@ final class FtSearchReply {
     Hit hit = ranked.hit();
     DocumentSource source = Objects.requireNonNull(index.load(call, hit.document()));
     Map<String, Object> content = new LinkedHashMap<>(hit.distances());
-    if (options.sortBy != null) {
-      content.computeIfAbsent(options.sortBy, name -> source.get(name, options.query.dialect));
+    if (options.sortBy != null && ranked.sortKey() != null) {
+      content.computeIfAbsent(
+          options.sortBy,
+          name -> index.definition().onJson() ? load(hit, source, name) : ranked.sortKey());
     }
     if (options.returned.isEmpty()) {
       content.putAll(source.all(options.query.dialect));
@@ -139,40 +141,38 @@ final class FtSearchReply {
     } else {
       content.keySet().retainAll(options.returned.keySet());
       options.returned.forEach(
-          (name, path) ->
-              content.compute(
-                  name,
-                  (n, old) ->
-                      hit.distances().containsKey(path)
-                          ? hit.distances().get(path)
-                          : source.get(path, options.query.dialect)));
+          (name, path) -> content.compute(name, (same, old) -> load(hit, source, path)));
     }
     if (options.highlighting.isOn()) {
-      content.replaceAll(
-          (name, value) ->
-              value instanceof String text ? highlight(name, text, hit, source.language()) : value);
+      content.replaceAll((name, value) -> highlight(name, value, hit, source));
     }
     return content;
   }
 
-  private String highlight(String name, String text, Hit hit, Language language) {
-    Field field = index.definition().field(options.returned.getOrDefault(name, name));
-    if (field == null) {
-      return text;
+  private @Nullable Object load(Hit hit, DocumentSource source, String path) {
+    if (path.equals("__key")) {
+      return hit.document().key();
     }
-    Set<String> terms = Set.copyOf(hit.matchedTerms());
-    Predicate<Tokenizer.Word> matches =
-        word ->
-            terms.contains(word.term())
-                || !Collections.disjoint(
-                    terms,
-                    index
-                        .variants()
-                        .of(
-                            word.term(),
-                            language,
-                            !field.has(FieldOption.NOSTEM),
-                            field.has(FieldOption.PHONETIC)));
-    return options.highlighting.apply(call, name, field, text, language, matches);
+    Double distance = hit.distances().get(path);
+    return distance != null ? distance : source.get(path, options.query.dialect);
+  }
+
+  private Object highlight(String name, Object value, Hit hit, DocumentSource source) {
+    Field field = index.definition().field(options.returned.getOrDefault(name, name));
+    if (field == null
+        || !options.highlighting.appliesTo(name, field)
+        || !(source.first(field.name()) instanceof String text)) {
+      return value;
+    }
+    Language language = source.language();
+    return options.highlighting.apply(call, name, text, language, matcher(hit, field, language));
+  }
+
+  private Predicate<Tokenizer.Word> matcher(Hit hit, Field field, Language language) {
+    Set<String> terms = field.has(FieldOption.NOINDEX) ? Set.of() : Set.copyOf(hit.matchedTerms());
+    return word ->
+        terms.contains(word.term())
+            || !Collections.disjoint(
+                terms, field.variants(index.variants(), word.term(), language));
   }
 }

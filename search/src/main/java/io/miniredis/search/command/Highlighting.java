@@ -3,7 +3,6 @@ package io.miniredis.search.command;
 import io.miniredis.search.argument.ArgumentCursor;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.schema.Field;
-import io.miniredis.search.schema.FieldOption;
 import io.miniredis.search.schema.FieldType;
 import io.miniredis.search.schema.IndexDefinition;
 import io.miniredis.search.schema.IndexOption;
@@ -24,6 +23,9 @@ import java.util.function.Predicate;
 final class Highlighting {
   /** Stands for the fields of an option without FIELDS. No field has this name. */
   private static final String ALL = "";
+
+  /** The heap that the list of words may need, for each character. */
+  private static final int WORK_BYTES = 40;
 
   private final Map<String, Highlighter> highlighters = new HashMap<>();
   private final Map<String, Summarizer> summarizers = new HashMap<>();
@@ -91,22 +93,19 @@ final class Highlighting {
     }
   }
 
+  boolean appliesTo(String name, Field field) {
+    return field.type() == FieldType.TEXT
+        && (named.contains(name) || highlighters.containsKey(ALL) || summarizers.containsKey(ALL));
+  }
+
   /** Applies the options to the text of a field, which the reply has under {@code name}. */
-  String apply(
-      Call call,
-      String name,
-      Field field,
-      String text,
-      Language language,
-      Predicate<Word> matches) {
+  String apply(Call call, String name, String text, Language language, Predicate<Word> matches) {
     Highlighter highlighter =
         highlighters.getOrDefault(name, highlighters.getOrDefault(ALL, Highlighter.NONE));
     Summarizer summarizer = summarizers.getOrDefault(name, summarizers.get(ALL));
-    if (field.type() != FieldType.TEXT
-        || (summarizer == null && highlighter.equals(Highlighter.NONE))) {
-      return text;
-    }
-    List<Word> words = field.has(FieldOption.NOINDEX) ? List.of() : Tokenizer.words(text, language);
+
+    call.reserve((long) WORK_BYTES * text.length());
+    List<Word> words = Tokenizer.words(text, language);
     long markup =
         (long) highlighter.open().length()
             + highlighter.close().length()

@@ -75,6 +75,9 @@ final class IndexAliases {
 
   static void list(Call call) {
     Indexes indexes = Indexes.of(call);
+    if (!indexes.contains(text(call, 1))) {
+      throw SearchError.INDEX_NOT_FOUND.of("Index not found: " + text(call, 1));
+    }
     SearchIndex index = indexes.find(call, text(call, 1));
     List<String> names =
         indexes.aliases().entrySet().stream()

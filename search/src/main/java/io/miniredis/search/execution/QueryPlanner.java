@@ -11,7 +11,6 @@ import io.miniredis.search.query.QueryNode;
 import io.miniredis.search.query.QueryOptions;
 import io.miniredis.search.query.VectorQuery;
 import io.miniredis.search.schema.Field;
-import io.miniredis.search.schema.FieldOption;
 import io.miniredis.search.schema.FieldType;
 import io.miniredis.search.text.Tokenizer;
 import io.miniredis.server.config.table.Settings;
@@ -81,7 +80,7 @@ final class QueryPlanner {
     return switch (node) {
       case QueryNode.All n -> new WildcardIterator(List.of(), documents.size(), deadline);
       case QueryNode.Nothing n -> union(List.of());
-      case QueryNode.Term n -> term(InvertedIndex.WORDS, checkEmpty(n.text(), scope.fields), scope);
+      case QueryNode.Term n -> term(InvertedIndex.WORDS, n.text(), scope);
       case QueryNode.Expansion n ->
           term(n.variant() ? InvertedIndex.VARIANTS : InvertedIndex.WORDS, n.text(), scope);
       case QueryNode.TermPattern n -> pattern(InvertedIndex.WORDS, n.kind(), n.text(), scope);
@@ -161,7 +160,7 @@ final class QueryPlanner {
       any.add(
           child instanceof QueryNode.TermPattern pattern
               ? pattern(name, pattern.kind(), field.normalizeTag(pattern.text()), null)
-              : term(name, checkEmpty(field.normalizeTag(tag(child)), List.of(field)), null));
+              : term(name, field.normalizeTag(tag(child)), null));
     }
     return union(any);
   }
@@ -170,14 +169,6 @@ final class QueryPlanner {
     return node instanceof QueryNode.Intersection words
         ? words.children().stream().map(QueryPlanner::tag).collect(Collectors.joining(" "))
         : Tokenizer.unescape(((QueryNode.Term) node).text());
-  }
-
-  private static String checkEmpty(String term, List<Field> fields) {
-    if (term.isEmpty() && fields.stream().noneMatch(field -> field.has(FieldOption.INDEXEMPTY))) {
-      throw SearchError.SYNTAX.of(
-          "Use `INDEXEMPTY` in field creation in order to index and query for empty strings");
-    }
-    return term;
   }
 
   private QueryIterator missing(Field field) throws IOException {
@@ -233,7 +224,10 @@ final class QueryPlanner {
     }
     List<QueryIterator> any = new ArrayList<>();
     for (int i = 0; i < Math.min(terms.size(), maxExpansions); i++) {
-      any.add(term(field, terms.get(i), scope));
+      // Redis documents that words with characters beyond U+FFFF match only as a whole.
+      if (scope == null || terms.get(i).codePoints().allMatch(Character::isBmpCodePoint)) {
+        any.add(term(field, terms.get(i), scope));
+      }
     }
     return any.size() == 1 ? any.getFirst() : new UnionIterator(any, true, deadline);
   }

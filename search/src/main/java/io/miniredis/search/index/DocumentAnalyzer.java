@@ -180,9 +180,7 @@ final class DocumentAnalyzer {
     }
     document.length += field.wordFrequency();
     words.add(occurrence(field, word, field.wordFrequency()));
-    for (String variant :
-        termVariants.of(
-            word, language, !field.has(FieldOption.NOSTEM), field.has(FieldOption.PHONETIC))) {
+    for (String variant : field.variants(termVariants, word, language)) {
       variants.add(
           occurrence(
               field,

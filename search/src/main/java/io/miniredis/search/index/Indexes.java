@@ -115,7 +115,11 @@ public final class Indexes implements Extension.State {
   private void dropIdle() {
     if (engine
         .conditions()
-        .has(ServerConditions.BUSY | ServerConditions.LOADING | ServerConditions.PAUSED)) {
+        .has(
+            ServerConditions.BUSY
+                | ServerConditions.LOADING
+                | ServerConditions.FROZEN
+                | ServerConditions.WRITES_REFUSED)) {
       return;
     }
     for (SearchIndex index : temporary) {

@@ -13,7 +13,6 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 final class PredicateParser {
   private static final Bound LOWEST = new Bound(Double.NEGATIVE_INFINITY, true);
   private static final Bound HIGHEST = new Bound(Double.POSITIVE_INFINITY, true);
-  private static final Set<String> COMPARISONS = Set.of("==", "!=", ">=", "<=", ">", "<");
 
   private final QueryLexer tokens;
   private final IndexDefinition definition;
@@ -37,7 +35,7 @@ final class PredicateParser {
     if (!tokens.isLegacy()) {
       field(name);
     }
-    if (tokens.at(Kind.SYMBOL) && COMPARISONS.contains(tokens.peek().text())) {
+    if (tokens.at(Kind.SYMBOL) && QueryLexer.COMPARISONS.contains(tokens.peek().text())) {
       return comparison(name);
     }
     if (!tokens.peek(1).is("{") && !tokens.peek(1).is("[")) {
@@ -85,14 +83,25 @@ final class PredicateParser {
     List<QueryNode> tags = new ArrayList<>();
     do {
       QueryNode pattern = tokens.pattern(UnaryOperator.identity());
-      tags.add(pattern != null ? pattern : tag());
+      tags.add(pattern != null ? pattern : tag(name));
     } while (tokens.accept("|"));
     tokens.expect("}");
     return on(name, FieldType.TAG, field -> new QueryNode.Tags(field, tags));
   }
 
-  private QueryNode tag() {
+  /** Checks that a query for {@code ""} can find anything in these fields. */
+  static void requireIndexEmpty(List<Field> fields) {
+    if (fields.stream().noneMatch(field -> field.has(FieldOption.INDEXEMPTY))) {
+      throw SearchError.SYNTAX.of(
+          "Use `INDEXEMPTY` in field creation in order to index and query for empty strings");
+    }
+  }
+
+  private QueryNode tag(QueryToken name) {
     if (tokens.at(Kind.QUOTED) && !tokens.isLegacy()) {
+      if (tokens.peek().text().isEmpty()) {
+        requireIndexEmpty(List.of(field(name, FieldType.TAG)));
+      }
       return new QueryNode.Term(tokens.take().text(), true);
     }
     List<QueryNode> words = new ArrayList<>();

@@ -16,8 +16,8 @@ final class QueryLexer {
   private static final int MAX_TOKENS = 1 << 18;
   private static final Pattern NUMBER =
       Pattern.compile(
-          "[+-]?(?:(?:\\d++(?:\\.\\d++)?|(?<!\\w)\\.\\d++)(?:[eE][+-]?\\d++)?|(?i:inf(?:inity)?)\\b)");
-  private static final List<String> COMPARISONS = List.of("==", "!=", ">=", "<=", ">", "<");
+          "[+-]?(?:(?:\\d++(?:\\.\\d++|\\.(?=[eE][+-]?\\d))?|(?<!\\w)\\.\\d++)(?:[eE][+-]?\\d++)?|(?i:inf(?:inity)?)\\b)");
+  static final List<String> COMPARISONS = List.of("==", "!=", ">=", "<=", ">", "<");
   private static final String SYMBOLS = "(){}[]|-~*%:;\"";
 
   enum Kind {
@@ -65,15 +65,11 @@ final class QueryLexer {
 
   /** Adds the token that begins at an index, if any; returns the index behind it. */
   private int scan(int at) {
-    char c = query.charAt(at);
-    boolean wildcard = !isLegacy() && query.startsWith("w'", at);
-    if (wildcard || c == '"' || (c == '\'' && !isLegacy())) {
-      int open = wildcard ? at + 1 : at;
-      int close = closingQuote(open);
-      if (close > 0) {
-        return add(wildcard ? Kind.WILDCARD : Kind.QUOTED, at, open + 1, close) + 1;
-      }
+    int quoted = scanQuoted(at);
+    if (quoted > at) {
+      return quoted;
     }
+    char c = query.charAt(at);
     if (c == '@' && endOfWord(at + 1) > at + 1) {
       return add(Kind.FIELD, at, at + 1, endOfWord(at + 1));
     }
@@ -94,12 +90,32 @@ final class QueryLexer {
     return add(kind, at, start, end);
   }
 
+  /** Scans text in quotes, with its stars or its {@code w}; returns {@code at} if there is none. */
+  private int scanQuoted(int at) {
+    boolean wildcard = !isLegacy() && query.startsWith("w'", at);
+    boolean starred = !isLegacy() && query.charAt(at) == '*';
+    int open = wildcard || starred ? at + 1 : at;
+    boolean quote = query.startsWith("\"", open) || (!isLegacy() && query.startsWith("'", open));
+    int close = quote ? closingQuote(open) : -1;
+    if (close < 0) {
+      return at;
+    }
+    if (wildcard) {
+      return add(Kind.WILDCARD, at, open + 1, close) + 1;
+    }
+    if (!isLegacy() && query.startsWith("*", close + 1)) {
+      return add(starred ? Kind.INFIX : Kind.PREFIX, at, open + 1, close) + 2;
+    }
+    return add(starred ? Kind.SUFFIX : Kind.QUOTED, at, open + 1, close) + 1;
+  }
+
   private int scanSymbol(int at) {
     if (query.startsWith("=>", at)) {
       return add(Kind.SYMBOL, at, at, at + 2);
     }
+    boolean compares = !isLegacy() && !tokens.isEmpty() && tokens.getLast().kind == Kind.FIELD;
     for (String comparison : COMPARISONS) {
-      if (!isLegacy() && query.startsWith(comparison, at)) {
+      if (compares && query.startsWith(comparison, at)) {
         return add(Kind.SYMBOL, at, at, at + comparison.length());
       }
     }
@@ -230,7 +246,12 @@ final class QueryLexer {
     if (kind == null) {
       return null;
     }
-    String text = normalize.apply(resolve(take()));
+    QueryToken token = take();
+    boolean quoted =
+        "\"'".indexOf(query.charAt(token.offset + (kind == QueryNode.PatternKind.PREFIX ? 0 : 1)))
+            >= 0;
+    String text =
+        normalize.apply(quoted && token.kind != Kind.WILDCARD ? token.text : resolve(token));
     return new QueryNode.TermPattern(
         kind, kind == QueryNode.PatternKind.WILDCARD ? text : Tokenizer.unescape(text));
   }

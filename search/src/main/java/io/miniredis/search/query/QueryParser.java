@@ -3,6 +3,7 @@ package io.miniredis.search.query;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.query.QueryLexer.Kind;
 import io.miniredis.search.query.QueryLexer.QueryToken;
+import io.miniredis.search.schema.Field;
 import io.miniredis.search.schema.FieldType;
 import io.miniredis.search.schema.IndexDefinition;
 import io.miniredis.search.text.Tokenizer;
@@ -30,7 +31,9 @@ public final class QueryParser {
   private final QueryOptions options;
   private int depth;
   private int outermostOperands;
-  private boolean insideField;
+
+  /** The fields in front of the current words, from dialect 2 on. */
+  private List<Field> enclosingFields = List.of();
 
   private QueryParser(String text, IndexDefinition definition, QueryOptions options) {
     this.definition = definition;
@@ -219,6 +222,9 @@ public final class QueryParser {
       if (tokens.isLegacy()) {
         throw tokens.syntaxError();
       }
+      if (!enclosingFields.isEmpty()) {
+        PredicateParser.requireIndexEmpty(enclosingFields);
+      }
       return new QueryNode.Term("", true);
     }
     List<QueryNode> words = new ArrayList<>();
@@ -248,7 +254,7 @@ public final class QueryParser {
   }
 
   private @Nullable QueryNode field() {
-    if (insideField && !tokens.isLegacy()) {
+    if (!enclosingFields.isEmpty()) {
       throw tokens.syntaxError();
     }
     QueryToken first = tokens.take();
@@ -261,12 +267,11 @@ public final class QueryParser {
       names.add(tokens.expect(Kind.WORD));
     }
     tokens.expect(":");
-    insideField = true;
-    QueryNode child = tokens.isLegacy() ? union(this::unary) : unary();
-    insideField = false;
     if (!tokens.isLegacy()) {
-      names.forEach(name -> predicates.field(name, FieldType.TEXT));
+      enclosingFields = names.stream().map(name -> predicates.field(name, FieldType.TEXT)).toList();
     }
+    QueryNode child = tokens.isLegacy() ? union(this::unary) : unary();
+    enclosingFields = List.of();
     return child == null
         ? null
         : inFields(names.stream().map(name -> Tokenizer.unescape(name.text())).toList(), child);

@@ -1,7 +1,10 @@
 package io.miniredis.search.schema;
 
+import io.miniredis.search.text.Language;
+import io.miniredis.search.text.TermVariants;
 import io.miniredis.search.text.Tokenizer;
 import io.miniredis.server.value.json.path.JsonPath;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -49,5 +52,10 @@ public record Field(
   /** A tag as the index has it. */
   public String normalizeTag(String tag) {
     return has(FieldOption.CASESENSITIVE) ? tag : Tokenizer.fold(tag);
+  }
+
+  /** The terms that this TEXT field indexes beside a word. */
+  public List<String> variants(TermVariants variants, String word, Language language) {
+    return variants.of(word, language, !has(FieldOption.NOSTEM), has(FieldOption.PHONETIC));
   }
 }

@@ -39,7 +39,7 @@ final class FieldParser {
     readOptions(type);
     if (options.contains(FieldOption.NOINDEX) && options.contains(FieldOption.INDEXMISSING)) {
       throw SearchError.PARSE_ARGS.of(
-          "'Field `" + name + "` cannot be defined with both `NOINDEX` and `INDEXMISSING`'");
+          "Field cannot be defined with both `NOINDEX` and `INDEXMISSING` `" + name + "`");
     }
     JsonPath jsonPath = onJson ? JsonPaths.parse(path) : null;
     if (onJson && jsonPath == null) {

@@ -8,10 +8,11 @@ import org.jspecify.annotations.Nullable;
 public final class JsonPaths {
   private JsonPaths() {}
 
-  /** Returns null for a malformed path. */
+  /** Returns null for a malformed path. Unlike in JSON.GET, {@code $a} means {@code $.a}. */
   public static @Nullable JsonPath parse(String text) {
     try {
-      return JsonPath.parse(text);
+      return JsonPath.parse(
+          text.startsWith("$") && JsonPath.hasLegacySyntax(text) ? "$." + text.substring(1) : text);
     } catch (JsonException malformed) {
       return null;
     }

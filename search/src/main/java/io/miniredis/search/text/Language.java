@@ -52,6 +52,7 @@ public enum Language {
   IRISH,
   ITALIAN,
   LITHUANIAN,
+  MALAY,
   NEPALI,
   NORWEGIAN,
   PORTUGUESE,
@@ -60,6 +61,7 @@ public enum Language {
   SERBIAN,
   SPANISH,
   SWEDISH,
+  TAGALOG,
   TAMIL,
   TURKISH,
   YIDDISH;
@@ -69,7 +71,7 @@ public enum Language {
     return Slice.of(name).oneOf(values());
   }
 
-  /** A new stemmer; null if the language has no inflection. */
+  /** A new stemmer; null if there is none for the language. */
   @Nullable SnowballStemmer stemmer() {
     return switch (this) {
       case ARABIC -> new ArabicStemmer();
@@ -85,7 +87,7 @@ public enum Language {
       case GREEK -> new GreekStemmer();
       case HINDI -> new HindiStemmer();
       case HUNGARIAN -> new HungarianStemmer();
-      case INDONESIAN -> new IndonesianStemmer();
+      case INDONESIAN, MALAY -> new IndonesianStemmer();
       case IRISH -> new IrishStemmer();
       case ITALIAN -> new ItalianStemmer();
       case LITHUANIAN -> new LithuanianStemmer();
@@ -100,7 +102,7 @@ public enum Language {
       case TAMIL -> new TamilStemmer();
       case TURKISH -> new TurkishStemmer();
       case YIDDISH -> new YiddishStemmer();
-      case CHINESE -> null;
+      case CHINESE, TAGALOG -> null;
     };
   }
 }

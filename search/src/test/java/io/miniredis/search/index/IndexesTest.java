@@ -1,11 +1,15 @@
 package io.miniredis.search.index;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.search.SearchClient;
 import io.miniredis.search.SearchTestBase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -92,7 +96,19 @@ class IndexesTest extends SearchTestBase {
     assertEverythingDefined();
   }
 
+  @Test
+  void aDamagedDefinitionIsRefusedAtTheStart() throws IOException {
+    restart("rdbchecksum no", "rdbcompression no");
+    given(CREATE, "SAVE");
+    Path file = directory.resolve("dump.rdb");
+    Files.writeString(
+        file, Files.readString(file, ISO_8859_1).replace("NUMERIC", "NUMBERS"), ISO_8859_1);
+    assertThatThrownBy(this::restart)
+        .hasStackTraceContaining("invalid definition of a search index");
+  }
+
   private void defineEverything() {
+    given("FT.CREATE flushed SCHEMA t TEXT", "FLUSHALL");
     given(CREATE, "HSET p1 t car u red", "FT.ALTER idx SCHEMA ADD u TAG", "FT.ALIASADD shop idx");
     given("FT.SYNUPDATE idx g car auto", "FT.CREATE old PREFIX 1 q SCHEMA t TEXT", "HSET q t x");
     given("FT.DROPINDEX old DD");

@@ -37,6 +37,7 @@ class QuerySyntaxTest extends SearchTestBase {
         """
         *                      a b c d
         RED shoes              a b
+        red<shoes              a b
         red shoes | blue       a b c
         red (fast | dress)     a b
         -shoes red             d
@@ -94,6 +95,7 @@ class QuerySyntaxTest extends SearchTestBase {
         *ing                    a b
         *erman*                 c
         w'?berm*l'              c
+        %lbue%                  none
         %blux%                  c
         %bxux%                  none
         %%bxux%%                c
@@ -113,6 +115,7 @@ class QuerySyntaxTest extends SearchTestBase {
         @tags:{york}              none
         @tags:{a\\@b\\.c | spo*}    a b
         @tags:{"a@b.c"}           b
+        @tags:{*"@b."*}           b
         @tags:{$mail}             b
         @code:{X\\,1}              b
         @code:{Y}                 none
