@@ -63,6 +63,7 @@ public final class TcpBus implements ClusterBus {
       new ConcurrentHashMap<>();
   private final Map<Route, OutboundLink> links = new HashMap<>();
   private volatile Consumer<NodeAddress> disconnectListener = node -> {};
+  private volatile boolean quarantined = true;
   private volatile boolean closed;
 
   /**
@@ -140,9 +141,17 @@ public final class TcpBus implements ClusterBus {
 
   CompletableFuture<byte[]> handle(BusService service, byte[] message) {
     var handler = handlers.get(service);
-    return handler == null
+    return handler == null || (service == BusService.NODE && quarantined)
         ? CompletableFuture.failedFuture(new IOException("the node is starting"))
         : CompletableFuture.completedFuture(message).thenCompose(handler);
+  }
+
+  /**
+   * Lets the server's messages pass. They are refused until the node is known to belong here, since
+   * another cluster's data would spread its slots and users.
+   */
+  public void endQuarantine() {
+    quarantined = false;
   }
 
   /** Sets the listener for the end of an established connection to a node. */
@@ -158,6 +167,10 @@ public final class TcpBus implements ClusterBus {
 
   @Override
   public CompletableFuture<byte[]> request(NodeAddress node, byte[] message) {
+    if (quarantined) {
+      return CompletableFuture.failedFuture(
+          new IOException("this node has not found its group yet"));
+    }
     CompletableFuture<byte[]> response = new CompletableFuture<>();
     send(node, BusService.NODE, message, REQUEST_MILLIS, response);
     return response.whenCompleteAsync((result, error) -> {}, nodeThread);

@@ -80,10 +80,15 @@ public final class RaftGroupLog implements GroupLog {
       startMember(readMemberFile(), machine);
     } else {
       createDirectories();
+      bus.endQuarantine();
       bus.serve(
           BusService.STATUS,
           request -> CompletableFuture.completedFuture(MemberStatus.empty(configured).encode()));
-      workers.execute(() -> enterGroup(machine));
+      if (configured.size() == 1) {
+        enterGroup(machine); // waits for no other node
+      } else {
+        workers.execute(() -> enterGroup(machine));
+      }
     }
     failure.thenAcceptAsync(
         reason -> {

@@ -66,6 +66,9 @@ final class RaftMember {
     if (!node.init(options)) {
       return false;
     }
+    if (lastStored().getIndex() == 0) {
+      options.bus.endQuarantine();
+    }
     RaftRequestHandler requests = new RaftRequestHandler(node, options, workers);
     options.bus.serve(
         BusService.STATUS,

@@ -199,6 +199,7 @@ final class RaftStateMachine extends StateMachineAdapter {
   public void onLeaderStart(long term) {
     LeaderLease.awaitPredecessor(); // its setting may differ from this node's
     leaderChanges.incrementAndGet();
+    options.bus.endQuarantine();
     deliver(() -> machine.leads(term));
   }
 
@@ -207,6 +208,7 @@ final class RaftStateMachine extends StateMachineAdapter {
     NodeAddress leader = Peers.address(change.getLeaderId().getEndpoint());
     MemberStatus.request(options.bus, leader); // opens the connection that FastFailover watches
     leaderChanges.incrementAndGet();
+    options.bus.endQuarantine();
     deliver(() -> machine.follows(leader, change.getTerm()));
   }
 

@@ -128,6 +128,7 @@ class TcpBusTest {
   private TcpBus echo(NodeAddress self, Config config) throws IOException {
     TcpBus bus = new TcpBus(config, self);
     buses.add(bus);
+    bus.endQuarantine();
     bus.start(
         message -> {
           handled.incrementAndGet();

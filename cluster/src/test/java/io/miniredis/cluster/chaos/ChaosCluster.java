@@ -19,7 +19,6 @@ import java.util.function.Predicate;
 final class ChaosCluster implements Closeable {
   static final int GROUP_SIZE = 3;
   private static final int WRITES_OF_PROGRESS = 10;
-  private static final int FORGED_ENTRIES = 60;
 
   final List<NodeProcess> nodes = new ArrayList<>();
   // slots 3300 and 15495: one in each of two groups

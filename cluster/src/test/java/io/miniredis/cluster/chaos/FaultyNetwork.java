@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** Proxies in front of the bus ports, which cut a node off from the others but not from clients. */
 final class FaultyNetwork implements Closeable {
@@ -46,7 +45,6 @@ final class FaultyNetwork implements Closeable {
 
   private record Route(NodeAddress sender, NodeAddress receiver, boolean carriesRaftRequests) {}
 
-  final AtomicInteger forgedEntries = new AtomicInteger();
   private final List<ServerSocket> listeners = new ArrayList<>();
   private final ExecutorService threads =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
@@ -73,7 +71,7 @@ final class FaultyNetwork implements Closeable {
 
   /** Also acknowledges a leader's entries, so that its replies leave without a commit. */
   void isolateAndAcknowledge(NodeAddress leader) {
-    forgedEntries.set(0);
+
     forging = true;
     isolated = leader;
   }
@@ -130,7 +128,6 @@ final class FaultyNetwork implements Closeable {
       var success =
           AppendEntriesResponse.newBuilder().setTerm(request.getTerm()).setSuccess(true).build();
       new Frame(frame.id, RaftCodec.encode(success)).write(leader);
-      forgedEntries.addAndGet(request.getEntriesCount());
     }
     return true;
   }

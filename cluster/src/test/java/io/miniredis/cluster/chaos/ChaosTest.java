@@ -1,0 +1,53 @@
+package io.miniredis.cluster.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A short run of the chaos program. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs SIGSTOP")
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ChaosTest {
+  private static final long SEED = 21;
+
+  @TempDir Path directory;
+
+  @Test
+  void faultsLoseNothingUnlessRepliesLeaveBeforeTheCommit() throws IOException {
+    try (var cluster = new ChaosCluster(directory, 3, new Random(SEED), List.of())) {
+      try {
+        cluster.start();
+        for (Fault fault : List.of(Fault.KILL, Fault.PAUSE, Fault.CUT, Fault.EMPTY_DISK)) {
+          cluster.inject(fault);
+        }
+        assertThat(cluster.check()).isEqualTo(new KeyHistory.Verdict());
+        assertThat(losesWritesWithEarlyReplies(cluster)).isTrue();
+      } catch (AssertionError e) {
+        for (NodeProcess node : cluster.nodes) {
+          System.out.println(Files.readString(node.log));
+        }
+        throw e;
+      }
+    }
+  }
+
+  /** An election on a busy machine may spoil an attempt. */
+  private static boolean losesWritesWithEarlyReplies(ChaosCluster cluster) throws IOException {
+    for (int attempt = 0; attempt < 5; attempt++) {
+      cluster.inject(Fault.EARLY_REPLIES);
+      if (!cluster.check().lost().isEmpty()) {
+        return true;
+      }
+    }
+    return false;
+  }
+}
