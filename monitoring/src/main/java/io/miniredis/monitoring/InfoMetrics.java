@@ -58,6 +58,20 @@ final class InfoMetrics {
       counter stalls_total{cause="*"} stall_*.count Events of latency-monitor-threshold or longer, by their name in LATENCY.
       counter stall_seconds_total{cause="*"} stall_*.seconds Duration of these events.
       counter log_lines_lost_total log_lines_lost Log lines that could not be written.
+      gauge cluster_up cluster_up 1 if cluster_state is ok.
+      gauge cluster_nodes cluster_known_nodes Nodes of all groups.
+      gauge cluster_slots cluster_own_slots Slots of this node's group.
+      gauge cluster_replicas_connected cluster_connected_replicas Replicas of this node's group that answer.
+      gauge cluster_migrations cluster_slot_migration_active_tasks Running moves of slots.
+      gauge cluster_leader cluster_raft_leader 1 if this node leads its group.
+      gauge cluster_caught_up cluster_raft_caught_up 0 until the node has met a leader and refilled an emptied disk.
+      gauge cluster_term cluster_raft_term The Raft term.
+      gauge cluster_applied_index cluster_raft_applied_index The last entry of the Raft log that this node has applied.
+      counter cluster_leader_changes_total cluster_raft_leader_changes Leaders that this node has seen.
+      counter cluster_snapshots_total{event="saved"} cluster_raft_snapshots_saved Snapshots of the Raft log.
+      counter cluster_snapshots_total{event="loaded"} cluster_raft_snapshots_loaded
+      counter cluster_reloads_total cluster_reloads Reloads of the data after this node was deposed.
+      counter cluster_bus_refused_total cluster_bus_refused_connections Connections of strangers to the cluster bus.
       """;
 
   /**

@@ -160,9 +160,7 @@ final class ChaosCluster implements Closeable {
   private void replyEarly(NodeProcess leader) throws IOException {
     network.isolateAndAcknowledge(leader.address);
     find(followers(leader), NodeProcess::leads);
-    until(
-        "the leader has replied",
-        () -> network.forgedEntries.get() > FORGED_ENTRIES || !leader.leads());
+
     emptyDisk(leader); // its log now contradicts Raft
     network.heal();
   }

@@ -4,6 +4,7 @@ import static io.miniredis.cluster.testing.Await.until;
 
 import io.miniredis.cluster.testing.Directories;
 import io.miniredis.cluster.testing.Ports;
+import io.miniredis.cluster.testing.RespClient;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,6 +3,7 @@ package io.miniredis.cluster.chaos;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import io.miniredis.cluster.testing.RespClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

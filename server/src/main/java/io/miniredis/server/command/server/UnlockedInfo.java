@@ -1,5 +1,6 @@
 package io.miniredis.server.command.server;
 
+import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.metrics.LatencyMonitor;
 
@@ -37,6 +38,15 @@ public final class UnlockedInfo {
           "count=" + history.count() + ",seconds=" + history.totalMillis() / 1000.0);
     }
     InfoQueues.write(text, engine);
+    ClusterNode node = ClusterNode.of(engine);
+    if (node != null) {
+      text.section("Cluster")
+          .put("cluster_up", node.isUp() ? 1 : 0)
+          .put("cluster_known_nodes", node.topology().nodes().size())
+          .put("cluster_own_slots", node.topology().own().slots().size())
+          .put("cluster_connected_replicas", node.connectedReplicas().size());
+      node.statistics().forEach((name, value) -> text.put(name, value.longValue()));
+    }
     return text.toString();
   }
 }

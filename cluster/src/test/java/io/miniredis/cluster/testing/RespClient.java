@@ -1,4 +1,4 @@
-package io.miniredis.cluster.chaos;
+package io.miniredis.cluster.testing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -11,11 +11,11 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 
 /** A connection that never retries, so that the history has every attempt. Arrays are not read. */
-final class RespClient implements Closeable {
+public final class RespClient implements Closeable {
   private final Socket socket;
   private final DataInputStream in;
 
-  RespClient(int port, int timeoutMillis) throws IOException {
+  public RespClient(int port, int timeoutMillis) throws IOException {
     socket = new Socket();
     socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), timeoutMillis);
     socket.setSoTimeout(timeoutMillis);
@@ -23,7 +23,7 @@ final class RespClient implements Closeable {
   }
 
   /** Sends an inline command. Returns the reply's text: errors with their minus, nil as empty. */
-  String call(String command) throws IOException {
+  public String call(String command) throws IOException {
     socket.getOutputStream().write((command + "\r\n").getBytes(UTF_8));
     String line = readLine();
     if (!line.startsWith("$")) {

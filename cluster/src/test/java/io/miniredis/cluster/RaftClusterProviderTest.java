@@ -1,0 +1,170 @@
+package io.miniredis.cluster;
+
+import static io.miniredis.cluster.testing.Await.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miniredis.cluster.testing.Directories;
+import io.miniredis.cluster.testing.Ports;
+import io.miniredis.cluster.testing.RespClient;
+import io.miniredis.server.MiniRedis;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The procedures of docs/cluster.md, with whole servers in one JVM. */
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class RaftClusterProviderTest {
+  @TempDir Path directory;
+  private final NodeAddress a = Ports.address();
+  private final NodeAddress b = Ports.address();
+  private final NodeAddress c = Ports.address();
+  private final NodeAddress d = Ports.address();
+  private final Map<NodeAddress, MiniRedis> running = new LinkedHashMap<>();
+
+  @AfterEach
+  void stopAll() {
+    List.copyOf(running.keySet()).forEach(this::stop);
+  }
+
+  @Test
+  void forgetAndMeetReplaceANode() throws IOException {
+    startGroup(a, b, c);
+    expect("SET key value", "OK");
+    stop(c);
+
+    until(
+        "the dead node is forgotten",
+        () -> {
+          call(a, "CLUSTER FORGET " + c.id());
+          return Stream.of(a, b)
+              .allMatch(node -> call(node, "CLUSTER INFO").contains("cluster_known_nodes:2"));
+        });
+    start(d, a + "," + b + "," + d, "");
+    expect("CLUSTER MEET " + d.host() + " " + d.port() + " " + d.busPort(), "OK");
+
+    until(
+        "the new node serves",
+        () -> {
+          call(d, "CLUSTER FAILOVER");
+          return call(d, "GET key").equals("value");
+        });
+  }
+
+  @Test
+  void aLaterGroupTakesSlotsAndKeepsThemOverARestart() throws IOException {
+    startGroup(a);
+    expect("SET b moved", "OK");
+    start(b, b.toString(), a.toString());
+
+    until(
+        "the slot has moved",
+        () -> {
+          call(b, "CLUSTER MIGRATION IMPORT 3300 3300");
+          return call(b, "GET b").equals("moved");
+        });
+    stopAll();
+    startGroup(a);
+    start(b, b.toString(), a.toString());
+
+    expect("GET b", "moved");
+    expect("GET b", "-MOVED 3300 " + b.endpoint());
+  }
+
+  @Test
+  void aNewGroupRestoresABackup() throws IOException {
+    startGroup(a);
+    expect("SET key saved", "OK");
+    expect("SAVE", "OK");
+    stop(a);
+    for (NodeAddress node : List.of(b, c, d)) {
+      Files.copy(files(a).resolve("dump.rdb"), files(node).resolve("dump.rdb"));
+    }
+
+    startGroup(b, c, d);
+
+    expect("GET key", "saved");
+    until(
+        "all have the key",
+        () -> Stream.of(b, c, d).allMatch(node -> call(node, "DBSIZE").equals("1")));
+  }
+
+  @Test
+  void aNodeWithAnotherClustersDataStaysOutside() throws IOException {
+    startGroup(a, b, c);
+    expect("SET key theirs", "OK");
+    stopAll();
+    Path foreign = Files.move(files(c), directory.resolve("foreign"));
+    Directories.delete(files(a));
+    Directories.delete(files(b));
+    startGroup(a, b, c);
+    expect("SET key ours", "OK");
+    stop(c);
+    Directories.delete(files(c));
+    Files.move(foreign, directory.resolve(c.id()));
+
+    start(c, a + "," + b + "," + c, "");
+
+    assertThat(call(c, "GET key")).startsWith("-CLUSTERDOWN");
+    assertThat(call(c, "CLUSTER INFO"))
+        .contains("cluster_state:fail", "cluster_stats_messages_received:0");
+    expect("GET key", "ours");
+  }
+
+  private void startGroup(NodeAddress... members) throws IOException {
+    for (NodeAddress node : members) {
+      start(
+          node, Stream.of(members).map(NodeAddress::toString).collect(Collectors.joining(",")), "");
+    }
+    until(
+        "the group is up",
+        () ->
+            Stream.of(members)
+                .allMatch(node -> call(node, "CLUSTER INFO").contains("cluster_state:ok")));
+  }
+
+  private void start(NodeAddress node, String nodes, String join) throws IOException {
+    running.put(
+        node,
+        MiniRedis.builder()
+            .port(node.port())
+            .config("dir", files(node).toString())
+            .config("cluster-enabled", "yes")
+            .config("cluster-nodes", nodes)
+            .config("cluster-join", join)
+            .config("cluster-election-timeout", "400")
+            .build());
+  }
+
+  private void stop(NodeAddress node) {
+    running.remove(node).close();
+  }
+
+  private Path files(NodeAddress node) throws IOException {
+    return Files.createDirectories(directory.resolve(node.id()));
+  }
+
+  /** Repeats a command until any node gives the reply. */
+  private void expect(String command, String reply) {
+    until(
+        command + " gives " + reply,
+        () -> running.keySet().stream().anyMatch(node -> call(node, command).equals(reply)));
+  }
+
+  private static String call(NodeAddress node, String command) {
+    try (RespClient client = new RespClient(node.port(), 60_000)) {
+      return client.call(command);
+    } catch (IOException e) {
+      return "-" + e;
+    }
+  }
+}
