@@ -78,6 +78,8 @@ abstract class Link extends ByteToMessageDecoder {
       throw new IOException(STRANGER);
     }
     if (in.readableBytes() < HEADER_BYTES + length) {
+      in.ensureWritable(HEADER_BYTES + length - in.readableBytes()); // grows once
+
       return;
     }
     long id = in.skipBytes(Integer.BYTES).readLong();
