@@ -100,6 +100,7 @@ class IndexesTest extends SearchTestBase {
   void aDamagedDefinitionIsRefusedAtTheStart() throws IOException {
     restart("rdbchecksum no", "rdbcompression no");
     given(CREATE, "SAVE");
+    server.close();
     Path file = directory.resolve("dump.rdb");
     Files.writeString(
         file, Files.readString(file, ISO_8859_1).replace("NUMERIC", "NUMBERS"), ISO_8859_1);
