@@ -2,6 +2,7 @@ package io.miniredis.server.command.probabilistic;
 
 import static io.miniredis.server.command.probabilistic.ProbabilisticCalls.require;
 import static io.miniredis.server.command.probabilistic.ProbabilisticCalls.store;
+import static io.miniredis.server.command.probabilistic.ProbabilisticCalls.writable;
 
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.engine.Call;
@@ -127,7 +128,7 @@ final class BloomWrites {
     BloomFilter filter =
         options.creates && !call.has(1)
             ? options.create(call)
-            : MembershipFilters.existing(call, BloomFilter.TYPE);
+            : writable(call, MembershipFilters.existing(call, BloomFilter.TYPE));
     AllocationGuard guard = new AllocationGuard(call);
     List<Insertion> results = new ArrayList<>(call.argc() - options.firstItem);
     for (int i = options.firstItem; i < call.argc(); i++) {

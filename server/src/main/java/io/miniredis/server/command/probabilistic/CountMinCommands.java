@@ -4,6 +4,7 @@ import static io.miniredis.server.command.probabilistic.ProbabilisticCalls.field
 import static io.miniredis.server.command.probabilistic.ProbabilisticCalls.require;
 import static io.miniredis.server.command.probabilistic.ProbabilisticCalls.requireArity;
 import static io.miniredis.server.command.probabilistic.ProbabilisticCalls.store;
+import static io.miniredis.server.command.probabilistic.ProbabilisticCalls.writable;
 
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.engine.Call;
@@ -131,7 +132,7 @@ final class CountMinCommands {
   /** Replies with the new estimates; with an error in the place of one that has saturated. */
   static void increment(Call call) {
     requireArity(call, call.argc() % 2 == 0);
-    CountMinSketch sketch = existing(call, 1);
+    CountMinSketch sketch = writable(call, existing(call, 1));
     for (int i = 3; i < call.argc(); i += 2) {
       if (call.longArg(i, BAD_INCREMENT) < 0) {
         throw NEGATIVE;
@@ -172,7 +173,7 @@ final class CountMinCommands {
       }
     }
     try {
-      target.merge(sources, weights);
+      writable(call, target).merge(sources, weights);
     } catch (ArithmeticException e) {
       throw MERGE_OVERFLOW;
     }

@@ -2,6 +2,7 @@ package io.miniredis.server.command.probabilistic;
 
 import static io.miniredis.server.command.probabilistic.ProbabilisticCalls.require;
 import static io.miniredis.server.command.probabilistic.ProbabilisticCalls.store;
+import static io.miniredis.server.command.probabilistic.ProbabilisticCalls.writable;
 
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.config.table.Settings;
@@ -136,7 +137,7 @@ final class CuckooWrites {
 
   static void delete(Call call) {
     CuckooFilter filter = require(MembershipFilters.findOrNull(call, CuckooFilter.TYPE), NOT_FOUND);
-    boolean isRemoved = filter.remove(call.arg(2));
+    boolean isRemoved = writable(call, filter).remove(call.arg(2));
     if (isRemoved) {
       call.changed(1, DELETED);
     }
@@ -198,7 +199,7 @@ final class CuckooWrites {
     if (filter.subFilters() >= limit && !call.isReplayed()) {
       throw MAX_EXPANSIONS;
     }
-    return filter;
+    return writable(call, filter);
   }
 
   private static int code(Insertion result) {

@@ -1,6 +1,7 @@
 package io.miniredis.server.command.probabilistic;
 
 import static io.miniredis.server.command.probabilistic.ProbabilisticCalls.require;
+import static io.miniredis.server.command.probabilistic.ProbabilisticCalls.writable;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.changelog.Effects;
@@ -104,7 +105,7 @@ final class MembershipFilters {
       CommandError outside,
       CommandError tooLong) {
     Slice chunk = call.arg(3);
-    Slice target = filter.tableFrom(iterator - 1 - chunk.length());
+    Slice target = writable(call, filter).tableFrom(iterator - 1 - chunk.length());
     if (target.isEmpty()) {
       throw outside;
     }

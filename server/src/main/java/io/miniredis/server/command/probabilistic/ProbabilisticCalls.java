@@ -5,6 +5,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.value.Value;
+import io.miniredis.server.value.probabilistic.ProbabilisticValue;
 import org.jspecify.annotations.Nullable;
 
 /** Steps that the commands of all five types share. */
@@ -15,6 +16,15 @@ final class ProbabilisticCalls {
   static <T> T require(@Nullable T value, CommandError otherwise) {
     if (value == null) {
       throw otherwise;
+    }
+    return value;
+  }
+
+  /** Prepares a value for a change of its tables: copies them if a snapshot reads them. */
+  static <T extends ProbabilisticValue> T writable(Call call, T value) {
+    if (value.isShared()) {
+      call.reserve(value.bytes());
+      value.unshare();
     }
     return value;
   }

@@ -4,6 +4,7 @@ import static io.miniredis.server.command.probabilistic.ProbabilisticCalls.field
 import static io.miniredis.server.command.probabilistic.ProbabilisticCalls.require;
 import static io.miniredis.server.command.probabilistic.ProbabilisticCalls.requireArity;
 import static io.miniredis.server.command.probabilistic.ProbabilisticCalls.store;
+import static io.miniredis.server.command.probabilistic.ProbabilisticCalls.writable;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.AclCategory;
@@ -102,7 +103,7 @@ final class TopKCommands {
   }
 
   static void add(Call call) {
-    TopK sketch = existing(call);
+    TopK sketch = writable(call, existing(call));
     List<@Nullable Slice> expelled = new ArrayList<>();
     for (int i = 2; i < call.argc(); i++) {
       expelled.add(sketch.add(call.arg(i), 1));
@@ -117,7 +118,7 @@ final class TopKCommands {
    */
   static void increment(Call call) {
     requireArity(call, call.argc() % 2 == 0);
-    TopK sketch = existing(call);
+    TopK sketch = writable(call, existing(call));
     List<@Nullable Slice> expelled = new ArrayList<>();
     int at = 2;
     for (; at < call.argc() && isIncrement(call.arg(at + 1)); at += 2) {

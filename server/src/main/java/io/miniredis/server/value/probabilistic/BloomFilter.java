@@ -241,10 +241,10 @@ public final class BloomFilter extends MembershipFilter {
   }
 
   @Override
-  public BloomFilter copy() {
+  BloomFilter shallowCopy() {
     BloomFilter copy = new BloomFilter(flags, expansion);
     for (int i = 0; i < layers.size(); i++) {
-      copy.append(layers.get(i), tables.get(i).clone(), items(i));
+      copy.append(layers.get(i), tables.get(i), items(i));
     }
     return copy;
   }

@@ -19,7 +19,7 @@ public final class CountMinSketch extends ProbabilisticValue {
   public static final long MAX_COUNT = 0xffff_ffffL;
 
   private final int width;
-  private final byte[] counters;
+  private byte[] counters;
   private long total;
 
   private CountMinSketch(int width, byte[] counters, long total) {
@@ -139,8 +139,13 @@ public final class CountMinSketch extends ProbabilisticValue {
   }
 
   @Override
-  public CountMinSketch copy() {
-    return new CountMinSketch(width, counters.clone(), total);
+  void cloneTables() {
+    counters = counters.clone();
+  }
+
+  @Override
+  CountMinSketch shallowCopy() {
+    return new CountMinSketch(width, counters, total);
   }
 
   @Override

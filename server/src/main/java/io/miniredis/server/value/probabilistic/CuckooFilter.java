@@ -278,9 +278,9 @@ public final class CuckooFilter extends MembershipFilter {
   }
 
   @Override
-  public CuckooFilter copy() {
+  CuckooFilter shallowCopy() {
     CuckooFilter copy = new CuckooFilter(parameters, items, deletions);
-    tables.forEach(table -> copy.addTable(table.clone()));
+    tables.forEach(copy::addTable);
     return copy;
   }
 

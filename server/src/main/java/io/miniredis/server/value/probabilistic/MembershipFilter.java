@@ -66,6 +66,11 @@ public abstract class MembershipFilter extends ProbabilisticValue {
   }
 
   @Override
+  final void cloneTables() {
+    tables.replaceAll(byte[]::clone);
+  }
+
+  @Override
   public final long bytes() {
     return OVERHEAD * (2L + tables.size()) + tableBytes;
   }

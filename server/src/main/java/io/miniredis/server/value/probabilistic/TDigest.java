@@ -215,7 +215,12 @@ public final class TDigest extends ProbabilisticValue {
   }
 
   @Override
-  public TDigest copy() {
+  void cloneTables() {
+    // centroids are immutable, and each copy has its own list
+  }
+
+  @Override
+  TDigest shallowCopy() {
     TDigest copy = new TDigest(compression);
     centroids.forEach(copy::append);
     copy.min = min;

@@ -43,7 +43,7 @@ public final class TopK extends ProbabilisticValue {
 
   private final int width;
   private final double decay;
-  private final byte[] buckets;
+  private byte[] buckets;
   private final HeavyHitter[] heap;
   private long itemBytes;
   private long randomState;
@@ -283,8 +283,13 @@ public final class TopK extends ProbabilisticValue {
   }
 
   @Override
-  public TopK copy() {
-    TopK copy = new TopK(heap.length, width, decay, buckets.clone());
+  void cloneTables() {
+    buckets = buckets.clone();
+  }
+
+  @Override
+  TopK shallowCopy() {
+    TopK copy = new TopK(heap.length, width, decay, buckets);
     System.arraycopy(heap, 0, copy.heap, 0, heap.length);
     copy.itemBytes = itemBytes;
     copy.randomState = randomState;
