@@ -193,11 +193,20 @@ class SaveAndLoadTest {
     int port = FreePorts.next();
     Thread loading =
         Thread.ofPlatform()
-            .start(() -> start("port", Integer.toString(port), "key-load-delay", "2000"));
+            .start(
+                () ->
+                    start(
+                        "port",
+                        Integer.toString(port),
+                        "key-load-delay",
+                        "20000",
+                        "enable-protected-configs",
+                        "yes"));
     try (TestClient client = connect(port)) {
       assertThat(client.send("GET", "key1"))
           .isEqualTo("-LOADING Redis is loading the dataset in memory");
       assertThat(client.send("INFO", "persistence")).contains("loading:1", "loading_total_bytes:");
+      assertThat(client.send("CONFIG", "SET", "dir", "other")).startsWith("-LOADING");
       assertThat(client.send("CONFIG", "SET", "key-load-delay", "0")).isEqualTo("+OK");
       loading.join();
       assertThat(client.send("GET", "key1")).isEqualTo("v");

@@ -45,7 +45,7 @@ final class ConfigSet implements Command {
     }
     boolean local = call.session().clientConnection().isLocal();
     try {
-      call.engine().config().set(pairs, local, false).forEach(LOG::warn);
+      call.engine().config().set(pairs, local, call.engine().loading().isOn()).forEach(LOG::warn);
     } catch (ConfigException e) {
       throw ConfigSubcommands.of(e);
     }
