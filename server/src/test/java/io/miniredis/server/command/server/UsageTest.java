@@ -20,7 +20,8 @@ class UsageTest {
       int least = least(arguments) + (spec.isSubcommand() ? 2 : 1);
       boolean open = arguments.stream().anyMatch(UsageTest::isOpen);
       boolean fits = spec.arity() == (open ? -least : least);
-      boolean isKnown = spec.name().equals("HOTKEYS START"); // too low in Redis as well
+      // too low in Redis as well
+      boolean isKnown = List.of("HOTKEYS START", "JSON.ARRAPPEND").contains(spec.name());
       if (!fits && !isKnown && !spec.usage().isEmpty()) {
         wrong.add(
             spec.name() + " " + spec.usage() + ": arity " + spec.arity() + ", usage " + least);
