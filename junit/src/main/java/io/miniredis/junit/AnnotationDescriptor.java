@@ -61,7 +61,7 @@ record AnnotationDescriptor(Class<?> owner, MiniRedisTest annotation) {
     return false;
   }
 
-  private static @Nullable Class<?> enclosingClass(Class<?> c) {
+  static @Nullable Class<?> enclosingClass(Class<?> c) {
     return ModifierSupport.isStatic(c) ? null : c.getEnclosingClass();
   }
 }

@@ -1,5 +1,6 @@
 package io.miniredis.junit;
 
+import io.miniredis.server.EmbeddedCluster;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
@@ -34,5 +35,10 @@ final class ContextServerLookup {
   /** Whether Spring injects this parameter, for example with {@code @Autowired}. */
   static boolean isInjectedBySpring(ParameterContext parameter, ExtensionContext context) {
     return new SpringExtension().supportsParameter(parameter, context);
+  }
+
+  /** Returns the cluster that {@link ClusterContextCustomizer} added. */
+  static EmbeddedCluster cluster(ExtensionContext context) {
+    return SpringExtension.getApplicationContext(context).getBean(EmbeddedCluster.class);
   }
 }

@@ -15,6 +15,15 @@ final class MiniRedisContextCustomizerFactory implements ContextCustomizerFactor
   public @Nullable ContextCustomizer createContextCustomizer(
       Class<?> testClass, List<ContextConfigurationAttributes> attributes) {
     AnnotationDescriptor annotationDescriptor = AnnotationDescriptor.of(testClass);
+    ClusterDescriptor cluster = ClusterDescriptor.of(testClass);
+    if (cluster != null) {
+      if (annotationDescriptor != null) {
+        throw new IllegalStateException(
+            testClass.getName()
+                + ": a Spring context takes @MiniRedisTest or @MiniRedisCluster, not both");
+      }
+      return new ClusterContextCustomizer(cluster);
+    }
     return annotationDescriptor == null
         ? null
         : new MiniRedisContextCustomizer(ServerSettings.of(annotationDescriptor.annotation()));

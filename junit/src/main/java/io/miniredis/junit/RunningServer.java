@@ -101,6 +101,16 @@ final class RunningServer implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    restore(before);
+    try {
+      server.close();
+    } finally {
+      dataFiles.close();
+    }
+  }
+
+  /** Restores system properties; null stands for an absent one. */
+  static void restore(Map<String, @Nullable String> before) {
     before.forEach(
         (name, value) -> {
           if (value == null) {
@@ -109,10 +119,5 @@ final class RunningServer implements AutoCloseable {
             System.setProperty(name, value);
           }
         });
-    try {
-      server.close();
-    } finally {
-      dataFiles.close();
-    }
   }
 }

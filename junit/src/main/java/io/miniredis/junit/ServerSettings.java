@@ -49,14 +49,14 @@ record ServerSettings(
     ServerFactory serverFactory = new ServerFactory();
     serverFactory.load.addAll(load);
     serverFactory.reset = reset;
-    serverFactory.prepare = this::prepare;
+    serverFactory.prepare = builder -> configure(builder, config, password);
     for (PropertyTemplate property : systemProperties) {
       serverFactory.systemProperties.put(property.name(), property::fill);
     }
     return serverFactory;
   }
 
-  private void prepare(MiniRedis.Builder builder) {
+  static void configure(MiniRedis.Builder builder, List<String> config, String password) {
     byte[] lines = String.join("\n", config).getBytes(StandardCharsets.UTF_8);
     for (ConfigDirective line : ConfigFile.read("config", new ByteArrayInputStream(lines))) {
       builder.config(line.name(), line.args().toArray(String[]::new));

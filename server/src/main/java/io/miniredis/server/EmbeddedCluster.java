@@ -287,8 +287,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     List<MiniRedis> founders = nodes().subList(0, groups.size());
     founders.stream().filter(node -> !part(node).isMaster()).forEach(this::failover);
     for (MiniRedis node : nodes) { // masters first: replicas must not get older writes afterwards
-      node.resetNode(MiniRedis.Connections.KEEP);
-      part(node).announceUsers();
+      part(node).reset(() -> node.resetNode(MiniRedis.Connections.KEEP));
       part(node).sync();
     }
     founders.forEach(master -> change(() -> part(master).slots().closeAll()));

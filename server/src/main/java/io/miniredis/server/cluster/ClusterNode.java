@@ -193,8 +193,11 @@ public final class ClusterNode {
     return ClusterThreads.await(() -> !exporter.isActive() && data.state.garbage.isEmpty(), 60_000);
   }
 
-  /** Makes the users of this node those of the cluster, after a reset. */
-  public void announceUsers() {
+  /** Resets the server, and makes its restored users those of the cluster. */
+  public void reset(Runnable resetServer) {
+    exclusively(users::update);
+    resetServer.run();
+    SlotUsage.reset(engine);
     exclusively(() -> users.announce(heartbeats.metadata().users().keySet()));
   }
 

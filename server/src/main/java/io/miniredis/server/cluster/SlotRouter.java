@@ -139,6 +139,12 @@ final class SlotRouter implements ClusterRouting {
   }
 
   @Override
+  public boolean hasAllKeys() {
+    Topology topology = node.topology();
+    return topology.own().slots().equals(topology.assigned());
+  }
+
+  @Override
   public boolean isImporting(int slot) {
     Map<Integer, String> importing = node.data.state.importing;
     return !importing.isEmpty() && importing.containsKey(slot);

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterGate {
   private static final int SEVERAL = -2;
   private static final String CROSS_SLOT = "CROSSSLOT Keys in request don't hash to the same slot";
+  private static final String NO_FAN_OUT =
+      "ERR This command is not supported in a cluster with several shards";
   private static final String SPLIT = "TRYAGAIN Multiple keys request during rehashing of slot";
 
   private final Engine engine;
@@ -39,6 +41,7 @@ public final class ClusterGate {
   private int slot;
   private Access access = Access.READ;
   private boolean usesData;
+  private boolean needsAllKeys; // FT.SEARCH, TS.MRANGE and the like
   private boolean asking;
   private boolean waits;
 
@@ -159,6 +162,7 @@ public final class ClusterGate {
 
   private static String inScript(String refusal, CommandSpec spec) {
     return switch (CommandError.codeOf(refusal)) {
+      case "ERR" -> refusal;
       case "CROSSSLOT" ->
           "ERR Command '"
               + spec.fullName()
@@ -198,6 +202,9 @@ public final class ClusterGate {
     if (slot == SEVERAL) {
       return CROSS_SLOT;
     }
+    if (needsAllKeys && !cluster.hasAllKeys()) {
+      return NO_FAN_OUT;
+    }
     return usesData ? cluster.refusal(slot, access, asking) : null;
   }
 
@@ -209,6 +216,7 @@ public final class ClusterGate {
   private void examine(Session session, CommandSpec spec, Arguments args, boolean writes) {
     slot = HashSlot.NONE;
     usesData = writes;
+    needsAllKeys = false;
     asking = session.asking > 0 || spec.is(CommandFlag.ASKING);
     if (runsQueued(session, spec)) {
       forEachQueued(session, this::addKeys);
@@ -240,6 +248,7 @@ public final class ClusterGate {
 
   private void addKeys(CommandSpec spec, Arguments args) {
     usesData |= spec.runsScripts || spec.is(CommandFlag.READONLY);
+    needsAllKeys |= spec.is(CommandFlag.MODULE) && spec.singleKey == 0 && !spec.hasKeys();
     if (spec.singleKey > 0) {
       addKey(args, spec.singleKey);
     } else if (spec.keySpecs.length > 0) {

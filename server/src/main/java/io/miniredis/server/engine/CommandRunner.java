@@ -95,7 +95,9 @@ public final class CommandRunner {
   private CommandDispatcher.Outcome runAndPropagate(
       Call call, CommandTable.Row row, ReplyWriter reply, long mark) {
     CommandDispatcher.Outcome outcome = attempt(call, row, reply, mark);
-    if (call.isPropagatedVerbatim() && conditions.has(ServerConditions.LOGGED)) {
+    if (call.isPropagatedVerbatim()
+        && conditions.has(ServerConditions.LOGGED)
+        && !(call.isReplayed() && conditions.has(ServerConditions.REPLICA))) {
       engine.changeLog().unit().repeat(call.session().database, call);
     }
     if (row.spec.remembersKeys) {

@@ -1,0 +1,31 @@
+package io.miniredis.junit;
+
+import io.miniredis.server.EmbeddedCluster;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.test.context.ContextCustomizer;
+import org.springframework.test.context.MergedContextConfiguration;
+
+/** Starts a cluster before the first bean of a Spring context, and stops it after the last. */
+record ClusterContextCustomizer(ClusterDescriptor descriptor) implements ContextCustomizer {
+  private static final String BEAN = "miniRedisCluster";
+
+  @Override
+  public void customizeContext(
+      ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
+    EmbeddedCluster cluster = descriptor.start();
+    context.getBeanFactory().registerSingleton(BEAN, cluster);
+    if (context.getBeanFactory() instanceof DefaultSingletonBeanRegistry registry) {
+      registry.registerDisposableBean(BEAN, cluster::close);
+    }
+    Map<String, Object> properties = new LinkedHashMap<>();
+    properties.put("mini-redis.enabled", "false"); // the single server of the auto-configuration
+    properties.put("spring.data.redis.cluster.nodes", String.join(",", cluster.addresses()));
+    properties.put("spring.data.redis.password", descriptor.annotation().password());
+    properties.putAll(descriptor.properties(cluster));
+    context.getEnvironment().getPropertySources().addFirst(new MapPropertySource(BEAN, properties));
+  }
+}

@@ -1,0 +1,95 @@
+package io.miniredis.junit;
+
+import static java.util.Objects.requireNonNull;
+
+import io.miniredis.server.EmbeddedCluster;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.platform.commons.support.AnnotationSupport;
+
+/** Implements {@link MiniRedisCluster}. */
+final class ClusterExtension
+    implements BeforeAllCallback, AfterAllCallback, BeforeEachCallback, ParameterResolver {
+
+  /** A cluster with the system properties that it has replaced. */
+  private record Running(EmbeddedCluster cluster, Map<String, @Nullable String> replaced) {}
+
+  @Override
+  public void beforeAll(ExtensionContext context) {
+    if (!hasSpring(context)) {
+      cluster(context);
+    }
+  }
+
+  @Override
+  public void beforeEach(ExtensionContext context) {
+    if (descriptor(context).annotation().reset()) {
+      cluster(context).reset();
+    }
+  }
+
+  @Override
+  public void afterAll(ExtensionContext context) {
+    Running running = store(context).remove(context.getRequiredTestClass(), Running.class);
+    if (running != null) {
+      RunningServer.restore(running.replaced);
+      running.cluster.close();
+    }
+  }
+
+  @Override
+  public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
+    return parameter.getParameter().getType() == EmbeddedCluster.class
+        && !(hasSpring(context) && ContextServerLookup.isInjectedBySpring(parameter, context));
+  }
+
+  @Override
+  public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
+    return cluster(context);
+  }
+
+  /** Starts the cluster on first use: a constructor may run before {@link #beforeAll}. */
+  private static EmbeddedCluster cluster(ExtensionContext context) {
+    if (hasSpring(context)) {
+      return ContextServerLookup.cluster(context);
+    }
+    Class<?> testClass = context.getRequiredTestClass();
+    if (!AnnotationSupport.isAnnotated(testClass, MiniRedisCluster.class)) {
+      return cluster(context.getParent().orElseThrow());
+    }
+    Running running = store(context).get(testClass, Running.class);
+    if (running == null) {
+      running = start(descriptor(context));
+      store(context).put(testClass, running);
+    }
+    return running.cluster;
+  }
+
+  private static Running start(ClusterDescriptor descriptor) {
+    EmbeddedCluster cluster = descriptor.start();
+    Map<String, @Nullable String> replaced = new HashMap<>();
+    descriptor
+        .properties(cluster)
+        .forEach((name, value) -> replaced.put(name, System.setProperty(name, value)));
+    return new Running(cluster, replaced);
+  }
+
+  private static ClusterDescriptor descriptor(ExtensionContext context) {
+    return requireNonNull(ClusterDescriptor.of(context.getRequiredTestClass()));
+  }
+
+  private static boolean hasSpring(ExtensionContext context) {
+    return AnnotationDescriptor.hasSpringContext(context.getRequiredTestClass());
+  }
+
+  private static ExtensionContext.Store store(ExtensionContext context) {
+    return context.getStore(ExtensionContext.Namespace.create(ClusterExtension.class));
+  }
+}

@@ -1,0 +1,51 @@
+package io.miniredis.junit;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Inherited;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
+
+/**
+ * Gives a test class a Redis Cluster in this JVM, which is reset before each test. Tests,
+ * constructors and life-cycle methods can take an {@code EmbeddedCluster} as a parameter. Nested
+ * classes share the cluster unless they have the annotation themselves. Tests with a cluster run
+ * one after the other.
+ *
+ * <p>In a test with a Spring context the cluster is a bean and stops with the context. {@code
+ * spring.data.redis.cluster.nodes} and {@code spring.data.redis.password} are set, so Spring Boot
+ * connects to it.
+ */
+@Target({ElementType.TYPE, ElementType.ANNOTATION_TYPE})
+@Retention(RetentionPolicy.RUNTIME)
+@Inherited
+@Documented
+@ExtendWith(ClusterExtension.class)
+@ResourceLock(Resources.SYSTEM_PROPERTIES)
+public @interface MiniRedisCluster {
+  /** The number of masters, which share the slots evenly. */
+  int masters() default 3;
+
+  /** The number of replicas of each master. */
+  int replicas() default 0;
+
+  /** Settings of all nodes in the syntax of redis.conf, one for each string. */
+  String[] config() default {};
+
+  /** The password for clients; empty for none. */
+  String password() default "";
+
+  /** Whether to restore nodes, roles and slots, and to delete all data, before each test. */
+  boolean reset() default true;
+
+  /**
+   * Properties of the Spring context or, without one, system properties while the cluster runs:
+   * {@code "app.redis.nodes={nodes}"}. {@code {nodes}} stands for {@code host:port} of all nodes
+   * with commas between them; {@code {uri}}, {@code {host}} and {@code {port}} for the first node.
+   */
+  String[] properties() default {};
+}
