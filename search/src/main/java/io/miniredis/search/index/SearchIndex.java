@@ -141,7 +141,9 @@ public final class SearchIndex {
     if (contents == null) {
       return;
     }
-    if (event.equals(KeyspaceEvent.EXPIRE) || event.equals(KeyspaceEvent.PERSIST)) {
+    boolean expiryOnly = event.equals(KeyspaceEvent.EXPIRE) || event.equals(KeyspaceEvent.PERSIST);
+    // A replica may have dropped a document as expired before its new expiry arrives.
+    if (expiryOnly && contents.document(key) != null) {
       change(() -> schedule(key, source(key, BEFORE_ANY_EXPIRY)));
     } else {
       change(() -> index(key, BEFORE_ANY_EXPIRY));

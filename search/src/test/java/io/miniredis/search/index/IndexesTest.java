@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.search.SearchClient;
 import io.miniredis.search.SearchTestBase;
+import io.miniredis.server.EmbeddedCluster;
+import io.miniredis.server.MiniRedis;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -106,6 +108,20 @@ class IndexesTest extends SearchTestBase {
         file, Files.readString(file, ISO_8859_1).replace("NUMERIC", "NUMBERS"), ISO_8859_1);
     assertThatThrownBy(this::restart)
         .hasStackTraceContaining("invalid definition of a search index");
+  }
+
+  @Test
+  void anIndexSurvivesAFailover() {
+    try (EmbeddedCluster cluster = MiniRedis.cluster(1).replicas(2).start()) {
+      MiniRedis master = cluster.masters().getFirst();
+      master.execute(CREATE.split(" "));
+      master.execute("HSET", "p1", "t", "x");
+      master.execute("HSET", "p2", "t", "x");
+      MiniRedis next = cluster.failover(master);
+      assertThat(next.execute("FT.SEARCH", "idx", "x").list().getFirst().number()).isEqualTo(2);
+      next.execute("FT.DROPINDEX", "idx", "DD");
+      assertThat(cluster.failover(next).execute("DBSIZE").number()).isZero();
+    }
   }
 
   private void defineEverything() {
