@@ -114,4 +114,10 @@ class IndexLifecycleTest extends SearchTestBase {
                 "FT.CREATE t TEMPORARY 1 SCHEMA t TEXT"))
         .allSatisfy(line -> assertThat(send(line)).startsWith("-NOPERM User does not have"));
   }
+
+  @Test
+  void theServerDescribesTheCommandsOfTheExtension() {
+    assertThat(send("COMMAND DOCS")).contains("ft.create", "SKIPINITIALSCAN", "WITHSORTKEYS");
+    assertThat(send("ACL CAT search")).contains("ft.search");
+  }
 }
