@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 /** The classes in the second column of {@code docs/glossary.md} exist. */
 class GlossaryTest {
   private static final Pattern CLASS = Pattern.compile("`([A-Z]\\w+)`");
-  private static final List<String> MODULES = List.of("protocol", "server", "monitoring");
+  private static final List<String> MODULES =
+      List.of("protocol", "server", "monitoring", "cluster");
 
   @Test
   void everyClassExists() throws IOException {

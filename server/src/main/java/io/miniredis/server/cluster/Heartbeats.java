@@ -94,7 +94,8 @@ public final class Heartbeats {
   }
 
   void tick() {
-    beat(INTERVAL_NANOS);
+    long millis = node.engine.config().number(Settings.CLUSTER_PING_INTERVAL);
+    beat(millis == 0 ? INTERVAL_NANOS : TimeUnit.MILLISECONDS.toNanos(millis));
   }
 
   private void beat(long interval) {

@@ -116,6 +116,10 @@ interface ClusterSettings {
   Setting<Boolean> CLUSTER_SLOT_STATS_ENABLED =
       CLUSTER.bool("cluster-slot-stats-enabled", false).with(EFFECTIVE);
 
+  /** Milliseconds between heartbeats to other nodes; 0 is 1000. */
+  Setting<Long> CLUSTER_PING_INTERVAL =
+      CLUSTER.number("cluster-ping-interval", 0, 0).with(HIDDEN, EFFECTIVE);
+
   /** Secret that nodes prove to each other on the cluster bus; requirepass if empty. */
   Setting<String> CLUSTER_SECRET =
       CLUSTER.text("cluster-secret", "").with(SECRET, IMMUTABLE, HIDDEN, EFFECTIVE);

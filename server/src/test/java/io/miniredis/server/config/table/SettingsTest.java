@@ -204,6 +204,7 @@ class SettingsTest {
             "aof-disable-auto-gc",
             "io-threads-do-reads",
             "key-load-delay",
+            "cluster-ping-interval",
             "loading-process-events-interval-bytes",
             "metrics-bind",
             "metrics-port",
