@@ -84,11 +84,7 @@ public final class RaftGroupLog implements GroupLog {
       bus.serve(
           BusService.STATUS,
           request -> CompletableFuture.completedFuture(MemberStatus.empty(configured).encode()));
-      if (configured.size() == 1) {
-        enterGroup(machine); // waits for no other node
-      } else {
-        workers.execute(() -> enterGroup(machine));
-      }
+      workers.execute(() -> enterGroup(machine));
     }
     failure.thenAcceptAsync(
         reason -> {

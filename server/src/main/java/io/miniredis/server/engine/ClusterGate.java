@@ -42,6 +42,7 @@ public final class ClusterGate {
   private Access access = Access.READ;
   private boolean usesData;
   private boolean needsAllKeys; // FT.SEARCH, TS.MRANGE and the like
+  private boolean onlyChannels;
   private boolean asking;
   private boolean waits;
 
@@ -217,13 +218,14 @@ public final class ClusterGate {
     slot = HashSlot.NONE;
     usesData = writes;
     needsAllKeys = false;
+    onlyChannels = !writes;
     asking = session.asking > 0 || spec.is(CommandFlag.ASKING);
     if (runsQueued(session, spec)) {
       forEachQueued(session, this::addKeys);
     } else {
       addKeys(spec, args);
     }
-    if (spec.is(CommandFlag.PUBSUB)) {
+    if (onlyChannels) {
       access = Access.CHANNEL;
     } else if (writes) {
       access = Access.WRITE;
@@ -247,6 +249,7 @@ public final class ClusterGate {
   }
 
   private void addKeys(CommandSpec spec, Arguments args) {
+    onlyChannels &= spec.is(CommandFlag.PUBSUB);
     usesData |= spec.runsScripts || spec.is(CommandFlag.READONLY);
     needsAllKeys |= spec.is(CommandFlag.MODULE) && spec.singleKey == 0 && !spec.hasKeys();
     if (spec.singleKey > 0) {

@@ -28,6 +28,13 @@ class SlotRouterTest {
   }
 
   @Test
+  void aReplicaRunsATransactionThatOnlyPublishes() {
+    nodes.start(1, 1);
+    assertThat(nodes.client(1).pipeline("MULTI", "SPUBLISH c m", "EXEC"))
+        .containsExactly("+OK", "+QUEUED", "[:0]");
+  }
+
+  @Test
   void transactionsKeepToOneSlot() {
     nodes.start(2, 0);
     TestClient client = nodes.client(0);
