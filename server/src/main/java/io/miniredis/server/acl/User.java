@@ -67,6 +67,16 @@ public final class User {
     return false;
   }
 
+  /** Whether the user may read a key that a command has found by itself. */
+  public boolean mayReadKey(Slice key) {
+    for (AclSelector selector : userPermissions().selectors()) {
+      if (selector.allowsKey(key, true, false)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Whether the user may use a channel, or all channels of a pattern. */
   public boolean mayUseChannel(Slice channel, boolean pattern) {
     for (AclSelector selector : userPermissions().selectors()) {

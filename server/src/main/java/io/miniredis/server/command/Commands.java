@@ -24,6 +24,7 @@ import io.miniredis.server.command.slowlog.SlowLogCommands;
 import io.miniredis.server.command.sortedset.SortedSetCommands;
 import io.miniredis.server.command.stream.StreamCommands;
 import io.miniredis.server.command.string.StringCommands;
+import io.miniredis.server.command.timeseries.TimeSeriesCommands;
 import io.miniredis.server.command.transaction.TransactionCommands;
 import io.miniredis.server.command.vectorset.VectorSetCommands;
 import io.miniredis.server.engine.CommandDefinition;
@@ -61,6 +62,7 @@ public final class Commands {
             SortedSetCommands.all(),
             StreamCommands.all(),
             StringCommands.all(),
+            TimeSeriesCommands.all(),
             TransactionCommands.all(),
             ScriptingCommands.all(),
             BitmapCommands.all(),

@@ -215,6 +215,8 @@ public final class Call extends CallValues {
    * The key is argument 1; the reply is discarded.
    */
   public Call linked(byte[] key) {
+    relocate(); // the other call may move records
+
     Call call = new Call(engine, dispatcher, new ReplyWriter(), Mode.NESTED);
     call.show(key, new int[] {0, 0}, new int[] {0, key.length}, 0, 2);
     call.begin(session, spec, now);

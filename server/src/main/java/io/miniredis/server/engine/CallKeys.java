@@ -1,5 +1,6 @@
 package io.miniredis.server.engine;
 
+import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.keyspace.DatabaseShard;
 import io.miniredis.server.engine.keyspace.KeyRecords;
@@ -101,7 +102,17 @@ public abstract class CallKeys extends Arguments {
     declared[index] = generation;
     long hash = Hashing.hash(buffer(), offset(index), length(index));
     hashes[index] = hash;
-    return shards.bit(hash);
+    return mayCreateCompactions() ? shards.all() : shards.bit(hash);
+  }
+
+  private boolean mayCreateCompactions() {
+    return spec.locks() == CommandSpec.Locks.KEYS_AND_COMPACTIONS
+        && !engine.config().get(Settings.TS_COMPACTION_POLICY).isEmpty();
+  }
+
+  /** Whether the shard of a key, which need not be an argument, is locked for this command. */
+  public final boolean hasLocked(byte[] key) {
+    return shards.isMine(Hashing.hash(key, 0, key.length));
   }
 
   /** Prefetches the records of the declared keys, if there are several. */

@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The value of a key, unless it is a plain string in the key's record. */
 public abstract class Value {
+  /** The {@link #linkedHash} of a value that is linked to several keys, in any shards. */
+  public static final long SEVERAL_LINKS = -1;
+
   /** The type, as in TYPE. */
   public abstract ValueType<?> type();
 
@@ -67,7 +70,7 @@ public abstract class Value {
 
   /**
    * The hash of another key that timed actions or commands on this key also change (a queue's
-   * dead-letter queue); 0 if there is none.
+   * dead-letter queue, the other end of a compaction rule); 0 if there is none.
    */
   public long linkedHash() {
     return 0;

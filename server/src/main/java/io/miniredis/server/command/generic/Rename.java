@@ -8,12 +8,14 @@ import static io.miniredis.server.engine.spec.KeySpec.overwrite;
 import static io.miniredis.server.engine.spec.KeySpec.readWrite;
 
 import io.miniredis.protocol.SharedReplies;
+import io.miniredis.server.command.timeseries.SeriesKey;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
+import io.miniredis.server.value.timeseries.TimeSeriesValue;
 
 /**
  * RENAME and RENAMENX: give a key another name; its expiry goes with it, and what the other name
@@ -27,12 +29,14 @@ record Rename(boolean onlyIfFree) implements Command {
       CommandSpec.generic("RENAME", 3, "key newkey")
           .flags(CommandFlag.WRITE)
           .keys(readWrite(1, ACCESS, DELETE), overwrite(2, UPDATE))
+          .followsLinks()
           .docs("1.0.0", "O(1)", "Renames a key, and overwrites the destination.");
 
   static final CommandSpec RENAMENX =
       CommandSpec.generic("RENAMENX", 3, "key newkey")
           .flags(CommandFlag.FAST, CommandFlag.WRITE)
           .keys(readWrite(1, ACCESS, DELETE), overwrite(2, INSERT))
+          .followsLinks()
           .docs("1.0.0", "O(1)", "Renames a key, unless the destination exists.");
 
   private static final KeyspaceEvent FROM = KeyspaceEvent.generic("rename_from");
@@ -46,6 +50,9 @@ record Rename(boolean onlyIfFree) implements Command {
     boolean renames = onlyIfFree ? !call.exists(2) : !call.arg(1).contentEquals(call.arg(2));
     if (renames) {
       String replaced = call.typeToNotify(2);
+      if (call.peek(1) instanceof TimeSeriesValue) {
+        SeriesKey.beforeRename(call);
+      }
       call.rename(1, 2);
       call.changed(1, FROM);
       call.changed(2, TO);

@@ -28,7 +28,7 @@ public final class TransactionCommands {
           .flags(CommandFlag.NOSCRIPT, CommandFlag.SKIP_SLOWLOG)
           .anytime()
           .publishes()
-          .locksTransaction()
+          .locks(CommandSpec.Locks.TRANSACTION)
           .neverQueued()
           .docs("1.2.0", "That of the queued commands", "Executes the commands of a transaction.");
   static final CommandSpec MULTI =

@@ -10,6 +10,7 @@ public enum SettingGroup {
   SECURITY("Security"),
   MEMORY("Memory and expiry"),
   ENCODING("Encodings of values"),
+  TIME_SERIES("Time series"),
   OBSERVING("Logs and observation"),
   PERSISTENCE("Persistence"),
   REPLICATION("Replication"),

@@ -39,7 +39,7 @@ public final class BlockedClient implements Session.BlockingState {
   /** The client that stood behind it when it left the queue unserved. */
   @Nullable BlockedClient next;
 
-  final TimeoutReply onTimeout;
+  TimeoutReply onTimeout; // of the command's last run
 
   /** The shards of all keys of the command: those it waits for, and others. */
   public final long shards;

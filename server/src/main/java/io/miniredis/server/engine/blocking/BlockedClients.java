@@ -122,6 +122,7 @@ public final class BlockedClients {
    * locked.
    */
   public void waitOn(BlockedClient blockedClient, BlockRequest blockRequest) {
+    blockedClient.onTimeout = blockRequest.onTimeout;
     forget(blockedClient.again);
     blockedClient.again =
         blockRequest.againMillis > 0

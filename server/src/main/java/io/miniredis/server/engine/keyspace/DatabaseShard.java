@@ -33,6 +33,7 @@ public final class DatabaseShard {
       new ValueTimerIndex(table, records, Value::nextExpiry);
   public final ValueTimerIndex dues = new ValueTimerIndex(table, records, Value::nextDue);
   private final QueueIndex queues = new QueueIndex();
+  final LabelIndex labels = new LabelIndex();
   final ProtectedKeys protectedKeys = new ProtectedKeys(records);
   private final Arena.MoveListener onMove = this::moved;
   private final IntPredicate evictable = this::isEvictable;
@@ -319,6 +320,7 @@ public final class DatabaseShard {
       dues.forget(entry);
       elementExpiries.forget(entry);
       link(entry, 0);
+      labels.remove(entry);
     }
     long freed = entry == null ? records.heapBytes(address) : entry.accounted;
     bytes -= freed;
@@ -332,6 +334,7 @@ public final class DatabaseShard {
     bytes += now - entry.accounted;
     entry.accounted = now;
     link(entry, entry.value.linkedHash());
+    labels.update(entry);
     if (dues.schedule(entry, hash, entry.value.nextDue())) {
       shard.alarm.schedule(dues.firstTime());
     }
@@ -379,6 +382,7 @@ public final class DatabaseShard {
     elementExpiries.clear();
     dues.clear();
     queues.clear();
+    labels.clear();
     protectedKeys.clear();
     shard.unlink(linked);
     linked = 0;

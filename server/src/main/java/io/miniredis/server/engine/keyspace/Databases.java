@@ -5,8 +5,10 @@ import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
+import io.miniredis.server.value.timeseries.Label;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -320,6 +322,21 @@ public final class Databases {
       }
     }
     return keys;
+  }
+
+  /**
+   * The time series with a label, or for null with any: a set for each shard, valid until a key
+   * changes. Expired keys are included.
+   */
+  public List<Set<KeyEntry>> labeled(int database, @Nullable Label label) {
+    List<Set<KeyEntry>> sets = new ArrayList<>();
+    for (Shard shard : shards) {
+      DatabaseShard k = shard.databaseIfAny(database);
+      if (k != null) {
+        sets.add(k.labels.find(label));
+      }
+    }
+    return sets;
   }
 
   /** The number of keys of all databases that are protected from eviction. Needs no lock. */

@@ -36,6 +36,11 @@ public final class KeyEntry {
     return OBJECT_BYTES + PackedRecord.heapBytes(record) + value.bytes();
   }
 
+  public boolean isExpired(long now) {
+    long expiry = KeyRecords.expiry(record, 0);
+    return expiry != PackedRecord.NO_EXPIRY && expiry <= now;
+  }
+
   /** A copy of the key's name. */
   public byte[] key() {
     return KeyRecords.key(record, 0, new Slice()).toBytes();

@@ -154,8 +154,10 @@ public final class KeyRecords {
 
   /** The expiry in milliseconds since the epoch, or {@link PackedRecord#NO_EXPIRY}. */
   public long expiry(int address) {
-    byte[] r = array(address);
-    int at = offset(address);
+    return expiry(array(address), offset(address));
+  }
+
+  static long expiry(byte[] r, int at) {
     return (r[at + FLAGS] & EXPIRES) == 0 ? NO_EXPIRY : (long) LONG_LE.get(r, at + EXPIRY);
   }
 

@@ -1,5 +1,6 @@
 package io.miniredis.server.engine.keyspace;
 
+import io.miniredis.server.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -179,7 +180,8 @@ public final class Shard {
   /** Notes that a value may change another key, of this hash. */
   void link(long hash) {
     links++;
-    linkedShards |= 1L << index(hash, shards - 1);
+    linkedShards |=
+        hash == Value.SEVERAL_LINKS ? -1L >>> (Long.SIZE - shards) : 1L << index(hash, shards - 1);
   }
 
   /** Notes that so many linked values are gone. */

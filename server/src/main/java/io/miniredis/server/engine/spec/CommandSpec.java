@@ -15,6 +15,8 @@ public final class CommandSpec {
   public enum Locks {
     /** Those of its keys; none if it has no keys. */
     KEYS,
+    /** Those of its keys; all while {@code ts-compaction-policy} may derive further keys. */
+    KEYS_AND_COMPACTIONS,
     /** Those of the keys that the client watches and that its queued commands name. */
     TRANSACTION,
     /** All: commands over the whole keyspace, or with keys that cannot be declared. */
@@ -493,9 +495,9 @@ public final class CommandSpec {
       return this;
     }
 
-    /** Locks what the client's transaction needs: for EXEC. */
-    public Builder locksTransaction() {
-      locks = Locks.TRANSACTION;
+    /** Locks other shards than those of its keys. */
+    public Builder locks(Locks which) {
+      locks = which;
       return this;
     }
 

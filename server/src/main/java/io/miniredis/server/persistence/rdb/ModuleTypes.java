@@ -8,6 +8,7 @@ import io.miniredis.server.value.probabilistic.CountMinSketch;
 import io.miniredis.server.value.probabilistic.CuckooFilter;
 import io.miniredis.server.value.probabilistic.TDigest;
 import io.miniredis.server.value.probabilistic.TopK;
+import io.miniredis.server.value.timeseries.TimeSeriesCodec;
 import io.miniredis.server.value.vectorset.VectorSetCodec;
 import java.io.IOException;
 import java.util.List;
@@ -31,6 +32,7 @@ final class ModuleTypes {
       case "TDIS-TYPE" -> TDigest.read(in);
       case "ReJSON-RL" -> JsonRdbReader.read(in);
       case "vectorset" -> VectorSetCodec.read(in);
+      case "TSDB-TYPE" -> TimeSeriesCodec.read(in);
       default -> readProvided(in);
     };
   }
