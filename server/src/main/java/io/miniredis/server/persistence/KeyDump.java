@@ -6,6 +6,8 @@ import io.miniredis.server.persistence.rdb.RdbOutput;
 import io.miniredis.server.persistence.rdb.ValueWriter;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.timeseries.TimeSeriesValue;
+import org.jspecify.annotations.Nullable;
 
 /** The serialized value that DUMP replies with and MIGRATE sends. */
 public final class KeyDump {
@@ -15,7 +17,18 @@ public final class KeyDump {
 
   /** The value of a key, which must exist. */
   public static byte[] of(Call call, int arg) {
+    return of(call, arg, call.peek(arg));
+  }
+
+  /**
+   * As {@link #of(Call, int)}, but a time series loses its rules and source, as in Redis's DUMP.
+   */
+  public static byte[] unlinked(Call call, int arg) {
     Value value = call.peek(arg);
+    return of(call, arg, value instanceof TimeSeriesValue series ? series.copy() : value);
+  }
+
+  private static byte[] of(Call call, int arg, @Nullable Value value) {
     Slice text = value == null ? call.peekString(arg) : null;
     RdbOutput out = new RdbOutput(true);
     out.writeByte(ValueWriter.type(value));

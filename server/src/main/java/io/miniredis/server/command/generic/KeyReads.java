@@ -105,7 +105,7 @@ final class KeyReads {
       call.reply().nil();
       return;
     }
-    byte[] payload = KeyDump.of(call, 1);
+    byte[] payload = KeyDump.unlinked(call, 1);
     call.reply().bulk(payload, 0, payload.length);
   }
 }

@@ -491,8 +491,7 @@ public final class CommandSpec {
 
     /** Locks every shard: for commands over the whole keyspace. */
     public Builder locksAll() {
-      locks = Locks.ALL;
-      return this;
+      return locks(Locks.ALL);
     }
 
     /** Locks other shards than those of its keys. */
@@ -563,8 +562,7 @@ public final class CommandSpec {
     /** Runs scripts: locks all shards, and may run long. */
     public Builder runsScripts() {
       runsScripts = true;
-      publishes = true;
-      return locksAll();
+      return publishes().locksAll();
     }
 
     /**

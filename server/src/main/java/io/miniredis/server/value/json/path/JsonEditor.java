@@ -34,12 +34,19 @@ public final class JsonEditor {
     }
   }
 
+  /** Bounds the copies of a value that a path such as {@code $[0,0,0]} makes grow step by step. */
+  private static final int MAX_REPEATS = 128;
+
   private final Target root;
 
   public JsonEditor(JsonNode document, List<JsonMatch> matches) {
     root = new Target(document);
     for (int i = 0; i < matches.size(); i++) {
-      targetOf(matches.get(i)).matches.add(i);
+      List<Integer> ofTarget = targetOf(matches.get(i)).matches;
+      if (ofTarget.size() == MAX_REPEATS) {
+        throw PathEvaluation.tooComplex();
+      }
+      ofTarget.add(i);
     }
   }
 

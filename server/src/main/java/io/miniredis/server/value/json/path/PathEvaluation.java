@@ -57,7 +57,7 @@ final class PathEvaluation {
     }
   }
 
-  private static JsonException tooComplex() {
+  static JsonException tooComplex() {
     return new JsonException("ERR the path is too complex for this document");
   }
 
