@@ -100,6 +100,8 @@
     <archunit.version>1.5.0</archunit.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <jackson.version>2.22.3</jackson.version>
+    <jackson3.version>3.2.0</jackson3.version>
+    <spring-data-redis.version>4.2.0</spring-data-redis.version>
     <jedis.version>8.0.2</jedis.version>
     <redisson.version>4.7.0</redisson.version>
     <!-- The newer one of those that Lettuce and Redisson are built with. -->
