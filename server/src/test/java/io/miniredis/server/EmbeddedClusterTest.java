@@ -72,6 +72,30 @@ class EmbeddedClusterTest {
   }
 
   @Test
+  void readsDoNotChangeAReplica() {
+    EmbeddedCluster cluster = nodes.start(1, 1);
+    cluster.clock().freeze();
+    nodes
+        .client(0)
+        .pipeline(
+            "DEBUG SET-ACTIVE-EXPIRE 0", "PFADD a x", "SET b 1 EX 1", "HSETEX c EX 1 FIELDS 1 f v");
+    cluster.clock().advance(Duration.ofSeconds(2));
+    assertThat(
+            nodes
+                .client(1)
+                .pipeline(
+                    "READONLY",
+                    "PFCOUNT a",
+                    "GET b",
+                    "WATCH b",
+                    "HGET c f",
+                    "HGETALL c",
+                    "SCAN 0 MATCH b COUNT 999",
+                    "DBSIZE"))
+        .containsExactly("+OK", ":1", "nil", "+OK", "nil", "[]", "[0 []]", ":3");
+  }
+
+  @Test
   void onlyMastersEvict() {
     EmbeddedCluster cluster = nodes.start(1, 1, "maxmemory-policy allkeys-random");
     cluster.execute("SET", "b", "1");

@@ -10,6 +10,7 @@ import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.CommandDefinition;
+import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -145,8 +146,10 @@ public final class HyperLogLogCommands {
     if (estimate < 0) {
       estimate = HyperLogLog.estimate(hll);
       check(estimate >= 0);
-      HyperLogLog.keepEstimate(writable(call, 1), estimate);
-      call.changed(1, KeyspaceEvent.UNNAMED);
+      if (call.isReplayed() || !call.engine().conditions().has(ServerConditions.REPLICA)) {
+        HyperLogLog.keepEstimate(writable(call, 1), estimate);
+        call.changed(1, KeyspaceEvent.UNNAMED);
+      }
     }
     return estimate;
   }
