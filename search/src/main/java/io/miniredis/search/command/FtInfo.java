@@ -2,6 +2,7 @@ package io.miniredis.search.command;
 
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.search.argument.Utf8;
+import io.miniredis.search.index.Cursors;
 import io.miniredis.search.index.IndexContents;
 import io.miniredis.search.index.IndexStats;
 import io.miniredis.search.index.Indexes;
@@ -56,7 +57,7 @@ final class FtInfo {
     info.addDefinition(all);
     info.addSizes(all);
     info.addActivity(all, call);
-    info.write(all);
+    TreeReply.write(call.reply(), all);
   }
 
   private void addDefinition(Map<String, Object> all) {
@@ -202,11 +203,12 @@ final class FtInfo {
 
   private Map<String, Object> cursors(Call call) {
     Map<String, Object> cursors = new LinkedHashMap<>();
-    cursors.put("global_idle", 0);
-    cursors.put("global_total", 0);
+    Cursors open = Indexes.of(call).cursors();
+    cursors.put("global_idle", open.size());
+    cursors.put("global_total", open.size());
     cursors.put(
         "index_capacity", call.engine().config().number(Settings.SEARCH_INDEX_CURSOR_LIMIT));
-    cursors.put("index_total", 0);
+    cursors.put("index_total", open.size(index));
     return cursors;
   }
 
@@ -238,26 +240,5 @@ final class FtInfo {
 
   private static double ratio(long dividend, long divisor) {
     return divisor == 0 ? Double.NaN : (double) dividend / divisor;
-  }
-
-  private void write(Object value) {
-    switch (value) {
-      case Map<?, ?> map -> {
-        reply.map(map.size());
-        map.forEach(
-            (name, entry) -> {
-              write(name);
-              write(entry);
-            });
-      }
-      case List<?> list -> {
-        reply.array(list.size());
-        list.forEach(this::write);
-      }
-      case Double number -> reply.doubleValue(number);
-      case Number number -> reply.integer(number.longValue());
-      case byte[] bytes -> reply.bulk(bytes);
-      default -> Utf8.simple(reply, value.toString());
-    }
   }
 }

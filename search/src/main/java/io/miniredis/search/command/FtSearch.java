@@ -49,7 +49,7 @@ final class FtSearch {
   /** A hit with the value of SORTBY, which is null if it is missing. */
   record RankedHit(Hit hit, @Nullable Object sortKey) {}
 
-  private FtSearch(Call call, SearchIndex index, int queryArg) {
+  FtSearch(Call call, SearchIndex index, int queryArg) {
     this.call = call;
     this.index = index;
     options = new FtSearchOptions(call, queryArg + 1);
@@ -66,15 +66,11 @@ final class FtSearch {
   }
 
   static void execute(Call call) {
-    run(call, Indexes.of(call).get(call, SearchCommands.text(call, 1)), 2);
+    new FtSearch(call, Indexes.of(call).get(call, SearchCommands.text(call, 1)), 2).search();
   }
 
-  /** Runs the query at an argument with the options behind it, and replies. */
-  static SearchQuery run(Call call, SearchIndex index, int queryArg) {
-    return new FtSearch(call, index, queryArg).search();
-  }
-
-  private SearchQuery search() {
+  /** Runs the query, and replies. */
+  SearchQuery search() {
     boolean scored = options.count > 0 && (options.sortBy == null || options.withScores);
     List<Hit> hits = query.hits(call, scored);
     List<RankedHit> page = options.count == 0 ? List.of() : page(hits);

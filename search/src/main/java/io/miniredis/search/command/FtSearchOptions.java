@@ -73,13 +73,6 @@ final class FtSearchOptions {
       readSortBy(args);
     } else if (args.accept("RETURN")) {
       readReturn(args.list("RETURN"));
-    } else if (args.accept("FORMAT")) {
-      if (!args.accept("STRING")) {
-        throw SearchError.PARSE_ARGS.of(
-            args.hasNext()
-                ? "FORMAT " + args.next() + " is not supported"
-                : "Need an argument for FORMAT");
-      }
     } else {
       return false;
     }

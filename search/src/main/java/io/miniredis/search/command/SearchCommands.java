@@ -34,6 +34,18 @@ public final class SearchCommands {
         command(IndexAliases.LIST, IndexAliases::list),
         command(Synonyms.UPDATE, Synonyms::update),
         command(Synonyms.DUMP, Synonyms::dump),
+        command(FtAggregate.SPEC, FtAggregate::execute),
+        command(FtHybrid.SPEC, FtHybrid::execute),
+        command(FtProfile.SPEC, FtProfile::execute),
+        command(FtSpellCheck.SPEC, FtSpellCheck::execute),
+        command(FtDictionaries.ADD, FtDictionaries::add),
+        command(FtDictionaries.DEL, FtDictionaries::delete),
+        command(FtDictionaries.DUMP, FtDictionaries::dump),
+        command(FtSuggestions.ADD, FtSuggestions::add),
+        command(FtSuggestions.GET, FtSuggestions::get),
+        command(FtSuggestions.DEL, FtSuggestions::delete),
+        command(FtSuggestions.LEN, FtSuggestions::length),
+        FtCursor.container(),
         FtConfig.container());
   }
 

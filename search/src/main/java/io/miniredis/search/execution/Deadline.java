@@ -4,7 +4,10 @@ import io.miniredis.server.engine.clock.Clock;
 import java.util.concurrent.TimeUnit;
 
 /** Ends a query at its timeout. A small query never reads the clock, so a pause cannot end it. */
-final class Deadline {
+public final class Deadline {
+  /** The text of the error or warning. */
+  public static final String MESSAGE = "Timeout limit was reached";
+
   private static final int STEPS_BETWEEN_CHECKS = 1 << 15;
 
   private final Clock clock;
@@ -13,7 +16,7 @@ final class Deadline {
   private long steps;
 
   /** Unwinds the iterators. */
-  static final class Exceeded extends RuntimeException {
+  public static final class Exceeded extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     Exceeded() {
@@ -21,14 +24,14 @@ final class Deadline {
     }
   }
 
-  Deadline(Clock clock, long millis) {
+  public Deadline(Clock clock, long millis) {
     this.clock = clock;
     start = clock.nanos();
     nanos = millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
   }
 
   /** Counts work, in units of about one posting. */
-  void spend(int work) {
+  public void spend(int work) {
     steps += work;
     if (steps >= STEPS_BETWEEN_CHECKS) {
       steps = 0;

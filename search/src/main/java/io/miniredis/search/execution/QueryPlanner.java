@@ -162,7 +162,9 @@ final class QueryPlanner {
               ? pattern(name, pattern.kind(), field.normalizeTag(pattern.text()), null)
               : term(name, field.normalizeTag(tag(child)), null));
     }
-    return union(any);
+    QueryIterator tags = union(any);
+    tags.weight *= options.scoresTags ? 1 : 0;
+    return tags;
   }
 
   private static String tag(QueryNode node) {

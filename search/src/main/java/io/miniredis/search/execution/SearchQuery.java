@@ -8,7 +8,6 @@ import io.miniredis.search.query.QueryNode;
 import io.miniredis.search.query.QueryOptions;
 import io.miniredis.search.query.QueryParser;
 import io.miniredis.search.query.VectorQuery;
-import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Call;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,12 +22,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A parsed query on an index, for one command. */
 public final class SearchQuery {
-  private static final String TIMED_OUT = "Timeout limit was reached";
 
   private final SearchIndex index;
   private final QueryOptions options;
   private final QueryNode root;
-  private final List<String> terms;
+
   private final Scorer scorer;
   private final Set<String> distanceNames = new LinkedHashSet<>();
   private final Set<String> warnings = new LinkedHashSet<>();
@@ -37,13 +35,12 @@ public final class SearchQuery {
   private boolean recordsMatchedTerms;
   private int hitCount;
 
-  private SearchQuery(SearchIndex index, String text, QueryOptions options) {
+  private SearchQuery(SearchIndex index, QueryNode parsed, QueryOptions options) {
     this.index = index;
     this.options = options;
     scorer = new Scorer(options, index.contents().averageLength());
     QueryExpander expander = new QueryExpander(index.definition(), index.variants(), options);
-    root = expander.expand(QueryParser.parse(text, index.definition(), options));
-    terms = expander.words();
+    root = expander.expand(parsed);
   }
 
   /**
@@ -52,24 +49,22 @@ public final class SearchQuery {
    * @throws CommandError if it is invalid
    */
   public static SearchQuery parse(SearchIndex index, String text, QueryOptions options) {
-    SearchQuery query = new SearchQuery(index, text, options);
-    query.findVectors(query.root);
+    return of(index, QueryParser.parse(text, index.definition(), options), options);
+  }
+
+  /** As {@link #parse}, for a tree. */
+  public static SearchQuery of(SearchIndex index, QueryNode parsed, QueryOptions options) {
+    SearchQuery query = new SearchQuery(index, parsed, options);
+    query.root.nodes().forEach(query::declareVector);
     return query;
   }
 
-  private void findVectors(QueryNode node) {
+  private void declareVector(QueryNode node) {
     switch (node) {
-      case QueryNode.Intersection n -> n.children().forEach(this::findVectors);
-      case QueryNode.Union n -> n.children().forEach(this::findVectors);
-      case QueryNode.Not n -> findVectors(n.child());
-      case QueryNode.Optional n -> findVectors(n.child());
-      case QueryNode.InFields n -> findVectors(n.child());
-      case QueryNode.Attributed n -> findVectors(n.child());
       case QueryNode.VectorRange n -> declare(n.vector(), false);
       case QueryNode.Knn n -> {
         knn = n;
         declare(n.vector(), !(n.filter() instanceof QueryNode.All));
-        findVectors(n.filter());
       }
       default -> {}
     }
@@ -89,11 +84,6 @@ public final class SearchQuery {
   /** The tree, with stems, sounds and synonyms. */
   public QueryNode root() {
     return root;
-  }
-
-  /** The words of the query in lower case, without stop words. */
-  public List<String> terms() {
-    return terms;
   }
 
   /** The names under which vector queries yield their distances. */
@@ -127,10 +117,10 @@ public final class SearchQuery {
       iterator = planner.plan(root);
       collect(iterator, scored, hits);
     } catch (Deadline.Exceeded e) {
-      if (call.engine().config().get(Settings.SEARCH_ON_TIMEOUT).equals("fail")) {
-        throw SearchError.TIMEOUT.of(TIMED_OUT);
+      if (options.failsAtTimeout) {
+        throw SearchError.TIMEOUT.of(Deadline.MESSAGE);
       }
-      warnings.add(TIMED_OUT);
+      warnings.add(Deadline.MESSAGE);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -187,10 +177,6 @@ public final class SearchQuery {
           hits.add(hit.withDistance(name, distance));
         });
     return hits;
-  }
-
-  public boolean timedOut() {
-    return warnings.contains(TIMED_OUT);
   }
 
   /** The reasons why the hits may be incomplete. */

@@ -9,8 +9,10 @@ import java.util.Set;
 public final class Expression {
   private final Operand root;
   private final Set<String> properties;
+  private final boolean needsMatchedTerms;
 
-  Expression(Operand root, Set<String> properties) {
+  Expression(Operand root, Set<String> properties, boolean needsMatchedTerms) {
+    this.needsMatchedTerms = needsMatchedTerms;
     this.root = root;
     this.properties = Collections.unmodifiableSet(properties);
   }
@@ -32,6 +34,11 @@ public final class Expression {
   /** The properties that the expression reads, without {@code @}, in the order of the text. */
   public Set<String> properties() {
     return properties;
+  }
+
+  /** Whether the expression calls {@link Bindings#matchedTerms}. */
+  public boolean needsMatchedTerms() {
+    return needsMatchedTerms;
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.miniredis.search.expression;
 
+import io.miniredis.search.argument.SearchError;
+import io.miniredis.search.argument.Utf8;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -26,6 +28,7 @@ final class ExpressionParser {
   private int position;
   private int depth;
   private int operators;
+  private boolean needsMatchedTerms;
 
   ExpressionParser(String text, Map<String, byte[]> parameters) {
     this.text = text;
@@ -37,12 +40,12 @@ final class ExpressionParser {
     if (position < text.length()) {
       throw syntaxError();
     }
-    return new Expression(root, properties);
+    return new Expression(root, properties, needsMatchedTerms);
   }
 
   private Operand expression(int minPrecedence) {
     if (++depth > MAX_DEPTH || operators > MAX_OPERATORS) {
-      throw CommandError.of("SEARCH_EXPR Parser stack overflow");
+      throw SearchError.EXPR.of("Parser stack overflow");
     }
     Operand left = unary();
     for (InfixOperator next = operator(minPrecedence);
@@ -104,13 +107,14 @@ final class ExpressionParser {
   private Operand parameter(String name) {
     byte[] value = parameters.get(name);
     if (value == null) {
-      throw CommandError.of("SEARCH_PARAM_NOT_FOUND Parameter not found `" + name + "`");
+      throw SearchError.PARAM_NOT_FOUND.of("Parameter not found `" + name + "`");
     }
-    return constant(Values.of(value));
+    return constant(Utf8.decode(value));
   }
 
   private Operand symbol(String name) {
     if (accept("(")) {
+      needsMatchedTerms |= name.equalsIgnoreCase("matched_terms");
       return new FunctionCall(name, arguments()).compile();
     }
     if (name.equalsIgnoreCase("inf")) {
@@ -119,7 +123,7 @@ final class ExpressionParser {
     if (name.equalsIgnoreCase("null")) {
       return constant(Values.NULL);
     }
-    throw isAtName() ? syntaxError() : CommandError.of("SEARCH_EXPR Unknown symbol '" + name + "'");
+    throw isAtName() ? syntaxError() : SearchError.EXPR.of("Unknown symbol '" + name + "'");
   }
 
   private List<Operand> arguments() {
@@ -183,12 +187,8 @@ final class ExpressionParser {
 
   private CommandError syntaxError() {
     int offset = position;
-    return CommandError.of(
-        "SEARCH_EXPR Syntax error at offset "
-            + offset
-            + " near '"
-            + (isAtName() ? name() : "")
-            + "'");
+    return SearchError.EXPR.of(
+        "Syntax error at offset " + offset + " near '" + (isAtName() ? name() : "") + "'");
   }
 
   private static Operand constant(Object value) {

@@ -1,5 +1,6 @@
 package io.miniredis.search.expression;
 
+import io.miniredis.search.argument.SearchError;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.string.GeoHash;
 import java.time.LocalDateTime;
@@ -54,15 +55,15 @@ record FunctionCall(String name, List<Operand> arguments) {
       case "monthofyear" -> calendar(time -> time.getMonthValue() - 1);
       case "year" -> calendar(LocalDateTime::getYear);
       case "geodistance" -> arity(2, 4, this::geoDistance);
-      default -> throw CommandError.of("SEARCH_EXPR Unknown function name '" + name + "'");
+      default -> throw SearchError.EXPR.of("Unknown function name '" + name + "'");
     };
   }
 
   private Operand arity(int min, int max, Operand body) {
     if (arguments.size() < min || arguments.size() > max) {
       String expected = min == max ? String.valueOf(min) : "between " + min + " and " + max;
-      throw CommandError.of(
-          "SEARCH_EXPR Function '%s' expects %s arguments, but got %s"
+      throw SearchError.EXPR.of(
+          "Function '%s' expects %s arguments, but got %s"
               .formatted(name, expected, arguments.size()));
     }
     return body;
@@ -76,8 +77,8 @@ record FunctionCall(String name, List<Operand> arguments) {
     Object value = value(0, row);
     Double number = Values.number(value);
     if (number == null) {
-      throw CommandError.of(
-          "SEARCH_PARSE_ARGS to_number: cannot convert string '" + Values.text(value) + "'");
+      throw SearchError.PARSE_ARGS.of(
+          "to_number: cannot convert string '" + Values.text(value) + "'");
     }
     return number;
   }
@@ -98,7 +99,7 @@ record FunctionCall(String name, List<Operand> arguments) {
         1,
         row -> {
           Object value = value(0, row);
-          return Values.isString(value) ? mapping.apply(Values.text(value)) : Values.NULL;
+          return value instanceof String ? mapping.apply(Values.text(value)) : Values.NULL;
         });
   }
 
@@ -188,7 +189,7 @@ record FunctionCall(String name, List<Operand> arguments) {
 
   private Object string(int index, Bindings row) {
     Object value = value(index, row);
-    if (!Values.isString(value)) {
+    if (!(value instanceof String)) {
       throw wrongType(index, value);
     }
     return value;
@@ -203,10 +204,9 @@ record FunctionCall(String name, List<Operand> arguments) {
   }
 
   private CommandError wrongType(int index, Object value) {
-    int type = value instanceof Double ? 1 : Values.isString(value) ? 2 : 3;
-    return CommandError.of(
-        "SEARCH_PARSE_ARGS Invalid type (%s) for argument %s in function '%s'"
-            .formatted(type, index, name));
+    int type = value instanceof Double ? 1 : value instanceof String ? 2 : 3;
+    return SearchError.PARSE_ARGS.of(
+        "Invalid type (%s) for argument %s in function '%s'".formatted(type, index, name));
   }
 
   private static double numberOrNan(Object value) {

@@ -1,6 +1,6 @@
 package io.miniredis.search.expression;
 
-import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.search.argument.SearchError;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.IntPredicate;
 
@@ -62,15 +62,13 @@ enum InfixOperator {
 
   /** Converts a string that is compared with a number. */
   private Object coerce(Object value, Object other) {
-    if (!(other instanceof Double) || !Values.isString(value)) {
+    if (!(other instanceof Double) || !(value instanceof String)) {
       return value;
     }
     Double number = Values.number(value);
     if (number == null && this != EQUAL && this != NOT_EQUAL) {
-      throw CommandError.of(
-          "SEARCH_NUMERIC_VALUE_INVALID Error converting string '"
-              + Values.text(value)
-              + "' to number");
+      throw SearchError.NUMERIC_VALUE_INVALID.of(
+          "Error converting string '" + Values.text(value) + "' to number");
     }
     return number == null ? value : number;
   }
@@ -80,7 +78,7 @@ enum InfixOperator {
       Double a = Values.number(left.evaluate(row));
       Double b = Values.number(right.evaluate(row));
       if (a == null || b == null) {
-        throw CommandError.of("SEARCH_NUMERIC_VALUE_INVALID Invalid numeric value");
+        throw SearchError.NUMERIC_VALUE_INVALID.of("Invalid numeric value");
       }
       return operation.applyAsDouble(a, b);
     };

@@ -1,6 +1,7 @@
 package io.miniredis.search.expression;
 
-import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.search.argument.SearchError;
+import io.miniredis.search.argument.Utf8;
 
 /** A node of an expression's tree. */
 @FunctionalInterface
@@ -27,12 +28,12 @@ interface Operand {
     public Object evaluate(Bindings bindings) {
       Object value = bindings.get(name);
       if (value == null) {
-        throw CommandError.of(
-            "SEARCH_VALUE_NOT_FOUND Could not find the value for a parameter name, consider using"
+        throw SearchError.VALUE_NOT_FOUND.of(
+            "Could not find the value for a parameter name, consider using"
                 + " EXISTS if applicable for "
                 + name);
       }
-      return value instanceof byte[] bytes ? Values.of(bytes) : value;
+      return value instanceof byte[] bytes ? Utf8.decode(bytes) : value;
     }
 
     @Override

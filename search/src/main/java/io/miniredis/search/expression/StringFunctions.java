@@ -1,8 +1,7 @@
 package io.miniredis.search.expression;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.search.argument.SearchError;
+import io.miniredis.search.argument.Utf8;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -18,7 +17,7 @@ final class StringFunctions {
   /** Counts occurrences, including those that overlap. */
   static double occurrences(String text, String part) {
     if (part.isEmpty()) {
-      return text.getBytes(UTF_8).length + 1;
+      return Utf8.encode(text).length + 1;
     }
     int count = 0;
     for (int at = text.indexOf(part); at >= 0; at = text.indexOf(part, at + 1)) {
@@ -33,7 +32,7 @@ final class StringFunctions {
   static Object substring(byte[] text, long offset, long count) {
     int from = Math.clamp(offset < 0 ? text.length + offset : offset, 0, text.length);
     int to = Math.clamp(count < 0 ? text.length + count + 1 : from + count, from, text.length);
-    return Values.of(Arrays.copyOfRange(text, from, to));
+    return Utf8.decode(Arrays.copyOfRange(text, from, to));
   }
 
   static String format(String format, Iterator<Object> values) {
@@ -41,12 +40,12 @@ final class StringFunctions {
     int position = 0;
     for (int at = format.indexOf('%'); at >= 0; at = format.indexOf('%', position)) {
       if (at == format.length() - 1) {
-        throw CommandError.of("SEARCH_PARSE_ARGS Bad format string!");
+        throw SearchError.PARSE_ARGS.of("Bad format string!");
       }
       result.append(format, position, at).append(conversion(format.charAt(at + 1), values));
       if (result.length() > MAX_FORMATTED_LENGTH) {
-        throw CommandError.of(
-            "SEARCH_LIMIT_OVER Result of format exceeds maximum of " + MAX_FORMATTED_LENGTH);
+        throw SearchError.LIMIT_OVER.of(
+            "Result of format exceeds maximum of " + MAX_FORMATTED_LENGTH);
       }
       position = at + 2;
     }
@@ -58,10 +57,10 @@ final class StringFunctions {
       return "%";
     }
     if (!values.hasNext()) {
-      throw CommandError.of("SEARCH_PARSE_ARGS Not enough arguments for format");
+      throw SearchError.PARSE_ARGS.of("Not enough arguments for format");
     }
     if (specifier != 's') {
-      throw CommandError.of("SEARCH_PARSE_ARGS Unknown format specifier passed");
+      throw SearchError.PARSE_ARGS.of("Unknown format specifier passed");
     }
     Object value = values.next();
     return value == Values.NULL ? "(null)" : Values.text(value);

@@ -1,32 +1,23 @@
 package io.miniredis.search.expression;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.miniredis.search.argument.Utf8;
 import io.miniredis.server.command.shared.PrintfDouble;
 import io.miniredis.server.value.bytes.Slice;
-import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Conversions and order of the values of expressions. A value is a {@code Double}, a {@code
- * String}, a {@code List} or {@code Map} of values, {@link #NULL}, or a {@code ByteBuffer} around
- * bytes that are not UTF-8. All of them have {@code equals}, so they can be keys of groups.
+ * Conversions and order of the values of expressions. A value is a {@code Double}, a {@code String}
+ * as {@link Utf8} decodes it, a {@code List} or {@code Map} of values, or {@link #NULL}. A {@code
+ * byte[]} counts as its string.
  */
 public final class Values {
   /** The null value. It differs from a missing property, for which Java's null stands. */
   public static final Object NULL = new Object();
 
   private static final int PRINTED_DIGITS = 12;
-  private static final char REPLACEMENT_CHARACTER = 0xFFFD;
 
   private Values() {}
-
-  /** Returns the value of a string of bytes, without loss. */
-  public static Object of(byte[] bytes) {
-    String text = new String(bytes, UTF_8);
-    return text.indexOf(REPLACEMENT_CHARACTER) < 0 ? text : ByteBuffer.wrap(bytes);
-  }
 
   static Double of(boolean condition) {
     return condition ? 1.0 : 0.0;
@@ -45,7 +36,7 @@ public final class Values {
   public static String text(Object value) {
     return switch (value) {
       case String text -> text;
-      case ByteBuffer binary -> new String(bytes(binary), UTF_8);
+      case byte[] bytes -> Utf8.decode(bytes);
       case Double number when number.isNaN() -> "nan";
       case Double number when number == number.longValue() -> Long.toString(number.longValue());
       case Double number -> PrintfDouble.of(number, PRINTED_DIGITS);
@@ -55,19 +46,7 @@ public final class Values {
 
   /** Returns the bytes of a string or of a printed number. */
   public static byte[] bytes(Object value) {
-    if (value instanceof byte[] raw) {
-      return raw;
-    }
-    if (value instanceof ByteBuffer binary) {
-      byte[] bytes = new byte[binary.remaining()];
-      binary.get(0, bytes);
-      return bytes;
-    }
-    return text(value).getBytes(UTF_8);
-  }
-
-  static boolean isString(Object value) {
-    return value instanceof String || value instanceof ByteBuffer;
+    return value instanceof byte[] bytes ? bytes : Utf8.encode(text(value));
   }
 
   /** Whether a value passes a filter: all but null, zero, the empty string and the empty list. */

@@ -30,6 +30,7 @@ public final class Indexes implements Extension.State {
   public static final int DATABASE = 0;
 
   private final Engine engine;
+  private final Cursors cursors;
   private final Map<String, SearchIndex> byName = new LinkedHashMap<>();
   private final Map<String, SearchIndex> aliases = new LinkedHashMap<>();
   private final Map<String, NavigableSet<String>> dictionaries = new TreeMap<>();
@@ -38,6 +39,7 @@ public final class Indexes implements Extension.State {
 
   public Indexes(Engine engine) {
     this.engine = engine;
+    cursors = new Cursors(engine);
     engine.serverCron().alsoAtEachTick(this::dropIdle);
   }
 
@@ -78,6 +80,10 @@ public final class Indexes implements Extension.State {
 
   public Map<String, SearchIndex> aliases() {
     return aliases;
+  }
+
+  public Cursors cursors() {
+    return cursors;
   }
 
   /** The dictionaries of FT.DICTADD. */

@@ -116,6 +116,11 @@ public final class TermDictionary {
         limit);
   }
 
+  /** Whether two words are within a Levenshtein distance. */
+  public static boolean isWithin(String a, String b, int distance) {
+    return isWithin(a.codePoints().toArray(), 0, b.codePoints().toArray(), 0, distance);
+  }
+
   /** Tries the three edits at the first difference, which is cheap for a small distance. */
   private static boolean isWithin(int[] a, int i, int[] b, int j, int edits) {
     if (Math.abs((a.length - i) - (b.length - j)) > edits) {

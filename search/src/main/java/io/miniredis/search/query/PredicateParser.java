@@ -85,7 +85,9 @@ final class PredicateParser {
       QueryNode pattern = tokens.pattern(UnaryOperator.identity());
       tags.add(pattern != null ? pattern : tag(name));
     } while (tokens.accept("|"));
-    tokens.expect("}");
+    do {
+      tokens.expect("}");
+    } while (tokens.isLegacy() && tokens.peek().is("}"));
     return on(name, FieldType.TAG, field -> new QueryNode.Tags(field, tags));
   }
 

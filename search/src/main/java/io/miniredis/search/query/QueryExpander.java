@@ -21,7 +21,6 @@ public final class QueryExpander {
   private final QueryOptions options;
   private final Language language;
   private final List<Field> textFields;
-  private final List<String> words = new ArrayList<>();
 
   public QueryExpander(IndexDefinition definition, TermVariants variants, QueryOptions options) {
     this.variants = variants;
@@ -32,11 +31,6 @@ public final class QueryExpander {
 
   public QueryNode expand(QueryNode root) {
     return expand(root, textFields, null);
-  }
-
-  /** The words that {@link #expand} has met, in their order. */
-  public List<String> words() {
-    return words;
   }
 
   private QueryNode expand(QueryNode node, List<Field> fields, @Nullable Boolean phonetic) {
@@ -63,7 +57,7 @@ public final class QueryExpander {
 
   private QueryNode term(QueryNode.Term term, List<Field> fields, @Nullable Boolean phonetic) {
     String word = term.text();
-    words.add(word);
+
     if (term.verbatim() || word.isEmpty()) {
       return term;
     }

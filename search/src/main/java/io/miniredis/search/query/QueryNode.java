@@ -2,9 +2,27 @@ package io.miniredis.search.query;
 
 import io.miniredis.search.schema.Field;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A node of a parsed query. Parameters are already replaced by their values. */
 public sealed interface QueryNode {
+  /** The nodes directly below this one. */
+  default List<QueryNode> children() {
+    return switch (this) {
+      case Not node -> List.of(node.child);
+      case Optional node -> List.of(node.child);
+      case InFields node -> List.of(node.child);
+      case Attributed node -> List.of(node.child);
+      case Knn node -> List.of(node.filter);
+      default -> List.of();
+    };
+  }
+
+  /** This node and all nodes below it. */
+  default Stream<QueryNode> nodes() {
+    return Stream.concat(Stream.of(this), children().stream().flatMap(QueryNode::nodes));
+  }
+
   /** {@code *}. */
   record All() implements QueryNode {}
 

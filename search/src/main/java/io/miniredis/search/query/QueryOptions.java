@@ -29,9 +29,13 @@ public final class QueryOptions {
   public String scorer;
   public long tanhFactor;
   public boolean explainsScores;
+  public boolean scoresTags = true;
 
   /** 0 for no limit. */
   public long timeoutMillis;
+
+  /** Whether a timeout is an error. Otherwise the hits so far are the result. */
+  public final boolean failsAtTimeout;
 
   /** -1 for no limit. */
   public int slop = -1;
@@ -63,6 +67,7 @@ public final class QueryOptions {
     scorer = config.get(Settings.SEARCH_DEFAULT_SCORER);
     tanhFactor = config.number(Settings.SEARCH_BM25STD_TANH_FACTOR);
     timeoutMillis = config.number(Settings.SEARCH_TIMEOUT);
+    failsAtTimeout = config.get(Settings.SEARCH_ON_TIMEOUT).equals("fail");
   }
 
   /** Reads the next option; false if it is none of these. */
@@ -77,6 +82,8 @@ public final class QueryOptions {
               args.hasNext()
                   ? "TIMEOUT requires a non negative integer"
                   : "Need argument for TIMEOUT");
+    } else if (args.accept("FORMAT")) {
+      readFormat(args);
     } else if (args.accept("SCORER")) {
       scorer = args.text("SCORER");
     } else if (args.accept("BM25STD_TANH_FACTOR")) {
@@ -129,6 +136,15 @@ public final class QueryOptions {
       if (params.put(name, pairs.nextBytes()) != null) {
         throw SearchError.ADD_ARGS.of("Duplicate parameter `" + name + "`");
       }
+    }
+  }
+
+  private static void readFormat(ArgumentCursor args) {
+    if (!args.accept("STRING")) {
+      throw SearchError.PARSE_ARGS.of(
+          args.hasNext()
+              ? "FORMAT " + args.next() + " is not supported"
+              : "Need an argument for FORMAT");
     }
   }
 

@@ -78,10 +78,10 @@ public final class QueryParser {
         child);
   }
 
-  /** Reads a star in any number of parentheses. */
+  /** Reads a star, which may be in parentheses from dialect 2 on. */
   private boolean acceptStar() {
     int open = 0;
-    while (tokens.peek(open).is("(")) {
+    while (!tokens.isLegacy() && tokens.peek(open).is("(")) {
       open++;
     }
     if (!tokens.peek(open).is("*")) {

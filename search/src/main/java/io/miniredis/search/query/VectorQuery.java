@@ -25,7 +25,7 @@ public final class VectorQuery {
   private final Map<String, String> parameters = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   private @Nullable String distanceName;
 
-  VectorQuery(Field field, String blobName, byte[] blob, boolean knn) {
+  public VectorQuery(Field field, String blobName, byte[] blob, boolean knn) {
     this.field = field;
     this.blobName = blobName;
     this.blob = blob;
@@ -33,7 +33,7 @@ public final class VectorQuery {
   }
 
   /** Takes an attribute; false if it is none of vector queries. */
-  boolean acceptAttribute(String name, String value) {
+  public boolean acceptAttribute(String name, String value) {
     if (name.equalsIgnoreCase("yield_distance_as")) {
       yieldAs(value);
       return true;

@@ -49,14 +49,20 @@ public record Summarizer(int fragments, int length, String separator) {
       return plain.substring(0, endOfContext(plain, 0, (int) Math.min(chars, plain.length())));
     }
     StringBuilder summary = new StringBuilder();
-    int end = 0;
+    int previousMatch = 0; // contexts may overlap, as in Redis
+
     for (int i = 0; i < best.size(); i++) {
       Fragment fragment = best.get(i);
       long context = Math.max(0L, length - fragment.otherWords) / 2 * CHARS_PER_WORD;
-      int limit = i + 1 < best.size() ? best.get(i + 1).start() : text.length();
+      int limit =
+          i + 1 < best.size()
+              ? best.get(i + 1).start()
+              : Math.max(fragment.end(), text.length() - 1);
       int start =
-          startOfContext(text, (int) Math.max(end, fragment.start() - context), fragment.start());
-      end = endOfContext(text, fragment.end(), (int) Math.min(limit, fragment.end() + context));
+          startOfContext(
+              text, (int) Math.max(previousMatch, fragment.start() - context), fragment.start());
+      previousMatch = fragment.end();
+      int end = endOfContext(text, fragment.end(), (int) Math.min(limit, fragment.end() + context));
       summary
           .append(collapseBlanks(highlighter.highlight(text, start, end, fragment.matches)))
           .append(separator);

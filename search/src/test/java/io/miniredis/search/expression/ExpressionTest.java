@@ -83,7 +83,7 @@ class ExpressionTest {
           substr('a') => Function 'substr' expects 3 arguments, but got 1
           substr('a', 'b', 1) => Invalid type (2) for argument 1 in function 'substr'
           @name * 2 => Invalid numeric value
-          @name < 2 => Error converting string 'Zoë' to number
+          'a' < 2 => Error converting string 'a' to number
           @absent + 1 => consider using EXISTS if applicable for absent
           format('%s') => Not enough arguments for format
           $limit => Parameter not found

@@ -1,0 +1,154 @@
+package io.miniredis.search.aggregate;
+
+import io.miniredis.search.argument.ArgumentCursor;
+import io.miniredis.search.argument.SearchError;
+import io.miniredis.search.expression.Expression;
+import io.miniredis.search.expression.Values;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.Call;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The steps of an aggregation, in the order of its arguments. */
+public final class AggregatePlan {
+  /** Each step takes a few stack frames. */
+  private static final int MAX_STEPS = 256;
+
+  private final List<Step> steps = new ArrayList<>();
+  private final PropertySyntax syntax;
+  private final long maxResults;
+
+  /** The SORTBY and LIMIT since the last GROUPBY. */
+  private @Nullable ArrangeStep arrangement;
+
+  private AggregatePlan(Call call, PropertySyntax syntax) {
+    this.syntax = syntax;
+    maxResults =
+        Math.min(
+            Integer.MAX_VALUE + 1L,
+            call.engine().config().number(Settings.SEARCH_MAX_AGGREGATE_RESULTS));
+  }
+
+  public static AggregatePlan ofAggregate(Call call) {
+    return new AggregatePlan(call, PropertySyntax.LENIENT);
+  }
+
+  public static AggregatePlan ofHybrid(Call call) {
+    return new AggregatePlan(call, PropertySyntax.STRICT);
+  }
+
+  /** Reads the next clause; false if it is not a step. */
+  public boolean accept(ArgumentCursor args) {
+    if (args.accept("LOAD")) {
+      add(LoadStep.parse(args, syntax));
+    } else if (args.accept("GROUPBY")) {
+      add(GroupStep.parse(args, syntax));
+      arrangement = null;
+    } else if (args.accept("APPLY")) {
+      String expression = args.text("APPLY");
+      add(apply(expression, args.accept("AS") ? args.text("AS") : expression));
+    } else if (args.accept("FILTER")) {
+      add(filter(args.text("FILTER")));
+    } else if (args.accept("SORTBY")) {
+      readSortBy(args, arrangement());
+    } else if (args.accept("LIMIT")) {
+      readLimit(args, arrangement());
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private void add(Step step) {
+    if (steps.size() == MAX_STEPS) {
+      throw SearchError.LIMIT_OVER.of("Pipeline exceeds maximum of " + MAX_STEPS + " steps");
+    }
+    steps.add(step);
+  }
+
+  private static Step apply(String text, String property) {
+    return pipeline -> {
+      Expression expression = pipeline.compile(text);
+      pipeline.declare(property);
+      pipeline.addProjector("Projector", row -> row.put(property, expression.evaluate(row)));
+    };
+  }
+
+  private static Step filter(String text) {
+    return pipeline -> {
+      Expression expression = pipeline.compile(text);
+      pipeline.addFilter("Filter", row -> Values.isTrue(expression.evaluate(row)));
+    };
+  }
+
+  private ArrangeStep arrangement() {
+    if (arrangement == null) {
+      arrangement = new ArrangeStep();
+      add(arrangement);
+    }
+    return arrangement;
+  }
+
+  private void readSortBy(ArgumentCursor args, ArrangeStep step) {
+    if (step.sorts()) {
+      throw SearchError.PARSE_ARGS.of(
+          "Multiple SORTBY steps are not allowed. Sort multiple fields in a single step");
+    }
+    step.order = SortOrder.parse(args, syntax);
+    long max = args.accept("MAX") ? args.integer("MAX", 0, Long.MAX_VALUE) : 0;
+    if (max > 0) {
+      step.limit = Math.min(max, maxResults);
+    }
+  }
+
+  private void readLimit(ArgumentCursor args, ArrangeStep step) {
+    String error =
+        args.remaining() < 2 ? "LIMIT requires 2 arguments" : "LIMIT needs two numeric arguments";
+    step.offset = args.natural(error);
+    step.limit = args.natural(error);
+    if (step.limit == 0 && step.offset != 0) {
+      throw SearchError.LIMIT_OVER.of("The `offset` of the LIMIT must be 0 when `num` is 0");
+    }
+    if (Math.max(step.offset, step.limit) > maxResults) {
+      throw SearchError.LIMIT_OVER.of(
+          (step.limit > maxResults ? "LIMIT" : "OFFSET") + " exceeds maximum of " + maxResults);
+    }
+  }
+
+  public boolean loads() {
+    return steps.stream().anyMatch(LoadStep.class::isInstance);
+  }
+
+  public boolean groups() {
+    return steps.stream().anyMatch(GroupStep.class::isInstance);
+  }
+
+  public boolean sorts() {
+    return steps.stream().anyMatch(step -> step instanceof ArrangeStep arrange && arrange.sorts());
+  }
+
+  /**
+   * Applies the rules of FT.HYBRID: LOAD comes first, and the default limit holds without SORTBY
+   * too.
+   */
+  public void applyHybridDefaults() {
+    steps.sort(Comparator.comparing(step -> !(step instanceof LoadStep)));
+    if (arrangement == null) {
+      arrangement().limit = ArrangeStep.DEFAULT_LIMIT;
+    }
+  }
+
+  /**
+   * Appends the steps to a pipeline.
+   *
+   * @throws CommandError if an expression is malformed or a property is unknown
+   */
+  public void addTo(Pipeline pipeline) {
+    if (arrangement == null && (pipeline.countsAll() || maxResults < Integer.MAX_VALUE)) {
+      arrangement().limit = maxResults;
+    }
+    steps.forEach(step -> step.addTo(pipeline));
+  }
+}

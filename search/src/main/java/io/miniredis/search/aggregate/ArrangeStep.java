@@ -1,0 +1,78 @@
+package io.miniredis.search.aggregate;
+
+import io.miniredis.search.argument.SearchError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * SORTBY and LIMIT. As in Redis, those between two GROUPBYs are one step, at the place of the
+ * first.
+ */
+final class ArrangeStep implements Step {
+  static final int DEFAULT_LIMIT = 10;
+
+  private static final int UNSET = -1;
+
+  SortOrder order = SortOrder.NONE;
+  long offset;
+  long limit = UNSET;
+
+  boolean sorts() {
+    return !order.keys().isEmpty();
+  }
+
+  @Override
+  public void addTo(Pipeline pipeline) {
+    long count = limit != UNSET ? limit : sorts() ? DEFAULT_LIMIT : Integer.MAX_VALUE;
+    for (SortOrder.Key key : order.keys()) {
+      if (!pipeline.resolveOrLoad(key.property())) {
+        throw SearchError.PROP_NOT_FOUND.of(
+            "Property `" + key.property() + "` not loaded nor in schema");
+      }
+    }
+    if (sorts() || count == 0 || pipeline.countsAll()) {
+      pipeline.add(
+          sorts() ? "Sorter" : "Depleter",
+          input -> RowSource.deferred(() -> first(input, offset + count).skip(offset)));
+    } else {
+      pipeline.add("Pager/Limiter", input -> new Pager(input, offset, count));
+    }
+  }
+
+  /** A stable partial sort that holds about twice as many rows as it returns. */
+  private Stream<Row> first(RowSource input, long count) {
+    List<Row> rows = new ArrayList<>();
+    input.forEach(
+        row -> {
+          rows.add(row);
+          if (rows.size() > 2 * count) {
+            rows.sort(order);
+            rows.subList((int) count, rows.size()).clear();
+          }
+        });
+    rows.sort(order);
+    return rows.stream().limit(count);
+  }
+
+  private static final class Pager implements RowSource {
+    private final RowSource input;
+    private long toSkip;
+    private long remaining;
+
+    Pager(RowSource input, long offset, long count) {
+      this.input = input;
+      toSkip = offset;
+      remaining = count;
+    }
+
+    @Override
+    public @Nullable Row next() {
+      while (toSkip > 0 && input.next() != null) {
+        toSkip--;
+      }
+      return remaining-- > 0 ? input.next() : null;
+    }
+  }
+}

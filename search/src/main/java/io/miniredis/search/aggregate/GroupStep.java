@@ -1,0 +1,114 @@
+package io.miniredis.search.aggregate;
+
+import io.miniredis.search.argument.ArgumentCursor;
+import io.miniredis.search.argument.SearchError;
+import io.miniredis.search.expression.Values;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * GROUPBY with its reducers. Groups are in the order of their first rows. A row with a list belongs
+ * to the group of each element.
+ */
+record GroupStep(List<String> properties, List<Reducer> reducers) implements Step {
+  private static final int MAX_PROPERTIES = 65_535;
+  private static final int MAX_GROUPS = 1_000_000;
+
+  static GroupStep parse(ArgumentCursor args, PropertySyntax syntax) {
+    List<String> words = args.list("GROUPBY").rest();
+    if (words.size() > MAX_PROPERTIES) {
+      throw ArgumentCursor.bad("GROUPBY", "Value is outside acceptable bounds");
+    }
+    for (String word : words) {
+      if (!word.startsWith("@")) {
+        throw ArgumentCursor.bad(
+            "GROUPBY", "Unknown property `" + word + "`. Did you mean `@" + word + "`?");
+      }
+    }
+    List<Reducer> reducers = new ArrayList<>();
+    while (args.accept("REDUCE")) {
+      reducers.add(new ReducerParser(args, syntax).parse());
+    }
+    return new GroupStep(words.stream().map(PropertySyntax::strip).toList(), reducers);
+  }
+
+  @Override
+  public void addTo(Pipeline pipeline) {
+    for (String property : properties) {
+      if (!pipeline.resolveOrLoad(property)) {
+        throw SearchError.PROP_NOT_FOUND.of("No such property `" + property + "`");
+      }
+    }
+    reducers.forEach(reducer -> reducer.inputs().forEach(pipeline::requireOrLoad));
+    pipeline.beginGroups();
+    properties.forEach(pipeline::declareUnique);
+    reducers.forEach(reducer -> pipeline.declareUnique(reducer.name()));
+    pipeline.add("Grouper", input -> RowSource.deferred(() -> group(input, pipeline)));
+  }
+
+  private Stream<Row> group(RowSource input, Pipeline pipeline) {
+    Map<List<Object>, List<Accumulator>> groups = new LinkedHashMap<>();
+    input.forEach(
+        row -> {
+          for (List<Object> key : keys(row)) {
+            groups
+                .computeIfAbsent(key, unused -> accumulators())
+                .forEach(each -> each.add().accept(row));
+            checkGroupCount(groups.size());
+          }
+        });
+    pipeline.setTotal(groups.size());
+    return groups.entrySet().stream().map(group -> row(group.getKey(), group.getValue()));
+  }
+
+  private List<Accumulator> accumulators() {
+    return reducers.stream().map(reducer -> reducer.accumulator().get()).toList();
+  }
+
+  /** The Cartesian product of the values of the properties. */
+  private List<List<Object>> keys(Row row) {
+    List<List<Object>> keys = new ArrayList<>();
+    keys.add(new ArrayList<>(properties.size()));
+    for (String property : properties) {
+      Object value = row.getOrNullValue(property);
+      if (value instanceof List<?> elements && !elements.isEmpty()) {
+        keys = product(keys, elements);
+      } else {
+        keys.forEach(key -> key.add(value instanceof List ? Values.NULL : value));
+      }
+    }
+    return keys;
+  }
+
+  private static List<List<Object>> product(List<List<Object>> keys, List<?> elements) {
+    checkGroupCount((long) keys.size() * elements.size());
+    List<List<Object>> product = new ArrayList<>();
+    for (List<Object> key : keys) {
+      for (Object element : elements) {
+        product.add(new ArrayList<>(key));
+        product.getLast().add(element);
+      }
+    }
+    return product;
+  }
+
+  private static void checkGroupCount(long count) {
+    if (count > MAX_GROUPS) {
+      throw SearchError.LIMIT_OVER.of("GROUPBY exceeds MAX_AGGREGATE_GROUPS of " + MAX_GROUPS);
+    }
+  }
+
+  private Row row(List<Object> key, List<Accumulator> accumulators) {
+    Row row = Row.ofGroup();
+    for (int i = 0; i < key.size(); i++) {
+      row.put(properties.get(i), key.get(i));
+    }
+    for (int i = 0; i < reducers.size(); i++) {
+      row.put(reducers.get(i).name(), accumulators.get(i).result().get());
+    }
+    return row;
+  }
+}

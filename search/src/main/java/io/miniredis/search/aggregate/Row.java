@@ -1,0 +1,99 @@
+package io.miniredis.search.aggregate;
+
+import static java.util.Objects.requireNonNull;
+
+import io.miniredis.search.argument.Utf8;
+import io.miniredis.search.expression.Bindings;
+import io.miniredis.search.expression.Values;
+import io.miniredis.search.index.IndexedDocument;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The properties of a document or of a group, on their way through a pipeline. */
+public final class Row implements Bindings {
+  public static final String KEY = "__key";
+  public static final String SCORE = "__score";
+
+  private final Map<String, Object> values = new LinkedHashMap<>();
+  private final @Nullable IndexedDocument document;
+  private final double score;
+  private final List<String> matchedTerms;
+
+  /** The matches of a JSON path from dialect 3 on: steps read the first, and the reply has all. */
+  record JsonMatches(Object first, Object all) {}
+
+  /** The row of a document, without properties yet. */
+  public Row(@Nullable IndexedDocument document, double score, List<String> matchedTerms) {
+    this.document = document;
+    this.score = score;
+    this.matchedTerms = matchedTerms;
+  }
+
+  static Row ofGroup() {
+    return new Row(null, 0, List.of());
+  }
+
+  IndexedDocument document() {
+    return requireNonNull(document);
+  }
+
+  /** Sets a property, unless the value is null. */
+  public void put(String property, @Nullable Object value) {
+    if (value != null) {
+      values.put(property, value instanceof byte[] bytes ? Utf8.decode(bytes) : value);
+    }
+  }
+
+  /** Key and score can be read even if they are not among the {@link #properties}. */
+  @Override
+  public @Nullable Object get(String property) {
+    Object value = values.get(property);
+    if (value != null || document == null) {
+      return value instanceof JsonMatches matches ? matches.first : value;
+    }
+    return switch (property) {
+      case KEY -> Utf8.decode(document.key());
+      case SCORE -> score;
+      default -> null;
+    };
+  }
+
+  Object getOrNullValue(String property) {
+    return Objects.requireNonNullElse(get(property), Values.NULL);
+  }
+
+  /** Returns those of some properties that have values. */
+  Map<String, Object> project(Collection<String> properties) {
+    Map<String, Object> projection = new LinkedHashMap<>();
+    for (String property : properties) {
+      Object value = get(property);
+      if (value != null) {
+        projection.put(property, value);
+      }
+    }
+    return projection;
+  }
+
+  /** Returns all properties, beginning with the given ones. */
+  Map<String, Object> properties(Collection<String> first) {
+    Map<String, Object> properties = project(first);
+    values.forEach(
+        (name, value) ->
+            properties.put(name, value instanceof JsonMatches matches ? matches.all : value));
+    return properties;
+  }
+
+  @Override
+  public List<String> matchedTerms() {
+    return matchedTerms;
+  }
+
+  @Override
+  public boolean isStrict() {
+    return true;
+  }
+}

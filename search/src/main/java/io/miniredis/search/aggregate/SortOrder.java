@@ -1,0 +1,57 @@
+package io.miniredis.search.aggregate;
+
+import io.miniredis.search.argument.ArgumentCursor;
+import io.miniredis.search.argument.SearchError;
+import io.miniredis.search.expression.Values;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** The order of SORTBY. A row that lacks a property comes last in both directions. */
+record SortOrder(List<SortOrder.Key> keys) implements Comparator<Row> {
+  static final SortOrder NONE = new SortOrder(List.of());
+
+  private static final int MAX_KEYS = 8;
+
+  record Key(String property, boolean descending) {
+    int compare(Row left, Row right) {
+      Object a = left.getOrNullValue(property);
+      Object b = right.getOrNullValue(property);
+      return descending || a == Values.NULL || b == Values.NULL
+          ? Values.compare(b, a)
+          : Values.compare(a, b);
+    }
+  }
+
+  /** Reads a count, and properties with optional directions. */
+  static SortOrder parse(ArgumentCursor args, PropertySyntax syntax) {
+    ArgumentCursor words = args.list("SORTBY");
+    List<Key> keys = new ArrayList<>();
+    while (words.hasNext()) {
+      if (syntax == PropertySyntax.LENIENT && !words.peek().startsWith("@")) {
+        throw SearchError.PARSE_ARGS.of(
+            "MISSING ASC or DESC after sort field (" + words.peek() + ")");
+      }
+      keys.add(new Key(syntax.read(words, "SORTBY"), acceptDescending(words)));
+    }
+    if (keys.size() > MAX_KEYS) {
+      throw SearchError.LIMIT_OVER.of("SORTBY exceeds maximum of " + MAX_KEYS + " fields");
+    }
+    return new SortOrder(keys);
+  }
+
+  static boolean acceptDescending(ArgumentCursor args) {
+    return !args.accept("ASC") && args.accept("DESC");
+  }
+
+  @Override
+  public int compare(Row left, Row right) {
+    for (Key key : keys) {
+      int order = key.compare(left, right);
+      if (order != 0) {
+        return order;
+      }
+    }
+    return 0;
+  }
+}

@@ -1,0 +1,144 @@
+package io.miniredis.search.command;
+
+import io.miniredis.search.aggregate.AggregatePlan;
+import io.miniredis.search.aggregate.Pipeline;
+import io.miniredis.search.aggregate.Row;
+import io.miniredis.search.argument.ArgumentCursor;
+import io.miniredis.search.argument.SearchError;
+import io.miniredis.search.execution.SearchQuery;
+import io.miniredis.search.index.Indexes;
+import io.miniredis.search.index.SearchIndex;
+import io.miniredis.search.query.QueryOptions;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.spec.CommandSpec;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Runs a query, passes its hits through a pipeline, and replies with the rows or opens a cursor.
+ *
+ * <p>Checked in this order: the index, the options, the query, the expressions and properties of
+ * each step.
+ */
+final class FtAggregate {
+  static final String STEPS =
+      " [LOAD count field [field ...]] [GROUPBY nargs property [property ...]"
+          + " [REDUCE function nargs arg [arg ...] [AS name]]]"
+          + " [SORTBY nargs property [ASC | DESC] [MAX num]] [APPLY expression AS name]"
+          + " [FILTER expression] [LIMIT offset num] [TIMEOUT timeout]"
+          + " [PARAMS nargs name value [name value ...]]";
+  static final CommandSpec SPEC =
+      SearchCommands.reading(
+              "FT.AGGREGATE",
+              -3,
+              "index query [VERBATIM] [ADDSCORES] [WITHCOUNT]"
+                  + STEPS
+                  + " [WITHCURSOR [COUNT size] [MAXIDLE milliseconds]] [DIALECT dialect]")
+          .docs(
+              "1.1.0",
+              "O(N) for N hits and each step",
+              "Groups, transforms and sorts the hits of a query.");
+
+  private static final int DEFAULT_PAGE_SIZE = 1000;
+  private static final List<String> SEARCH_OPTIONS = List.of("RETURN", "HIGHLIGHT", "SUMMARIZE");
+
+  final SearchQuery query;
+  final Pipeline pipeline;
+  private boolean addsScores;
+  private boolean countsAll;
+  private boolean withCursor;
+  private long pageSize = DEFAULT_PAGE_SIZE;
+  private long maxIdleMillis = Long.MAX_VALUE;
+
+  FtAggregate(Call call, SearchIndex index, int queryArg) {
+    QueryOptions options = new QueryOptions(call);
+    AggregatePlan plan = AggregatePlan.ofAggregate(call);
+    ArgumentCursor args = new ArgumentCursor(call, queryArg + 1);
+    while (args.hasNext()) {
+      if (!plan.accept(args) && !options.accept(args)) {
+        readOption(args);
+      }
+    }
+    if (withCursor && !options.failsAtTimeout) {
+      options.timeoutMillis = 0; // a cursor must reach every hit
+    }
+    query = SearchQuery.parse(index, SearchCommands.text(call, queryArg), options);
+    pipeline = new Pipeline(index, options, countsAll, "Index", this::rows);
+    query.distanceNames().forEach(name -> pipeline.declareComputed(name, true));
+    if (addsScores) {
+      pipeline.declareComputed(Row.SCORE, true);
+    }
+    plan.addTo(pipeline);
+  }
+
+  static void execute(Call call) {
+    SearchIndex index = Indexes.of(call).get(call, SearchCommands.text(call, 1));
+    FtAggregate request = new FtAggregate(call, index, 2);
+    if (request.withCursor) {
+      Indexes.of(call)
+          .cursors()
+          .open(call, index, request::replyPage, request.pageSize, request.maxIdleMillis);
+    } else {
+      request.replyPage(call, Long.MAX_VALUE);
+    }
+  }
+
+  boolean hasCursor() {
+    return withCursor;
+  }
+
+  private void readOption(ArgumentCursor args) {
+    if (args.accept("ADDSCORES")) {
+      addsScores = true;
+    } else if (args.accept("WITHCOUNT")) {
+      countsAll = true;
+    } else if (args.accept("WITHOUTCOUNT")) {
+      countsAll = false;
+    } else if (args.accept("WITHCURSOR")) {
+      withCursor = true;
+    } else if (withCursor && args.accept("COUNT")) {
+      pageSize = args.integer("COUNT", 1, Long.MAX_VALUE);
+    } else if (withCursor && args.accept("MAXIDLE")) {
+      maxIdleMillis = args.integer("MAXIDLE", 1, Long.MAX_VALUE);
+    } else {
+      String word = args.peek().toUpperCase(Locale.ROOT);
+      throw SEARCH_OPTIONS.contains(word)
+          ? SearchError.PARSE_ARGS.of(word + " is not supported on FT.AGGREGATE")
+          : args.unknown();
+    }
+  }
+
+  private Stream<Row> rows(Call call) {
+    if (pipeline.needsMatchedTerms()) {
+      query.recordMatchedTerms();
+    }
+    return query.hits(call, addsScores).stream()
+        .map(
+            hit -> {
+              Row row = new Row(hit.document(), hit.score(), hit.matchedTerms());
+              hit.distances().forEach(row::put);
+              return row;
+            });
+  }
+
+  /** Replies with at most {@code count} further rows, and returns whether more may follow. */
+  boolean replyPage(Call call, long count) {
+    Pipeline.Page page = pipeline.read(call, count);
+    Stream<TreeReply.Rows> rows = page.rows().stream().map(TreeReply.Rows::new);
+    if (call.reply().protocol() == 2) {
+      TreeReply.write(
+          call.reply(), Stream.concat(Stream.of(page.totalAtFirstRow()), rows).toList());
+    } else {
+      Map<Object, Object> reply = TreeReply.map("attributes", List.of(), "format", "STRING");
+      reply.put(
+          "results",
+          rows.map(row -> TreeReply.map("extra_attributes", row, "values", List.of())).toList());
+      reply.put("total_results", page.total());
+      reply.put("warning", query.warnings());
+      TreeReply.write(call.reply(), reply);
+    }
+    return !page.isLast();
+  }
+}

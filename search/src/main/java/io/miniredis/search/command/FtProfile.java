@@ -1,0 +1,176 @@
+package io.miniredis.search.command;
+
+import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.search.aggregate.Pipeline;
+import io.miniredis.search.aggregate.Processor;
+import io.miniredis.search.argument.ArgumentCursor;
+import io.miniredis.search.argument.Utf8;
+import io.miniredis.search.execution.IteratorProfile;
+import io.miniredis.search.execution.SearchQuery;
+import io.miniredis.search.hybrid.HybridQuery;
+import io.miniredis.search.index.Indexes;
+import io.miniredis.search.index.SearchIndex;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.CommandSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Runs a query, and replies with its result and with the work of its iterators and processors.
+ * Times are in milliseconds. LIMITED leaves out the terms of unions.
+ */
+final class FtProfile {
+  static final CommandSpec SPEC =
+      SearchCommands.reading(
+              "FT.PROFILE", -5, "index <SEARCH | AGGREGATE | HYBRID> [LIMITED] QUERY query")
+          .docs("2.2.0", "That of the query", "Runs a query and reports its work.");
+
+  private static final String TOTAL_TIME = "Total profile time";
+  private static final String PROCESSORS = "Result processors profile";
+
+  private final Call call;
+  private final ReplyWriter reply;
+  private final Clock clock;
+  private final boolean limited;
+  private final long start;
+
+  private enum Kind {
+    SEARCH,
+    AGGREGATE,
+    HYBRID
+  }
+
+  private FtProfile(Call call, boolean limited) {
+    this.call = call;
+    this.limited = limited;
+    reply = call.reply();
+    clock = call.engine().clock();
+    start = clock.nanos();
+  }
+
+  static void execute(Call call) {
+    SearchIndex index = Indexes.of(call).get(call, SearchCommands.text(call, 1));
+    ArgumentCursor args = new ArgumentCursor(call, 2);
+    Kind kind = args.accept(Kind.values());
+    if (kind == null) {
+      throw CommandError.of("No `SEARCH`, `AGGREGATE`, or `HYBRID` provided");
+    }
+    FtProfile profile = new FtProfile(call, args.accept("LIMITED"));
+    if (!args.accept("QUERY")) {
+      throw CommandError.of("The QUERY keyword is expected");
+    }
+    if (!args.hasNext()) {
+      throw CommandError.arity(SPEC);
+    }
+    switch (kind) {
+      case SEARCH -> profile.search(index, args.position());
+      case AGGREGATE -> profile.aggregate(new FtAggregate(call, index, args.position()));
+      case HYBRID -> profile.hybrid(new HybridQuery(call, index, args.position()));
+    }
+  }
+
+  private void search(SearchIndex index, int queryArg) {
+    beginResults();
+    FtSearch search = new FtSearch(call, index, queryArg);
+    double parsing = elapsed();
+    SearchQuery query = search.search();
+    Object whole = processor("Index", elapsed() - parsing, query.profile().count());
+    writeProfile(shard(query, parsing, List.of(whole)), Map.of());
+  }
+
+  private void aggregate(FtAggregate request) {
+    if (request.hasCursor()) {
+      throw CommandError.of("FT.PROFILE does not support cursor");
+    }
+    double parsing = elapsed();
+    request.pipeline.processors().forEach(processor -> processor.measure(clock));
+    beginResults();
+    request.replyPage(call, Long.MAX_VALUE);
+    writeProfile(shard(request.query, parsing, processors(request.pipeline)), Map.of());
+  }
+
+  private void hybrid(HybridQuery query) {
+    query.pipeline().processors().forEach(processor -> processor.measure(clock));
+    Map<Object, Object> results = FtHybrid.run(call, query);
+    if (reply.protocol() == 2) {
+      reply.array(2L * results.size() + 1);
+    } else {
+      reply.map(results.size() + 1L);
+    }
+    TreeReply.writePairs(reply, results);
+    writeProfile(
+        TreeReply.map("SEARCH", iterators(query.text()), "VSIM", iterators(query.vector())),
+        TreeReply.map(TOTAL_TIME, elapsed(), PROCESSORS, processors(query.pipeline())));
+  }
+
+  private void beginResults() {
+    if (reply.protocol() == 2) {
+      reply.array(2);
+    } else {
+      reply.map(2);
+      reply.simple("Results");
+    }
+  }
+
+  private void writeProfile(Object shard, Object coordinator) {
+    if (reply.protocol() == 3) {
+      reply.simple("Profile");
+    }
+    TreeReply.write(reply, TreeReply.map("Shards", List.of(shard), "Coordinator", coordinator));
+  }
+
+  private Object shard(SearchQuery query, double parsing, List<Object> processors) {
+    Map<Object, Object> shard = TreeReply.map(TOTAL_TIME, elapsed(), "Parsing time", parsing);
+    shard.putAll(iterators(query));
+    shard.put(PROCESSORS, processors);
+    return shard;
+  }
+
+  private Map<Object, Object> iterators(SearchQuery query) {
+    List<String> warnings = query.warnings().isEmpty() ? List.of("None") : query.warnings();
+    return TreeReply.map("Warning", warnings, "Iterators profile", iterator(query.profile()));
+  }
+
+  private Object iterator(IteratorProfile iterator) {
+    Map<Object, Object> facts = TreeReply.map("Type", iterator.type());
+    boolean union = iterator.type().equals("UNION");
+    if (!iterator.term().isEmpty()) {
+      facts.put(union ? "Query type" : "Term", Utf8.encode(iterator.term()));
+    }
+    facts.put("Number of reading operations", iterator.count());
+    List<IteratorProfile> children = iterator.children();
+    if (union && limited && children.stream().allMatch(child -> child.children().isEmpty())) {
+      facts.put("Child iterators", "The number of iterators in the union is " + children.size());
+    } else if (union || iterator.type().equals("INTERSECT")) {
+      facts.put("Child iterators", children.stream().map(this::iterator).toList());
+    } else if (!children.isEmpty()) {
+      facts.put("Child iterator", iterator(children.getFirst()));
+    }
+    return facts;
+  }
+
+  private static List<Object> processors(Pipeline pipeline) {
+    List<Object> processors = new ArrayList<>();
+    long upstreamNanos = 0;
+    for (Processor stage : pipeline.processors()) {
+      processors.add(processor(stage.type(), millis(stage.nanos() - upstreamNanos), stage.rows()));
+      upstreamNanos = stage.nanos();
+    }
+    return processors;
+  }
+
+  private static Object processor(String type, double millis, long rows) {
+    return TreeReply.map("Type", type, "Time", millis, "Results processed", rows);
+  }
+
+  private double elapsed() {
+    return millis(clock.nanos() - start);
+  }
+
+  static double millis(long nanos) {
+    return nanos / 1e6;
+  }
+}

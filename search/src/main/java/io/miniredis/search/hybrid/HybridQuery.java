@@ -1,0 +1,128 @@
+package io.miniredis.search.hybrid;
+
+import io.miniredis.search.aggregate.Pipeline;
+import io.miniredis.search.aggregate.Row;
+import io.miniredis.search.argument.ArgumentCursor;
+import io.miniredis.search.argument.SearchError;
+import io.miniredis.search.execution.Hit;
+import io.miniredis.search.execution.SearchQuery;
+import io.miniredis.search.hybrid.Fusion.Placement;
+import io.miniredis.search.index.IndexedDocument;
+import io.miniredis.search.index.SearchIndex;
+import io.miniredis.search.query.QueryNode;
+import io.miniredis.search.query.QueryOptions;
+import io.miniredis.search.query.QueryParser;
+import io.miniredis.server.engine.Call;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The two queries of FT.HYBRID, and the pipeline behind their fusion. */
+public final class HybridQuery {
+  private final HybridOptions options;
+  private final SearchQuery text;
+  private final SearchQuery vector;
+  private final Pipeline pipeline;
+
+  /**
+   * Parses the arguments from SEARCH on, which is at {@code first}.
+   *
+   * @throws CommandError if they are invalid
+   */
+  public HybridQuery(Call call, SearchIndex index, int first) {
+    options = new HybridOptions(call, index.definition(), new ArgumentCursor(call, first));
+    QueryNode search = parse(index, options.text, options.query, "SEARCH");
+    QueryNode filter = parse(index, options.vector.filter(), options.query, "VSIM FILTER");
+    if (filter
+        .nodes()
+        .anyMatch(
+            node ->
+                node instanceof QueryNode.Attributed given && given.attributes().weight() != 1)) {
+      throw SearchError.QUERY_BAD.of("Weight attributes are not allowed in FT.HYBRID VSIM FILTER");
+    }
+    text = SearchQuery.of(index, search, options.query);
+    vector =
+        SearchQuery.of(index, options.vector.query(filter, options.query.params), options.query);
+    pipeline = new Pipeline(index, options.query, true, "Hybrid Merger", this::rows);
+    pipeline.declareComputed(Row.KEY, !options.plan.loads());
+    pipeline.declareComputed(Row.SCORE, !options.plan.loads());
+    declareAlias(options.textAlias);
+    declareAlias(options.vector.alias());
+    declareAlias(options.fusion.alias());
+    options.plan.addTo(pipeline);
+  }
+
+  private static QueryNode parse(
+      SearchIndex index, String query, QueryOptions options, String clause) {
+    QueryNode root = QueryParser.parse(query, index.definition(), options);
+    if (root.nodes()
+        .anyMatch(node -> node instanceof QueryNode.Knn || node instanceof QueryNode.VectorRange)) {
+      throw SearchError.QUERY_BAD.of("Vector expressions are not allowed in FT.HYBRID " + clause);
+    }
+    return root;
+  }
+
+  private void declareAlias(@Nullable String alias) {
+    if (alias != null) {
+      pipeline.declareComputed(alias, true);
+    }
+  }
+
+  public SearchQuery text() {
+    return text;
+  }
+
+  public SearchQuery vector() {
+    return vector;
+  }
+
+  public Pipeline pipeline() {
+    return pipeline;
+  }
+
+  public List<String> warnings() {
+    return Stream.concat(
+            text.warnings().stream().map(warning -> warning + " (SEARCH)"),
+            vector.warnings().stream().map(warning -> warning + " (VSIM)"))
+        .toList();
+  }
+
+  private Stream<Row> rows(Call call) {
+    if (pipeline.needsMatchedTerms()) {
+      text.recordMatchedTerms();
+    }
+    Map<IndexedDocument, FusedHit> fused = new TreeMap<>(IndexedDocument.ORDER);
+    Function<IndexedDocument, FusedHit> create = document -> new FusedHit(document, options);
+    int rank = 0;
+    for (Hit hit : window(text.hits(call, true), each -> -each.score())) {
+      fused.computeIfAbsent(hit.document(), create).text = new Placement(hit, ++rank, hit.score());
+    }
+    rank = 0;
+    for (Hit hit : window(vector.hits(call, false), HybridQuery::distance)) {
+      fused.computeIfAbsent(hit.document(), create).vector =
+          new Placement(hit, ++rank, options.vector.score(distance(hit)));
+    }
+    List<FusedHit> hits = new ArrayList<>(fused.values());
+    if (options.sortsByScore) {
+      hits.sort(Comparator.comparingDouble(FusedHit::score).reversed());
+    }
+    return hits.stream().map(FusedHit::toRow);
+  }
+
+  private List<Hit> window(List<Hit> hits, ToDoubleFunction<Hit> cost) {
+    return hits.stream()
+        .sorted(Comparator.comparingDouble(cost))
+        .limit(options.fusion.window())
+        .toList();
+  }
+
+  private static double distance(Hit hit) {
+    return hit.distances().values().iterator().next();
+  }
+}

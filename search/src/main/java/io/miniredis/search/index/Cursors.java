@@ -1,0 +1,131 @@
+package io.miniredis.search.index;
+
+import io.miniredis.search.argument.SearchError;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.spec.CommandError;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/** The open cursors of a server. Commands and the cron use them from different threads. */
+public final class Cursors {
+  private static final long MAX_ID = 1L << 31;
+
+  private final Engine engine;
+  private final Map<Long, Cursor> byId = new HashMap<>();
+
+  /** The rest of a result. */
+  @FunctionalInterface
+  public interface Pages {
+    /** Replies with at most {@code count} rows, and returns whether more may follow. */
+    boolean replyNext(Call call, long count);
+  }
+
+  private static final class Cursor {
+    final SearchIndex index;
+    final Pages pages;
+    final long maxIdleMillis;
+    long count;
+    long lastRead;
+
+    Cursor(SearchIndex index, Pages pages, long count, long maxIdleMillis) {
+      this.index = index;
+      this.pages = pages;
+      this.count = count;
+      this.maxIdleMillis = maxIdleMillis;
+    }
+  }
+
+  Cursors(Engine engine) {
+    this.engine = engine;
+    engine.serverCron().alsoAtEachTick(this::expire);
+  }
+
+  /**
+   * Opens a cursor, and replies with its first page and its id.
+   *
+   * @throws CommandError if the index has too many cursors
+   */
+  public void open(Call call, SearchIndex index, Pages pages, long count, long maxIdleMillis) {
+    long limit = engine.config().number(Settings.SEARCH_INDEX_CURSOR_LIMIT);
+    if (size(index) >= limit) {
+      throw SearchError.LIMIT_OVER.of(
+          "INDEX_CURSOR_LIMIT of " + limit + " has been reached for an index");
+    }
+    long maxIdle = Math.min(maxIdleMillis, engine.config().number(Settings.SEARCH_CURSOR_MAX_IDLE));
+    reply(call, unusedId(), new Cursor(index, pages, count, maxIdle));
+  }
+
+  /**
+   * Replies with the next page and the id, which is 0 at the end. An error closes the cursor.
+   *
+   * @param count rows on this and later pages; 0 keeps the size
+   * @throws CommandError if the index has no such cursor
+   */
+  public void read(Call call, SearchIndex index, long id, long count) {
+    Cursor cursor = take(index, id);
+    if (cursor == null) {
+      throw CommandError.of("Cursor not found, id: " + id);
+    }
+    cursor.count = count == 0 ? cursor.count : count;
+    reply(call, id, cursor);
+  }
+
+  /** Closes a cursor, and returns whether it was open. */
+  public boolean close(SearchIndex index, long id) {
+    return take(index, id) != null;
+  }
+
+  /**
+   * Closes the cursors that were idle too long or have lost their index, and returns their number.
+   */
+  public synchronized int expire() {
+    int before = byId.size();
+    if (before > 0) {
+      long now = engine.monotonicMillis().now();
+      byId.values()
+          .removeIf(
+              cursor -> cursor.index.isDropped() || now - cursor.lastRead >= cursor.maxIdleMillis);
+    }
+    return before - byId.size();
+  }
+
+  public synchronized int size() {
+    return byId.size();
+  }
+
+  public synchronized long size(SearchIndex index) {
+    return byId.values().stream().filter(cursor -> cursor.index == index).count();
+  }
+
+  private void reply(Call call, long id, Cursor cursor) {
+    call.reply().array(2);
+    boolean continues = cursor.pages.replyNext(call, cursor.count);
+    call.reply().integer(continues ? id : 0);
+    if (continues) {
+      keep(id, cursor);
+    }
+  }
+
+  private synchronized void keep(long id, Cursor cursor) {
+    cursor.lastRead = engine.monotonicMillis().now();
+    byId.put(id, cursor);
+  }
+
+  private synchronized @Nullable Cursor take(SearchIndex index, long id) {
+    Cursor cursor = byId.get(id);
+    return cursor != null && cursor.index == index ? byId.remove(id) : null;
+  }
+
+  /** Ids are random, so that one from before a restart finds no other client's cursor. */
+  private synchronized long unusedId() {
+    return ThreadLocalRandom.current()
+        .longs(1, MAX_ID)
+        .filter(id -> !byId.containsKey(id))
+        .findFirst()
+        .orElseThrow();
+  }
+}

@@ -1,0 +1,50 @@
+package io.miniredis.search.suggest;
+
+import io.miniredis.search.argument.Utf8;
+import io.miniredis.server.value.module.ModuleInput;
+import io.miniredis.server.value.module.ModuleOutput;
+import io.miniredis.server.value.module.ModuleTypeProvider;
+import io.miniredis.server.value.module.ModuleValue;
+import java.io.IOException;
+import java.util.Collection;
+
+/** Suggestions in RDB data: a count, then text, score and payload of each. Strings end with NUL. */
+public final class SuggestionsCodec implements ModuleTypeProvider {
+  static final int VERSION = 1;
+
+  @Override
+  public String name() {
+    return SuggestionsValue.TYPE.name();
+  }
+
+  static void write(Collection<Suggestion> suggestions, ModuleOutput out) {
+    out.writeUnsigned(suggestions.size());
+    for (Suggestion suggestion : suggestions) {
+      out.writeString(Utf8.encode(suggestion.text() + '\0'));
+      out.writeDouble(suggestion.score());
+      out.writeString(Utf8.encode(suggestion.payload() + '\0'));
+    }
+  }
+
+  @Override
+  public ModuleValue read(ModuleInput in) throws IOException {
+    in.requireVersion(VERSION, VERSION);
+    SuggestionsValue value = new SuggestionsValue();
+    for (int left = in.readCount(); left > 0; left--) {
+      Suggestion suggestion = new Suggestion(readText(in), (float) in.readDouble(), readText(in));
+      if (Float.isNaN(suggestion.score())) {
+        throw in.corrupt("a suggestion whose score is not a number");
+      }
+      value.put(suggestion);
+    }
+    return value;
+  }
+
+  private static String readText(ModuleInput in) throws IOException {
+    String text = Utf8.decode(in.readString());
+    if (!text.endsWith("\0")) {
+      throw in.corrupt("a suggestion without terminator");
+    }
+    return text.substring(0, text.length() - 1);
+  }
+}
