@@ -53,6 +53,7 @@
     <module>async</module>
     <module>examples</module>
     <module>integration-tests</module>
+    <module>framework-tests</module>
     <module>benchmarks</module>
   </modules>
 
@@ -103,6 +104,12 @@
     <jackson3.version>3.2.0</jackson3.version>
     <spring-data-redis.version>4.2.0</spring-data-redis.version>
     <jedis.version>8.0.2</jedis.version>
+    <!-- Redis OM and LangChain4j are built on Jedis 7. -->
+    <jedis7.version>7.4.1</jedis7.version>
+    <redis-om.version>2.0.7</redis-om.version>
+    <!-- With Spring Data Redis 4.1, saveAll of Redis OM finds no Jedis connection. -->
+    <redis-om-spring-boot.version>4.0.0</redis-om-spring-boot.version>
+    <langchain4j-redis.version>1.13.0-beta23</langchain4j-redis.version>
     <redisson.version>4.7.0</redisson.version>
     <!-- The newer one of those that Lettuce and Redisson are built with. -->
     <reactor.version>3.8.5</reactor.version>
