@@ -17,6 +17,8 @@ record GroupStep(List<String> properties, List<Reducer> reducers) implements Ste
   private static final int MAX_PROPERTIES = 65_535;
   private static final int MAX_GROUPS = 1_000_000;
 
+  private record Group(Row row, List<Accumulator> accumulators) {}
+
   static GroupStep parse(ArgumentCursor args, PropertySyntax syntax) {
     List<String> words = args.list("GROUPBY").rest();
     if (words.size() > MAX_PROPERTIES) {
@@ -50,22 +52,27 @@ record GroupStep(List<String> properties, List<Reducer> reducers) implements Ste
   }
 
   private Stream<Row> group(RowSource input, Pipeline pipeline) {
-    Map<List<Object>, List<Accumulator>> groups = new LinkedHashMap<>();
+    Map<List<Object>, Group> groups = new LinkedHashMap<>();
     input.forEach(
         row -> {
           for (List<Object> key : keys(row)) {
             groups
-                .computeIfAbsent(key, unused -> accumulators())
+                .computeIfAbsent(key, unused -> newGroup(key, row))
+                .accumulators
                 .forEach(each -> each.add().accept(row));
             checkGroupCount(groups.size());
           }
         });
     pipeline.setTotal(groups.size());
-    return groups.entrySet().stream().map(group -> row(group.getKey(), group.getValue()));
+    return groups.values().stream().map(this::finish);
   }
 
-  private List<Accumulator> accumulators() {
-    return reducers.stream().map(reducer -> reducer.accumulator().get()).toList();
+  private Group newGroup(List<Object> key, Row member) {
+    Row row = Row.ofGroup();
+    for (int i = 0; i < key.size(); i++) {
+      row.putKey(properties.get(i), key.get(i), member);
+    }
+    return new Group(row, reducers.stream().map(reducer -> reducer.accumulator().get()).toList());
   }
 
   /** The Cartesian product of the values of the properties. */
@@ -101,14 +108,10 @@ record GroupStep(List<String> properties, List<Reducer> reducers) implements Ste
     }
   }
 
-  private Row row(List<Object> key, List<Accumulator> accumulators) {
-    Row row = Row.ofGroup();
-    for (int i = 0; i < key.size(); i++) {
-      row.put(properties.get(i), key.get(i));
-    }
+  private Row finish(Group group) {
     for (int i = 0; i < reducers.size(); i++) {
-      row.put(reducers.get(i).name(), accumulators.get(i).result().get());
+      group.row.put(reducers.get(i).name(), group.accumulators.get(i).result().get());
     }
-    return row;
+    return group.row;
   }
 }

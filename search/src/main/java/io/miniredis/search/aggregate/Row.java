@@ -62,6 +62,11 @@ public final class Row implements Bindings {
     };
   }
 
+  /** Sets the key of a group. The reply has all JSON matches of the group's first member. */
+  void putKey(String property, Object key, Row member) {
+    put(property, member.values.get(property) instanceof JsonMatches matches ? matches : key);
+  }
+
   Object getOrNullValue(String property) {
     return Objects.requireNonNullElse(get(property), Values.NULL);
   }

@@ -267,14 +267,17 @@ public final class QueryParser {
       names.add(tokens.expect(Kind.WORD));
     }
     tokens.expect(":");
+    List<String> spelled = names.stream().map(name -> Tokenizer.unescape(name.text())).toList();
     if (!tokens.isLegacy()) {
-      enclosingFields = names.stream().map(name -> predicates.field(name, FieldType.TEXT)).toList();
+      enclosingFields =
+          definition.fields().stream().filter(field -> spelled.contains(field.name())).toList();
     }
     QueryNode child = tokens.isLegacy() ? union(this::unary) : unary();
     enclosingFields = List.of();
-    return child == null
-        ? null
-        : inFields(names.stream().map(name -> Tokenizer.unescape(name.text())).toList(), child);
+    if (!tokens.isLegacy()) {
+      names.forEach(name -> predicates.field(name, FieldType.TEXT)); // a syntax error comes first
+    }
+    return child == null ? null : inFields(spelled, child);
   }
 
   private boolean atAttributes() {

@@ -50,7 +50,6 @@ public record Summarizer(int fragments, int length, String separator) {
     }
     StringBuilder summary = new StringBuilder();
     int previousMatch = 0; // contexts may overlap, as in Redis
-
     for (int i = 0; i < best.size(); i++) {
       Fragment fragment = best.get(i);
       long context = Math.max(0L, length - fragment.otherWords) / 2 * CHARS_PER_WORD;
@@ -93,7 +92,7 @@ public record Summarizer(int fragments, int length, String separator) {
   /** The start of the first whole word behind {@code earliest}. */
   private static int startOfContext(String text, int earliest, int latest) {
     int at = earliest;
-    while (at > 0 && at < latest && !Tokenizer.isSeparator(text.charAt(at))) {
+    while (at < latest && !Tokenizer.isSeparator(text.charAt(at))) {
       at++;
     }
     while (at < latest && Tokenizer.isSeparator(text.charAt(at))) {

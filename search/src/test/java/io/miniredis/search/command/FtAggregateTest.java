@@ -121,6 +121,7 @@ class FtAggregateTest extends SearchTestBase {
 
     assertThat(send("FT.AGGREGATE json * LOAD 1 n APPLY @n*2 AS twice DIALECT 3"))
         .isEqualTo("[:1 [n '[4,5]' twice 8]]");
+    assertThat(send("FT.AGGREGATE json * GROUPBY 1 @n DIALECT 3")).isEqualTo("[:1 [n '[4,5]']]");
   }
 
   @Test
