@@ -215,7 +215,7 @@ public final class Call extends CallValues {
    * The key is argument 1; the reply is discarded.
    */
   public Call linked(byte[] key) {
-    relocate(); // the other call may move records
+    forgetAddress(); // the other call may move records
 
     Call call = new Call(engine, dispatcher, new ReplyWriter(), Mode.NESTED);
     call.show(key, new int[] {0, 0}, new int[] {0, key.length}, 0, 2);

@@ -317,7 +317,7 @@ public abstract class CallKeys extends Arguments {
   }
 
   /** Forgets the remembered address. Call it after a change, which may move records. */
-  final void relocate() {
+  final void forgetAddress() {
     located = 0;
   }
 }

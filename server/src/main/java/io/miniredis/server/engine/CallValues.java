@@ -207,7 +207,7 @@ public abstract class CallValues extends CallKeys {
       return false;
     }
     lastEntry = null;
-    relocate();
+    forgetAddress();
     keyspace(arg).remove(address);
     return true;
   }
@@ -265,7 +265,7 @@ public abstract class CallValues extends CallKeys {
   public void expireAt(int arg, long millis) {
     keyspace(arg).expireAt(locate(arg), key(arg), hash(arg), millis);
     lastEntry = null;
-    relocate();
+    forgetAddress();
   }
 
   /** Whether the key, which must exist, is protected from eviction. */
@@ -361,7 +361,7 @@ public abstract class CallValues extends CallKeys {
     if (text != null) {
       reserve(text.length() + (length > text.length() ? StringValue.roomy(length) : 0));
       keyspace(arg).unpack(locate(arg), key(arg), hash(arg));
-      relocate();
+      forgetAddress();
     } else if (peek(arg) instanceof StringValue growing) {
       reserve(growing.growth(length));
     } else if (!has(arg)) {
@@ -414,7 +414,7 @@ public abstract class CallValues extends CallKeys {
     }
     remember(
         arg, keyspace(arg).putValue(before, key(arg), hash(arg), value, expiry, accessBits(arg)));
-    relocate();
+    forgetAddress();
     notifyOverwritten(arg, typeBefore);
   }
 

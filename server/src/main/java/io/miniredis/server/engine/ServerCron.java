@@ -42,7 +42,7 @@ public final class ServerCron {
   private long sampledMillis;
   private int expiringShard; // next shard to expire keys in
   private boolean expiryIsBehind;
-  private long expiredNanos; // the end of the last slice of expiry
+  private long lastSliceEndNanos;
 
   /**
    * @param dispatcher one that belongs to no event loop
@@ -165,7 +165,7 @@ public final class ServerCron {
   }
 
   /**
-   * Expires, evicts and compacts for a fraction of a millisecond each.
+   * Expires, evicts and compacts for a moment each.
    *
    * @return whether there is more to do, which should not wait for the next tick
    */
@@ -231,17 +231,18 @@ public final class ServerCron {
     for (int i = 0; i < shards.count() && !expiryIsBehind && expires(); i++) {
       expiringShard = (expiringShard + 1) & (shards.count() - 1);
       while (!expiryIsBehind && expireSome(expiringShard, now)) {
+        shards.at(expiringShard).yieldLock();
         expiryIsBehind = clock.nanos() > end;
       }
     }
-    expiredNanos = clock.nanos();
-    engine.slowCommandRecorder().took("expire-cycle", expiredNanos - begin);
+    lastSliceEndNanos = clock.nanos();
+    engine.slowCommandRecorder().took("expire-cycle", lastSliceEndNanos - begin);
   }
 
   /** Slices grow with the turns of a busy loop, so that expiry keeps its share of the time. */
   private long expirySliceNanos(long now) {
     int percent = 23 + 2 * engine.config().integer(Settings.ACTIVE_EXPIRE_EFFORT); // as in Redis
-    long pause = expiryIsBehind ? now - expiredNanos : 0;
+    long pause = expiryIsBehind ? now - lastSliceEndNanos : 0;
     return Math.clamp(pause / (100 - percent) * percent, SLICE_NANOS, LONGEST_SLICE_NANOS);
   }
 

@@ -35,7 +35,7 @@ public final class DatabaseShard {
   private final QueueIndex queues = new QueueIndex();
   final LabelIndex labels = new LabelIndex();
   final ProtectedKeys protectedKeys = new ProtectedKeys(records);
-  private final Arena.MoveListener onMove = this::moved;
+  private final Arena.MoveListener onMove = new Relocation();
   private final IntPredicate evictable = this::isEvictable;
   private final Slice view = new Slice();
   private byte[] evictedKey = {};
@@ -67,7 +67,7 @@ public final class DatabaseShard {
     return snapshot != null && !snapshot.isComplete();
   }
 
-  /** Saves a key for the running snapshot. To be called before its value is changed in place. */
+  /** Saves a key for the running snapshot. To be called before a command changes it. */
   public void beforeChange(int address) {
     if (snapshot != null) {
       snapshot.save(address);
@@ -275,7 +275,7 @@ public final class DatabaseShard {
     table.replace(hash, old, address);
     long freed = free(old);
     index(address, hash);
-    return defragmentAfter(freed);
+    return compactAfter(freed);
   }
 
   /** Deletes a key. */
@@ -283,8 +283,7 @@ public final class DatabaseShard {
     beforeChange(address);
     table.remove(records.hash(address), address);
     indexExpiry(address, KeyTable.ABSENT);
-    defragmentAfter(free(address));
-    table.shrinkIfSparse();
+    compactAfter(free(address));
   }
 
   /** Updates the expiry index when a key gets another record; either may be absent. */
@@ -391,21 +390,33 @@ public final class DatabaseShard {
 
   // ---- defragmentation
 
-  private boolean defragmentAfter(long freed) {
+  /** Gives memory back after a record was freed. Returns whether records were moved. */
+  private boolean compactAfter(long freed) {
     boolean fragmented = records.arena.isFragmented();
-    if (fragmented) {
+    try {
+      table.shrinkIfSparse();
+      expiries.shrinkIfSparse();
       records.arena.defragment(
           DEFRAGMENTED_A_BYTE * (int) Math.min(freed, Arena.MAX_LENGTH), onMove);
+    } catch (OutOfMemoryError e) {
+      // The change is done and must be propagated. A later one continues here.
     }
     return fragmented;
   }
 
-  private void moved(int from, int to) {
-    table.replace(records.hash(to), from, to);
-    indexExpiry(from, to);
-    protectedKeys.remove(from);
-    protectedKeys.add(to);
-    beforeChange(to); // the snapshot may have passed the new address
+  private final class Relocation implements Arena.MoveListener {
+    @Override
+    public void beforeMove(int address) {
+      beforeChange(address); // the snapshot may have passed the new address
+    }
+
+    @Override
+    public void moved(int from, int to) {
+      table.replace(records.hash(to), from, to);
+      indexExpiry(from, to);
+      protectedKeys.remove(from);
+      protectedKeys.add(to);
+    }
   }
 
   /** Whether {@link #compactSome} has work to do. May be asked without the lock. */
@@ -415,7 +426,7 @@ public final class DatabaseShard {
 
   /** Continues a resize of the table and the defragmentation, for about a microsecond. */
   public void compactSome() {
-    table.resizeSome();
+    table.shrinkIfSparse();
     records.arena.defragment(DEFRAGMENTED_A_STEP, onMove);
   }
 

@@ -67,6 +67,9 @@ final class KeyExpiryHeap {
     if (position < --size) {
       sift(position, time(size), address(size));
     }
+  }
+
+  void shrinkIfSparse() {
     if (capacity > SEGMENT && capacity - size > SEGMENT * 3 / 2) {
       resize(capacity - SEGMENT);
     } else if (capacity > 8 * MIN_CAPACITY && size < capacity / 8) {

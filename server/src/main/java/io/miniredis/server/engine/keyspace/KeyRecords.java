@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
  * key bytes, then the bytes of a packed string to the end
  * </pre>
  *
- * <p>An address is valid until the next change of any of these keys. A view of a record's bytes is
- * valid until its own key changes.
+ * <p>An address in the arena is valid until any of these keys changes, or the shard is unlocked;
+ * that of an object as long as its record. A view of a record's bytes is valid until its own key
+ * changes.
  */
 public final class KeyRecords {
   /** The flag of a packed string that is not encoded as an integer, though it looks like one. */

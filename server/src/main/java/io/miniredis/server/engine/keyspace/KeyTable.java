@@ -88,7 +88,6 @@ public final class KeyTable {
   void remove(long hash, int address) {
     replace(hash, address, ABSENT);
     size--;
-    resizeSome();
   }
 
   /** Removes all keys, and makes room for {@code expected} ones. */
@@ -109,8 +108,9 @@ public final class KeyTable {
     return old != null || next != null;
   }
 
-  /** Begins to shrink the table if seven of eight slots are empty. */
+  /** Continues a resize, or begins to shrink the table if seven of eight slots are empty. */
   void shrinkIfSparse() {
+    resizeSome();
     if (size < main.groups && main.groups > 4 && !isResizing()) {
       beginResize(2 * size);
     }
@@ -124,7 +124,7 @@ public final class KeyTable {
   }
 
   /** Takes one step of a resize, if one is running. */
-  void resizeSome() {
+  private void resizeSome() {
     if (old != null) {
       moveGroups(old);
     } else if (next != null && next.isAllocated()) {

@@ -100,6 +100,7 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
   private final long[] keys;
   private final long[] expiring;
   private @Nullable Images spare; // written and empty
+  private boolean closed;
   private volatile boolean cancelled;
   private volatile long held;
   private volatile long peak;
@@ -271,7 +272,7 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
 
   /** Locks the shard in which a large value can change, or all if it may have moved. */
   private long lock(SnapshotShard part, Large large) {
-    long own = part.lock();
+    long own = part.shardSet();
     shards.lock(own);
     if (!large.hasMoved()) {
       return own;
@@ -301,6 +302,10 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
   /** Ends the snapshot: commands no longer save keys for it. */
   @Override
   public void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
     for (SnapshotShard part : parts) {
       for (boolean ended = false; !ended; ) {
         part.shard().yieldLock();

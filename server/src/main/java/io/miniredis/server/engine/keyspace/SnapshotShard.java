@@ -59,7 +59,7 @@ final class SnapshotShard {
   }
 
   /** The shard as a set of shards. */
-  long lock() {
+  long shardSet() {
     return lock;
   }
 
@@ -123,6 +123,8 @@ final class SnapshotShard {
    * @return whether it has ended
    */
   boolean skip(int keys) {
+    broken = true; // nothing more is copied
+
     for (int i = 0; i < keys && !complete; i++) {
       int address = cursor.next();
       complete = address < 0;

@@ -7,8 +7,8 @@ import java.util.function.ToLongFunction;
 
 /**
  * The times at which values have a task to do, the earliest first: elements expire, or something
- * else is due. Like {@link ExpiryIndex} it may be outdated: a value has an entry at or before its
- * time. So a later time costs nothing, and outdated entries are left until there are too many.
+ * else is due. It may be outdated: a value has an entry at or before its time. So a later time
+ * costs nothing, and outdated entries are left until there are too many.
  *
  * <p>A value has times of one kind at most, so it belongs to one such index.
  */
@@ -95,7 +95,7 @@ public final class ValueTimerIndex {
     }
   }
 
-  /** Removes an entry that leaves the keyspace; it may come back as the value of another key. */
+  /** Removes an entry that leaves the keyspace. */
   void forget(KeyEntry entry) {
     if (entry.times == this) {
       entry.times = null;

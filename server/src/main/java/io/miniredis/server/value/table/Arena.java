@@ -43,6 +43,9 @@ public final class Arena {
 
   /** Updates the references to a block that is moved. */
   public interface MoveListener {
+    /** Called first. If it throws, the block stays where it is. */
+    void beforeMove(int address);
+
     /** Called when the block has been copied. Both addresses are readable during the call. */
     void moved(int from, int to);
   }
@@ -58,7 +61,7 @@ public final class Arena {
   private int evacuatedTo;
   private long used;
   private long capacity;
-  private int tolerated; // bytes of gaps: one chunk for the largest block so far
+  private int toleratedGaps; // one chunk for the largest block so far
 
   /** The bytes that a block of this length takes. */
   public static int sizeOf(int length) {
@@ -91,7 +94,7 @@ public final class Arena {
       int lists = freeLists.length;
       freeLists = Arrays.copyOf(freeLists, list + 1);
       Arrays.fill(freeLists, lists, list + 1, NONE);
-      tolerated = BLOCKS_A_CHUNK * size;
+      toleratedGaps = BLOCKS_A_CHUNK * size;
     }
     int address = freeLists[list];
     if (address != NONE) {
@@ -152,7 +155,7 @@ public final class Arena {
 
   /** Whether {@link #defragment} has work to do. */
   public boolean isFragmented() {
-    return evacuated != NONE || gaps() > used / 5 + tolerated;
+    return evacuated != NONE || gaps() > used / 5 + toleratedGaps;
   }
 
   /**
@@ -190,7 +193,7 @@ public final class Arena {
     double least = 1;
     for (int i = 0; i < chunks.length; i++) {
       int size = chunks[i].length;
-      boolean eligible = size > (i == open ? used / 10 + tolerated : 0);
+      boolean eligible = size > (i == open ? used / 10 + toleratedGaps : 0);
       if (eligible && usedOfChunk[i] <= least * size) {
         least = (double) usedOfChunk[i] / size;
         emptiest = i;
@@ -200,6 +203,7 @@ public final class Arena {
   }
 
   private boolean move(int from, int length, MoveListener listener) {
+    listener.beforeMove(from);
     int to = allocate(length);
     if (to == NONE) {
       return false;

@@ -2,6 +2,7 @@ package io.miniredis.server.engine.keyspace;
 
 import static io.miniredis.server.value.table.PackedRecord.NO_EXPIRY;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.value.Value;
@@ -121,6 +122,32 @@ class KeyspaceModelTest {
       model.values().removeIf(key -> key.expiry != NO_EXPIRY && key.expiry <= now);
       assertEqualsModel();
     }
+  }
+
+  @Test
+  void keysSurviveASnapshotThatRunsOutOfMemoryWhileTheyMove() {
+    for (int i = 0; i < 100; i++) {
+      put("old" + i, "value", i + 1);
+    }
+    SnapshotShard snapshot =
+        new SnapshotShard(
+            keys.shard,
+            1,
+            0,
+            keys,
+            local.engine.dataset().lruLfuClock(),
+            () -> {
+              throw new OutOfMemoryError();
+            });
+    snapshot.begin();
+    for (int i = 0; i < 2000; i++) {
+      put("new" + i, "value", NO_EXPIRY);
+    }
+    for (int i = 0; i < 2000; i++) {
+      remove(i % 2 == 0 && i > 50 ? "none" : "new" + i);
+    }
+    assertEqualsModel();
+    assertThatIllegalStateException().isThrownBy(() -> snapshot.advance(new Saved(), 1, 1));
   }
 
   private void compact() {
