@@ -1,5 +1,8 @@
 package io.miniredis.server.command.json;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.CommandDefinition;
@@ -130,7 +133,7 @@ public enum JsonCommands implements Command {
     try {
       run(call);
     } catch (JsonException e) {
-      throw CommandError.of(e.line());
+      throw CommandError.of(new String(e.line().getBytes(UTF_8), ISO_8859_1)); // may quote a path
     }
   }
 

@@ -21,7 +21,9 @@ class UsageTest {
       boolean open = arguments.stream().anyMatch(UsageTest::isOpen);
       boolean fits = spec.arity() == (open ? -least : least);
       // too low in Redis as well
-      boolean isKnown = List.of("HOTKEYS START", "JSON.ARRAPPEND").contains(spec.name());
+      boolean isKnown =
+          List.of("HOTKEYS START", "JSON.ARRAPPEND", "TS.CREATERULE", "TS.MRANGE", "TS.MREVRANGE")
+              .contains(spec.name());
       if (!fits && !isKnown && !spec.usage().isEmpty()) {
         wrong.add(
             spec.name() + " " + spec.usage() + ": arity " + spec.arity() + ", usage " + least);
