@@ -121,7 +121,7 @@ class ExtremeNumbersTest {
 
   private static Stream<String> lines() {
     return CommandCatalogue.rows("/extremes.txt").stream()
-        .filter(line -> !line.isBlank() && !line.startsWith("#") && !line.startsWith("+ "));
+        .filter(line -> !line.isBlank() && !line.startsWith("#") && !line.matches("\\S*\\+ .*"));
   }
 
   @TestFactory
@@ -174,12 +174,14 @@ class ExtremeNumbersTest {
     Matcher parts = LINE.matcher(line);
     assertThat(parts.matches()).isTrue();
     boolean compare = compares(parts.group(1), parts.group(2));
+    List<List<String>> moduleSetup = moduleSetup(parts.group(3));
     List<String> failures = new ArrayList<>();
     try (RawConnection ours = new RawConnection(servers.ours().port());
         RawConnection real = new RawConnection(servers.real().port())) {
       for (String number : NUMBERS) {
-        prepare(ours);
-        prepare(real);
+        prepare(ours, setup);
+        prepare(ours, moduleSetup);
+        prepare(real, setup);
         for (Step.Command command : commands(parts.group(3), number, random)) {
           String failure = failure(command, ours, compare ? real : null);
           if (!failure.isEmpty()) {
@@ -197,7 +199,19 @@ class ExtremeNumbersTest {
         || (gate.equals("before") && Case.compare(version, gateVersion) < 0);
   }
 
-  private void prepare(RawConnection rawConnection) throws IOException {
+  /** Returns the commands of the lines {@code PREFIX+ command} whose prefix the template has. */
+  private static List<List<String>> moduleSetup(String template) {
+    return CommandCatalogue.rows("/extremes.txt").stream()
+        .map(line -> line.split("\\+ ", 2))
+        .filter(
+            parts ->
+                parts.length == 2 && parts[0].matches("[A-Z.]+") && template.startsWith(parts[0]))
+        .map(parts -> CaseFile.command(parts[1]).words())
+        .toList();
+  }
+
+  private static void prepare(RawConnection rawConnection, List<List<String>> setup)
+      throws IOException {
     rawConnection.sendAll(setup);
     for (int i = 0; i < setup.size(); i++) {
       rawConnection.read();

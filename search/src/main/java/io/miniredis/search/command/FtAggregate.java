@@ -33,7 +33,7 @@ final class FtAggregate {
       SearchCommands.reading(
               "FT.AGGREGATE",
               -3,
-              "index query [VERBATIM] [ADDSCORES] [WITHCOUNT]"
+              "index_name query [VERBATIM] [ADDSCORES] [WITHCOUNT]"
                   + STEPS
                   + " [WITHCURSOR [COUNT size] [MAXIDLE milliseconds]] [DIALECT dialect]")
           .docs(

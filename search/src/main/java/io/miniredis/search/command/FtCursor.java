@@ -17,13 +17,13 @@ import io.miniredis.server.engine.spec.CommandSpec;
  */
 final class FtCursor {
   private static final CommandSpec READ =
-      SearchCommands.reading("FT.CURSOR READ", -4, "index cursor_id [COUNT size]")
+      SearchCommands.reading("FT.CURSOR READ", -4, "index_name cursor_id [COUNT size]")
           .docs("1.1.0", "O(N) for N rows", "Returns the next rows of an aggregation.");
   private static final CommandSpec DEL =
-      SearchCommands.reading("FT.CURSOR DEL", -4, "index cursor_id")
+      SearchCommands.reading("FT.CURSOR DEL", -4, "index_name cursor_id")
           .docs("1.1.0", "O(1)", "Closes a cursor.");
   private static final CommandSpec GC =
-      SearchCommands.reading("FT.CURSOR GC", -4, "index cursor_id")
+      SearchCommands.reading("FT.CURSOR GC", -4, "index_name cursor_id")
           .docs("1.1.0", "O(N) for N cursors", "Closes the cursors that were idle too long.");
 
   private static final CommandError BAD_ID = CommandError.of("Bad cursor ID");

@@ -12,10 +12,10 @@ import io.miniredis.server.engine.spec.CommandSpec;
 /** Replies with the tree of a query. The options are those of FT.SEARCH. */
 final class FtExplain {
   static final CommandSpec EXPLAIN =
-      SearchCommands.reading("FT.EXPLAIN", -3, "index query [DIALECT dialect]")
+      SearchCommands.reading("FT.EXPLAIN", -3, "index_name query [DIALECT dialect]")
           .docs("1.0.0", "O(1)", "Returns the tree of a query.");
   static final CommandSpec EXPLAINCLI =
-      SearchCommands.reading("FT.EXPLAINCLI", -3, "index query [DIALECT dialect]")
+      SearchCommands.reading("FT.EXPLAINCLI", -3, "index_name query [DIALECT dialect]")
           .docs("1.0.0", "O(1)", "Returns the tree of a query, line by line.");
 
   private FtExplain() {}

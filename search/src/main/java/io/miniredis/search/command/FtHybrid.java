@@ -18,7 +18,7 @@ final class FtHybrid {
       SearchCommands.reading(
               "FT.HYBRID",
               -7,
-              "index SEARCH query [SCORER scorer] [YIELD_SCORE_AS name] VSIM field vector"
+              "index_name SEARCH query [SCORER scorer] [YIELD_SCORE_AS name] VSIM field vector"
                   + " [KNN count K k [EF_RUNTIME ef] | RANGE count RADIUS radius [EPSILON epsilon]]"
                   + " [FILTER query] [COMBINE <RRF | LINEAR> count [arg [arg ...]]]"
                   + " [NOSORT] [EXPLAINSCORE]"

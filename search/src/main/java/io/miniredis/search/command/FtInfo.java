@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /** Replies with the definition and the figures of an index. */
 final class FtInfo {
   static final CommandSpec SPEC =
-      SearchCommands.reading("FT.INFO", 2, "index")
+      SearchCommands.reading("FT.INFO", 2, "index_name")
           .docs("1.0.0", "O(N) for N terms", "Returns the definition and statistics of an index.");
 
   private static final double MEGABYTE = 1 << 20;

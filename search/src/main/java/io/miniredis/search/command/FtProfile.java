@@ -25,7 +25,7 @@ import java.util.Map;
 final class FtProfile {
   static final CommandSpec SPEC =
       SearchCommands.reading(
-              "FT.PROFILE", -5, "index <SEARCH | AGGREGATE | HYBRID> [LIMITED] QUERY query")
+              "FT.PROFILE", -5, "index_name <SEARCH | AGGREGATE | HYBRID> [LIMITED] QUERY query")
           .docs("2.2.0", "That of the query", "Runs a query and reports its work.");
 
   private static final String TOTAL_TIME = "Total profile time";

@@ -27,7 +27,7 @@ final class FtSearch {
       SearchCommands.reading(
               "FT.SEARCH",
               -3,
-              "index query [NOCONTENT] [VERBATIM] [NOSTOPWORDS] [WITHSCORES] [WITHPAYLOADS]"
+              "index_name query [NOCONTENT] [VERBATIM] [NOSTOPWORDS] [WITHSCORES] [WITHPAYLOADS]"
                   + " [WITHSORTKEYS] [FILTER field min max] [GEOFILTER field lon lat radius unit]"
                   + " [INKEYS count key [key ...]] [INFIELDS count field [field ...]]"
                   + " [RETURN count identifier [identifier ...]]"

@@ -35,7 +35,7 @@ final class FtSpellCheck {
       SearchCommands.reading(
               "FT.SPELLCHECK",
               -3,
-              "index query [DISTANCE distance] [TERMS <INCLUDE | EXCLUDE> dictionary [term [term ...]]]"
+              "index_name query [DISTANCE distance] [TERMS <INCLUDE | EXCLUDE> dictionary [term [term ...]]]"
                   + " [DIALECT dialect]")
           .docs("1.4.0", "O(N) for N terms", "Proposes corrections for the words of a query.");
 

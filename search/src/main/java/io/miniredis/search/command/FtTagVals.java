@@ -15,7 +15,7 @@ import java.util.List;
 /** Replies with the distinct tags of a field, as they are indexed. */
 final class FtTagVals {
   static final CommandSpec SPEC =
-      SearchCommands.reading("FT.TAGVALS", 3, "index field")
+      SearchCommands.reading("FT.TAGVALS", 3, "index_name field")
           .acl(AclCategory.SEARCH, AclCategory.DANGEROUS)
           .docs("1.0.0", "O(N) for N tags", "Returns the distinct tags of a field.");
 

@@ -18,17 +18,17 @@ import java.util.Map;
 /** Further names of indexes. An alias is deleted with its index. */
 final class IndexAliases {
   static final CommandSpec ADD =
-      writing("FT.ALIASADD", 3, "alias index")
+      writing("FT.ALIASADD", 3, "alias index_name")
           .denyOom()
           .docs("1.0.0", "O(1)", "Gives an index an alias.");
   static final CommandSpec UPDATE =
-      writing("FT.ALIASUPDATE", 3, "alias index")
+      writing("FT.ALIASUPDATE", 3, "alias index_name")
           .denyOom()
           .docs("1.0.0", "O(1)", "Points an alias, new or not, at an index.");
   static final CommandSpec DEL =
       writing("FT.ALIASDEL", 2, "alias").docs("1.0.0", "O(1)", "Deletes an alias.");
   static final CommandSpec LIST =
-      reading("FT.ALIASLIST", 2, "index")
+      reading("FT.ALIASLIST", 2, "index_name")
           .docs("8.10.0", "O(N) for N aliases", "Lists the aliases of an index.");
 
   private IndexAliases() {}

@@ -28,7 +28,7 @@ final class IndexLifecycle {
       writing(
               "FT.CREATE",
               -5,
-              "index [ON <HASH | JSON>] [PREFIX count prefix [prefix ...]] [FILTER filter]"
+              "index_name [ON <HASH | JSON>] [PREFIX count prefix [prefix ...]] [FILTER filter]"
                   + " [LANGUAGE language] [LANGUAGE_FIELD attribute] [SCORE score]"
                   + " [SCORE_FIELD attribute] [PAYLOAD_FIELD attribute] [MAXTEXTFIELDS]"
                   + " [TEMPORARY seconds] [NOOFFSETS] [NOHL] [NOFIELDS] [NOFREQS]"
@@ -37,18 +37,18 @@ final class IndexLifecycle {
           .denyOom()
           .docs("1.0.0", "O(N) for N keys", "Creates an index on hashes or JSON documents.");
   static final CommandSpec ALTER =
-      writing("FT.ALTER", -6, "index [SKIPINITIALSCAN] SCHEMA ADD field options")
+      writing("FT.ALTER", -6, "index_name [SKIPINITIALSCAN] SCHEMA ADD field options")
           .denyOom()
           .docs("1.0.0", "O(N) for N keys", "Adds fields to an index.");
   static final CommandSpec DROPINDEX =
-      writing("FT.DROPINDEX", -2, "index [DD]")
+      writing("FT.DROPINDEX", -2, "index_name [DD]")
           .acl(AclCategory.SEARCH, AclCategory.DANGEROUS)
           .docs(
               "2.0.0",
               "O(1), or O(N) for N deleted keys",
               "Deletes an index, with DD its keys too.");
   static final CommandSpec DROP =
-      writing("FT.DROP", -2, "index [KEEPDOCS]")
+      writing("FT.DROP", -2, "index_name [KEEPDOCS]")
           .acl(AclCategory.SEARCH, AclCategory.DANGEROUS)
           .deprecated("2.0.0", "FT.DROPINDEX")
           .docs("1.0.0", "O(N) for N deleted keys", "Deletes an index and its keys.");

@@ -13,11 +13,12 @@ import java.util.Set;
 /** The synonym groups of an index. */
 final class Synonyms {
   static final CommandSpec UPDATE =
-      SearchCommands.writing("FT.SYNUPDATE", -4, "index group [SKIPINITIALSCAN] term [term ...]")
+      SearchCommands.writing(
+              "FT.SYNUPDATE", -4, "index_name group [SKIPINITIALSCAN] term [term ...]")
           .denyOom()
           .docs("1.2.0", "O(N) for N keys", "Adds words to a synonym group.");
   static final CommandSpec DUMP =
-      SearchCommands.reading("FT.SYNDUMP", 2, "index")
+      SearchCommands.reading("FT.SYNDUMP", 2, "index_name")
           .docs("1.2.0", "O(N) for N synonyms", "Returns the synonym groups of each word.");
 
   private Synonyms() {}
