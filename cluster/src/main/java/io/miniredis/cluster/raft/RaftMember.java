@@ -70,11 +70,12 @@ final class RaftMember {
       options.bus.endQuarantine();
     }
     RaftRequestHandler requests = new RaftRequestHandler(node, options, workers);
+
+    options.bus.onDisconnect(new FastFailover(node, options, requests, workers)::disconnected);
+    options.bus.serve(BusService.RAFT, request -> requests.handle(RaftCodec.decode(request)));
     options.bus.serve(
         BusService.STATUS,
         request -> CompletableFuture.supplyAsync(() -> status().encode(), workers));
-    options.bus.onDisconnect(new FastFailover(node, options, requests, workers)::disconnected);
-    options.bus.serve(BusService.RAFT, request -> requests.handle(RaftCodec.decode(request)));
     return true;
   }
 
@@ -153,6 +154,8 @@ final class RaftMember {
       done.run(new Status(RaftError.EPERM, "no majority of the remaining members answers"));
     } else {
       node.changePeers(next, done);
+      // SOFAJRaft may notice only with the next entry that a new member has caught up.
+      propose(options.file.getTerm(), new byte[0], () -> {});
     }
   }
 

@@ -93,11 +93,15 @@ final class RaftStateMachine extends StateMachineAdapter {
   public void onApply(Iterator entries) {
     CommittedEntry current = new CurrentEntry(entries);
     while (entries.hasNext()) {
-      if (deliver(() -> machine.apply(current))) {
+      if (isNoOp(entries.getData()) || deliver(() -> machine.apply(current))) {
         appliedIndex = entries.getIndex();
       }
       entries.next();
     }
+  }
+
+  private static boolean isNoOp(@Nullable ByteBuffer data) {
+    return data == null || !data.hasRemaining();
   }
 
   private final class CurrentEntry implements CommittedEntry {
@@ -134,7 +138,9 @@ final class RaftStateMachine extends StateMachineAdapter {
       entries.commit(); // makes the entries of this batch readable
       UserLog entry = node.readCommittedUserLog(readSnapshot(reader) + 1);
       while (entry.getIndex() < entries.getIndex()) {
-        reader.entry(entry.getData().duplicate());
+        if (!isNoOp(entry.getData())) {
+          reader.entry(entry.getData().duplicate());
+        }
         entry = node.readCommittedUserLog(entry.getIndex() + 1);
       }
     }

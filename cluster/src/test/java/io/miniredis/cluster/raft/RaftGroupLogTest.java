@@ -123,16 +123,10 @@ class RaftGroupLogTest {
     group = List.of(a, b);
     a.start(List.of(a));
     b.start(group);
-    until(
-        "the newcomer is ready",
-        () ->
-            MemberStatus.request(a.bus, b.address)
-                .thenApply(status -> status.term() > 0)
-                .exceptionally(error -> false)
-                .join());
+    until("the newcomer is ready", () -> reachesMember(a, b));
     changeMembers();
     commit(group, "one");
-    MemberStatus.request(b.bus, a.address).join();
+    until("the follower is connected", () -> reachesMember(b, a));
     long term = b.statistic("term");
 
     a.bus.close();
@@ -153,9 +147,10 @@ class RaftGroupLogTest {
     commit(group, "two");
     a.stop();
 
-    commit(List.of(b, spare), "three");
+    commit(List.of(b, spare), "history");
 
-    assertThat(spare.words).containsExactly("one", "two", "three");
+    assertThat(spare.words).containsExactly("one", "two", "history");
+    assertThat(spare.history).containsExactly("one", "two");
     assertThat(spare.members).containsExactlyInAnyOrder(a.address, b.address, spare.address);
   }
 
@@ -205,6 +200,12 @@ class RaftGroupLogTest {
     assertStartFails(a, "member is damaged");
     Files.delete(a.files.resolve("member"));
     assertStartFails(a, "member is missing");
+  }
+
+  private static boolean reachesMember(TestMember from, TestMember to) {
+    return MemberStatus.request(from.bus, to.address)
+        .handle((status, error) -> error == null && status.term() > 0)
+        .join();
   }
 
   private static void assertStartFails(TestMember member, String reason) {
