@@ -123,7 +123,9 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   /** The masters that are running and not cut off. */
   public List<MiniRedis> masters() {
-    return running().filter(node -> part(node).hasLeader() && part(node).isMaster()).toList();
+    return running()
+        .filter(node -> clusterNode(node).hasLeader() && clusterNode(node).isMaster())
+        .toList();
   }
 
   /**
@@ -143,7 +145,8 @@ public final class EmbeddedCluster implements AutoCloseable {
   public List<MiniRedis> replicasOf(MiniRedis node) {
     List<NodeAddress> group = groups.get(indexOf(node) % groups.size());
     return running()
-        .filter(other -> group.contains(part(other).self()) && !part(other).isMaster())
+        .filter(
+            other -> group.contains(clusterNode(other).self()) && !clusterNode(other).isMaster())
         .toList();
   }
 
@@ -186,13 +189,14 @@ public final class EmbeddedCluster implements AutoCloseable {
         replicasOf(current).stream()
             .filter(
                 replica ->
-                    part(replica).hasLeader() && (replica == current || part(current).isMaster()))
+                    clusterNode(replica).hasLeader()
+                        && (replica == current || clusterNode(current).isMaster()))
             .findFirst()
             .orElseThrow(
                 () ->
                     new IllegalStateException(
                         "a failover needs a replica that is connected to its master"));
-    change(() -> part(successor).membership().failover());
+    change(() -> clusterNode(successor).membership().failover());
     return successor;
   }
 
@@ -221,8 +225,8 @@ public final class EmbeddedCluster implements AutoCloseable {
       if (source != target && !share.isEmpty()) {
         change(
             () -> {
-              part(target).importer().start(share).await();
-              if (!part(source).awaitTrimmed()) {
+              clusterNode(target).importer().start(share).await();
+              if (!clusterNode(source).awaitTrimmed()) {
                 throw new IllegalStateException(
                     "the keys of the slots " + share + " are still on their old node");
               }
@@ -285,21 +289,21 @@ public final class EmbeddedCluster implements AutoCloseable {
     heal();
     nodes.stream().filter(node -> !node.isRunning()).forEach(this::start);
     List<MiniRedis> founders = nodes().subList(0, groups.size());
-    founders.stream().filter(node -> !part(node).isMaster()).forEach(this::failover);
+    founders.stream().filter(node -> !clusterNode(node).isMaster()).forEach(this::failover);
     for (MiniRedis node : nodes) { // masters first: replicas must not get older writes afterwards
-      part(node).reset(() -> node.resetNode(MiniRedis.Connections.KEEP));
-      part(node).sync();
+      clusterNode(node).reset(() -> node.resetNode(MiniRedis.Connections.KEEP));
+      clusterNode(node).sync();
     }
-    founders.forEach(master -> change(() -> part(master).slots().closeAll()));
+    founders.forEach(master -> change(() -> clusterNode(master).slots().closeAll()));
     for (int i = 0; i < founders.size(); i++) {
       restoreSlots(founders.get(i), SlotSet.share(i, founders.size()));
     }
   }
 
   private void restoreSlots(MiniRedis master, SlotSet slots) {
-    SlotSet unassigned = slots.minus(part(master).topology().assigned());
+    SlotSet unassigned = slots.minus(clusterNode(master).topology().assigned());
     if (!unassigned.isEmpty()) {
-      change(() -> part(master).slots().add(unassigned));
+      change(() -> clusterNode(master).slots().add(unassigned));
     }
     move(slots, master);
   }
@@ -322,8 +326,8 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   private void converge() {
-    running().forEach(node -> part(node).sync());
-    running().forEach(node -> part(node).heartbeats().refresh());
+    running().forEach(node -> clusterNode(node).sync());
+    running().forEach(node -> clusterNode(node).heartbeats().refresh());
   }
 
   private Stream<MiniRedis> running() {
@@ -331,8 +335,8 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   private int indexOf(MiniRedis node) {
-    ClusterNode part = ClusterNode.of(node.engine());
-    return indexOf(part == null ? node.port() : part.self().port());
+    ClusterNode joined = ClusterNode.of(node.engine());
+    return indexOf(joined == null ? node.port() : joined.self().port());
   }
 
   private int indexOf(int port) {
@@ -345,12 +349,12 @@ public final class EmbeddedCluster implements AutoCloseable {
                     "the server on port " + port + " is no node of this cluster"));
   }
 
-  private static ClusterNode part(MiniRedis node) {
+  private static ClusterNode clusterNode(MiniRedis node) {
     return requireNonNull(ClusterNode.of(node.engine()));
   }
 
   private static SlotSet slotsOf(MiniRedis node) {
-    return part(node).topology().own().slots();
+    return clusterNode(node).topology().own().slots();
   }
 
   /** Configures and starts a cluster. Each node has one event loop and a free port. */

@@ -97,8 +97,12 @@ public final class ClusterNode {
 
   public Topology topology() {
     NodeAddress leader = member.leader();
-    GroupState state = data.state;
-    ClusterMetadata metadata = heartbeats.metadata();
+    GroupState state;
+    ClusterMetadata metadata;
+    do { // with a move between the two reads, its slots would seem to have no owner
+      state = data.state;
+      metadata = heartbeats.metadata();
+    } while (state != data.state);
     Set<NodeAddress> failed = heartbeats.failed();
     Topology current = topology;
     if (current == null || !current.isOf(state, metadata, leader, failed)) {
@@ -157,6 +161,11 @@ public final class ClusterNode {
 
   public ClusterPubSub pubsub() {
     return pubsub;
+  }
+
+  /** The slots of other groups with keys here: these are being imported, or about to be deleted. */
+  public SlotSet hiddenSlots() {
+    return data.state.garbage;
   }
 
   /** The last moves of slots from and to this node, the newest first. */

@@ -357,6 +357,11 @@ final class GroupMember implements StateMachine, ChangeLog.Follower {
     setServing(null);
     tenure = null;
     started = false;
+    discardSnapshot();
+  }
+
+  /** Releases a snapshot whose entry is not committed. It would block all saves, and a shutdown. */
+  private void discardSnapshot() {
     ReplicatedData.Image unsaved = nextSnapshot.getAndSet(null);
     if (unsaved != null) {
       unsaved.close();
@@ -416,7 +421,11 @@ final class GroupMember implements StateMachine, ChangeLog.Follower {
     ReplicatedData.Image image = data.capture();
     if (image != null) {
       nextSnapshot.set(image);
-      requireServing().propose(Kind.SNAPSHOT, NOTHING);
+      Tenure own = requireServing();
+      own.propose(Kind.SNAPSHOT, NOTHING);
+      if (own.hasEnded()) { // close() takes no lock
+        discardSnapshot();
+      }
     }
   }
 
@@ -426,6 +435,7 @@ final class GroupMember implements StateMachine, ChangeLog.Follower {
     if (own != null) {
       own.end();
     }
+    discardSnapshot();
   }
 
   private interface Step {

@@ -217,9 +217,7 @@ public abstract class CallKeys extends Arguments {
     boolean reads = spec.readOnly;
     long hash = hash(arg);
     int address = keyspace(arg).locate(buffer(), offset(arg), length(arg), hash, now, reads);
-    if (address >= 0
-        && !reads
-        && conditions.has(ServerConditions.LOGGED | ServerConditions.SNAPSHOT)) {
+    if (!reads && conditions.has(ServerConditions.LOGGED | ServerConditions.SNAPSHOT)) {
       address = beforeWrite(arg, address);
     }
     located = arg;
@@ -233,7 +231,10 @@ public abstract class CallKeys extends Arguments {
    * command uses all elements, only those that are arguments are removed, as there may be millions.
    */
   private int beforeWrite(int arg, int address) {
-    engine.keyChanges().written(buffer(), offset(arg), length(arg));
+    engine.keyChanges().written(buffer(), offset(arg), length(arg)); // new keys too
+    if (address < 0) {
+      return address;
+    }
     keyspace(arg).beforeChange(address);
     return engine.changeLog().isOn() ? expireElements(arg, address, spec.gathers) : address;
   }

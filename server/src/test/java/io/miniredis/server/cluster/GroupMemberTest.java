@@ -44,7 +44,11 @@ class GroupMemberTest {
     log.nextProposal();
     TestClient reader = begin("GET", "k");
     log.nextQuestion().accept(true);
-    assertThat(server.client().send("PING")).isEqualTo("+PONG");
+    // the question may have been the writer's, if the timer has closed its round
+    TestClient observer = server.client();
+    TestServer.await(
+        "the key is read", () -> observer.send("INFO", "stats").contains("keyspace_hits:1"));
+    assertThat(observer.send("PING")).isEqualTo("+PONG");
 
     elect();
 
@@ -110,6 +114,16 @@ class GroupMemberTest {
     member.leaderLost();
     assertThat(server.client().pipeline("CONFIG SET cluster-node-timeout 1", "GET k"))
         .endsWith("-CLUSTERDOWN The cluster is down");
+  }
+
+  @Test
+  void aSnapshotThatIsNotCommittedDoesNotDelayTheShutdown() {
+    TestClient client = server.client();
+    client.send("CONFIG", "SET", "cluster-snapshot-log-size", "1");
+    log.nextProposal();
+    assertThat(client.send("INFO", "persistence")).contains("aof_rewrite_in_progress:1");
+    member.close();
+    assertThat(client.send("INFO", "persistence")).contains("aof_rewrite_in_progress:0");
   }
 
   private void elect() {

@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.EmbeddedCluster;
+import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.testing.TestClient;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -146,6 +148,68 @@ class SlotImporterTest {
     assertThat(nodes.client(2).pipeline("GET b", "GET c"))
         .containsExactly("-CLUSTERDOWN The cluster is down", "nil");
     return cluster;
+  }
+
+  /** The test pulls the batches in place of the target. */
+  @Test
+  void keysThatAreCreatedBehindTheScanMoveToo() {
+    nodes.start(2, 0);
+    NodeAddress source = nodes.node(0).self();
+    ClusterNode target = nodes.node(1);
+    target.rpc.handle(
+        ClusterRpc.Request.IMPORT_OUTCOME,
+        (in, out) -> ClusterMetadata.EMPTY.write(out.text(SlotImporter.Outcome.OPEN)));
+    target.rpc.call(
+        source,
+        ClusterRpc.Request.EXPORT_BEGIN,
+        out ->
+            out.text("attempt")
+                .text(target.topology().own().id())
+                .slots(SLOT_OF_B)
+                .text("task")
+                .text(target.self())
+                .flag(true));
+
+    boolean last = false;
+    for (int i = 0; !last; i++) {
+      nodes
+          .client(0)
+          .pipeline("SET {b}s" + i + " 1", "RPUSH {b}l" + i + " 1", "COPY {b}s0 {b}c" + i);
+      WireReader in =
+          target.rpc.call(source, ClusterRpc.Request.EXPORT_NEXT, out -> out.text("attempt"));
+      target.member.commit(() -> target.data.execute(in.bytes()));
+      last = !in.flag() && in.flag();
+    }
+
+    assertThat(nodes.send(1, "DEBUG DIGEST")).isEqualTo(nodes.send(0, "DEBUG DIGEST"));
+  }
+
+  @Test
+  void keysAreListedOnlyOnceTheirSlotHasArrived() {
+    nodes.start(2, 0).execute("SET", "a", "1");
+    CompletableFuture<Boolean> copied = new CompletableFuture<>();
+    CompletableFuture<Boolean> listed = new CompletableFuture<>();
+    nodes
+        .node(0)
+        .rpc
+        .handleBlocking(
+            ClusterRpc.Request.EXPORT_NEXT,
+            (in, out) -> { // a source that sends one key, and waits before its last batch
+              boolean last = !copied.complete(true) && ClusterThreads.await(listed);
+              out.bytes(TestClient.encode("SET", "b", "2").getBytes(ISO_8859_1))
+                  .flag(false)
+                  .flag(last)
+                  .number(0);
+            });
+    MigrationTask task = nodes.node(1).importer().start(SLOT_OF_B);
+    nodes.awaitReply(1, "DBSIZE", ":2");
+
+    assertThat(nodes.client(1).pipeline("KEYS *", "SCAN 0 COUNT 999", "DEL a", "RANDOMKEY"))
+        .containsExactly("[a]", "[0 [a]]", ":1", "nil");
+
+    listed.complete(true);
+    task.await();
+    assertThat(nodes.send(1, "KEYS *")).isEqualTo("[b]");
   }
 
   @Test

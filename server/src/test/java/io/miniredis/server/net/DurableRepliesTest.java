@@ -2,13 +2,19 @@ package io.miniredis.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.engine.blocking.BlockedClient;
 import io.miniredis.server.engine.changelog.Durability;
+import io.miniredis.server.engine.client.Session;
+import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.testing.TestClient;
 import io.miniredis.server.testing.TestServer;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -121,6 +127,46 @@ class DurableRepliesTest {
     letGo();
     assertThat(waiting.read()).isEqualTo("[l x]");
     assertThat(other.read()).isEqualTo(":1");
+  }
+
+  @Test
+  void aClientThatAnotherThreadServesWaitsUntilTheEffectsAreLogged() {
+    letGo();
+    TestClient consumer = server.client();
+    write(consumer, "BLPOP", "l", "0");
+    TestServer.await("it blocks", () -> server.engine().blockedClients().waiting() == 1);
+    Session session = server.engine().sessionRegistry().all().iterator().next();
+    Shards shards = server.engine().shards();
+    CompletableFuture<Thread> loop = new CompletableFuture<>();
+    CompletableFuture<Boolean> locked = new CompletableFuture<>();
+    // The loop pauses until the answer is queued, so that its timer does not reach the locks first.
+    session
+        .clientConnection()
+        .execute(
+            () -> {
+              loop.complete(Thread.currentThread());
+              TestServer.await("the shards are locked", locked::isDone);
+            });
+    Thread thread = loop.join();
+
+    shards.lock(shards.all());
+    try {
+      server
+          .engine()
+          .blockedClients()
+          .fail((BlockedClient) Objects.requireNonNull(session.waiter), "ERR served");
+      locked.complete(true);
+      TestServer.await(
+          "the loop has the answer",
+          () -> consumer.hasInput() || LockSupport.getBlocker(thread) != null);
+      disk.position++; // a serving thread logs just before it unlocks
+    } finally {
+      shards.unlock(shards.all());
+    }
+
+    assertThat(getsNothing(consumer)).isTrue();
+    letGo();
+    assertThat(consumer.read()).isEqualTo("-ERR served");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.miniredis.server.command.generic;
 
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.protocol.SharedReplies;
+import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.keyspace.Databases;
 import io.miniredis.server.engine.spec.AclCategory;
@@ -11,6 +12,7 @@ import io.miniredis.server.persistence.KeyDump;
 import io.miniredis.server.value.bytes.GlobPattern;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 
 /** Commands that find keys, or read a whole value. */
 final class KeyReads {
@@ -60,7 +62,12 @@ final class KeyReads {
   /** Replies with a random key, or nil if the database is empty. */
   static void random(Call call) {
     byte[] key =
-        call.databases().randomKey(call.database(), call.now(), ThreadLocalRandom.current());
+        call.databases()
+            .randomKey(
+                call.database(),
+                call.now(),
+                ThreadLocalRandom.current(),
+                ClusterMode.visibleKeys(call));
     if (key == null) {
       call.reply().nil();
     } else {
@@ -72,24 +79,26 @@ final class KeyReads {
   static void match(Call call) {
     ReplyWriter reply = call.reply();
     long start = reply.beginArray();
-    Matches matches = new Matches(call.arg(1), reply);
+    Matches matches = new Matches(call.arg(1), ClusterMode.visibleKeys(call), reply);
     call.databases().forEach(call.database(), call.now(), matches);
     reply.endArray(start, matches.count);
   }
 
   private static final class Matches implements Databases.KeyVisitor {
     private final Slice pattern;
+    private final Predicate<Slice> visible;
     private final ReplyWriter reply;
     private long count;
 
-    Matches(Slice pattern, ReplyWriter reply) {
+    Matches(Slice pattern, Predicate<Slice> visible, ReplyWriter reply) {
       this.pattern = pattern;
+      this.visible = visible;
       this.reply = reply;
     }
 
     @Override
     public void visit(Slice key, String type) {
-      if (GlobPattern.matches(pattern, key)) {
+      if (GlobPattern.matches(pattern, key) && visible.test(key)) {
         reply.bulk(key.array(), key.offset(), key.length());
         count++;
       }

@@ -1,5 +1,6 @@
 package io.miniredis.server.command.generic;
 
+import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.command.shared.ScanArguments;
 import io.miniredis.server.command.shared.ScanReply;
 import io.miniredis.server.engine.Call;
@@ -10,6 +11,7 @@ import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Walks through the keys of the database in steps: replies with the cursor of the next step, and
@@ -37,7 +39,8 @@ final class Scan implements Command {
     ScanReply page = new ScanReply(arguments);
     Databases databases = call.databases();
     List<byte[]> expired = new ArrayList<>();
-    Databases.KeyVisitor visitor = new PageVisitor(page, arguments, expired);
+    Databases.KeyVisitor visitor =
+        new PageVisitor(page, arguments, ClusterMode.visibleKeys(call), expired);
     long next =
         page.take(cursor, from -> databases.scan(call.database(), from, call.now(), visitor));
     page.write(call.reply(), next);
@@ -45,11 +48,12 @@ final class Scan implements Command {
     expired.forEach(key -> databases.expireIfDue(call.database(), key, call.now()));
   }
 
-  private record PageVisitor(ScanReply page, ScanArguments arguments, List<byte[]> expired)
+  private record PageVisitor(
+      ScanReply page, ScanArguments arguments, Predicate<Slice> visible, List<byte[]> expired)
       implements Databases.KeyVisitor {
     @Override
     public void visit(Slice key, String type) {
-      page.visit(key, arguments.wantsType(type));
+      page.visit(key, arguments.wantsType(type) && visible.test(key));
     }
 
     @Override

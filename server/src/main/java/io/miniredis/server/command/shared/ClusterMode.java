@@ -3,9 +3,13 @@ package io.miniredis.server.command.shared;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.cluster.ReplicaAcknowledgements;
+import io.miniredis.server.cluster.SlotSet;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.value.bytes.HashSlot;
+import io.miniredis.server.value.bytes.Slice;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /** The differences of ordinary commands in a cluster. */
 public final class ClusterMode {
@@ -20,6 +24,16 @@ public final class ClusterMode {
     if (isOn(call)) {
       throw CommandError.of(line);
     }
+  }
+
+  /** The keys that may be listed: a key whose slot is moving appears only at its owner. */
+  public static Predicate<Slice> visibleKeys(Call call) {
+    ClusterNode node = isOn(call) ? ClusterNode.of(call.engine()) : null;
+    if (node == null || node.hiddenSlots().isEmpty()) {
+      return key -> true;
+    }
+    SlotSet hidden = node.hiddenSlots();
+    return key -> !hidden.contains(HashSlot.of(key));
   }
 
   public static boolean isReplica(Call call) {

@@ -9,6 +9,7 @@ import io.miniredis.server.value.timeseries.Label;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -351,8 +352,9 @@ public final class Databases {
     return count;
   }
 
-  /** A random key, each about as likely as any other; null if there is none. */
-  public byte @Nullable [] randomKey(int database, long now, RandomGenerator random) {
+  /** A random visible key, each about as likely as any other; null if there is none. */
+  public byte @Nullable [] randomKey(
+      int database, long now, RandomGenerator random, Predicate<Slice> visible) {
     for (int tries = 0; tries < 100; tries++) {
       long size = size(database);
       if (size == 0) {
@@ -360,11 +362,11 @@ public final class Databases {
       }
       DatabaseShard k = shardOfKeyNumber(database, random.nextLong(size));
       int address = k.table.addressAt(k.table.randomSlot(random));
-      if (!k.records.isExpired(address, now)) {
+      if (!k.records.isExpired(address, now) && visible.test(k.records.key(address, new Slice()))) {
         return k.key(address);
       }
     }
-    return firstKey(database, now);
+    return firstKey(database, now, visible);
   }
 
   private DatabaseShard shardOfKeyNumber(int database, long index) {
@@ -381,14 +383,14 @@ public final class Databases {
     throw new IllegalStateException("no key number " + index + " in database " + database);
   }
 
-  /** The first key found, for a database in which nearly every key has expired. */
-  private byte @Nullable [] firstKey(int database, long now) {
+  /** The first key found, for a database in which nearly every key is expired or hidden. */
+  private byte @Nullable [] firstKey(int database, long now, Predicate<Slice> visible) {
     byte[][] found = {null};
     forEach(
         database,
         now,
         (key, type) -> {
-          if (found[0] == null) {
+          if (found[0] == null && visible.test(key)) {
             found[0] = key.toBytes();
           }
         });
