@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The range and the options that TS.RANGE, TS.MRANGE and TS.NRANGE share. */
 final class SampleQuery {
+  /** Two samples can be billions of buckets apart, and the keys stay locked during a reply. */
+  private static final long MAX_EMPTY_BUCKETS = 10_000_000;
+
   private final Call call;
   private final TsArguments args;
   private final boolean isReverse;
@@ -29,6 +32,7 @@ final class SampleQuery {
   private final boolean withLatest;
   private final List<BucketAggregation> aggregations;
   private final SeriesView.SampleFilter filter;
+  private long emptyBucketsLeft = MAX_EMPTY_BUCKETS;
 
   /**
    * Parses a query.
@@ -148,11 +152,25 @@ final class SampleQuery {
     return aggregations.isEmpty() ? List.of() : aggregations.getFirst().aggregators();
   }
 
+  boolean hasRows(SeriesKey key) {
+    return open(key, 0).next();
+  }
+
   SampleCursor cursor(SeriesKey key) {
     return cursor(key, 0);
   }
 
   private SampleCursor cursor(SeriesKey key, int list) {
+    SampleCursor cursor = open(key, list);
+    if (cursor instanceof BucketCursor buckets && buckets.bucketsToFill() > 0) {
+      long rows = Math.min(limit, buckets.bucketsToFill());
+      emptyBucketsLeft -= Math.max(0, rows - key.series.countFrom(0));
+      require(emptyBucketsLeft >= 0, "too many empty buckets, use COUNT or a shorter range");
+    }
+    return cursor;
+  }
+
+  private SampleCursor open(SeriesKey key, int list) {
     SeriesView view = new SeriesView(key.series, filter, withLatest ? key.latest() : null);
     return aggregations.isEmpty()
         ? view.cursor(from, to, isReverse)

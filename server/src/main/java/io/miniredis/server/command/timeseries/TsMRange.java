@@ -68,9 +68,7 @@ final class TsMRange {
 
   private void replyEach(List<SeriesKey> all) {
     List<SeriesKey> keys =
-        args.has("EXCLUDEEMPTY")
-            ? all.stream().filter(key -> query.cursor(key).next()).toList()
-            : all;
+        args.has("EXCLUDEEMPTY") ? all.stream().filter(query::hasRows).toList() : all;
     List<String> aggregators = query.aggregators().stream().map(TsMRange::nameOf).toList();
     SeriesReply.entries(reply, keys.size());
     for (SeriesKey key : keys) {

@@ -32,6 +32,11 @@ public final class BucketCursor extends SampleCursor {
     }
   }
 
+  /** The remaining buckets that are reported even if they are empty; it may be two more. */
+  public long bucketsToFill() {
+    return Math.max(0, fillTo - fillFrom) / buckets.duration();
+  }
+
   @Override
   public boolean next() {
     if (fillFrom <= fillTo) {

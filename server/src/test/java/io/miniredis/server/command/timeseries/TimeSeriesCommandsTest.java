@@ -67,6 +67,19 @@ class TimeSeriesCommandsTest extends TranscriptTest {
   }
 
   @Test
+  void aGapOfBillionsOfEmptyBucketsIsRefused() {
+    expect(
+        """
+        TS.ADD k 0 1 LABELS a b
+        TS.ADD k 9223372036854775807 2
+        TS.RANGE k - + AGGREGATION sum 1 EMPTY -> -ERR TSDB: too many empty buckets, use COUNT or a shorter range
+        TS.MREVRANGE - + AGGREGATION sum 1 EMPTY FILTER a=b -> -ERR TSDB: too many empty buckets, use COUNT or a shorter range
+        TS.RANGE k - + COUNT 2 AGGREGATION sum 1 EMPTY -> [[:0 +1] [:1 +0]]
+        TS.RANGE k 5 6 AGGREGATION sum 1 EMPTY -> [[:5 +0] [:6 +0]]
+        """);
+  }
+
+  @Test
   void theLastTimestampDoesNotOverflow() {
     expect(
         """
