@@ -1,17 +1,15 @@
 package io.miniredis.search.command;
 
+import io.miniredis.search.argument.ArgumentCursor;
 import io.miniredis.search.argument.Utf8;
 import io.miniredis.search.index.Indexes;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandSpec;
-import java.util.Collections;
+import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.BiConsumer;
+import java.util.function.ToIntBiFunction;
 
-/**
- * FT.DICTADD, FT.DICTDEL and FT.DICTDUMP. A dictionary is no key, and exists while it has terms.
- */
+/** FT.DICTADD, FT.DICTDEL and FT.DICTDUMP. */
 final class FtDictionaries {
   static final CommandSpec ADD =
       SearchCommands.writing("FT.DICTADD", -3, "dict term [term ...]")
@@ -27,37 +25,24 @@ final class FtDictionaries {
   private FtDictionaries() {}
 
   static void add(Call call) {
-    change(call, Set::add);
+    change(call, Indexes.of(call).dictionaries()::add);
   }
 
   static void delete(Call call) {
-    change(call, Set::remove);
+    change(call, Indexes.of(call).dictionaries()::remove);
   }
 
-  private static void change(Call call, BiConsumer<Set<String>, String> change) {
-    Indexes indexes = Indexes.of(call);
-    String name = SearchCommands.text(call, 1);
-    Set<String> terms = indexes.dictionaries().computeIfAbsent(name, unused -> new TreeSet<>());
-    int before = terms.size();
-    for (int arg = 2; arg < call.argc(); arg++) {
-      if (call.length(arg) > 0) {
-        change.accept(terms, SearchCommands.text(call, arg));
-      }
+  private static void change(Call call, ToIntBiFunction<String, List<String>> change) {
+    ArgumentCursor args = new ArgumentCursor(call, 1);
+    int count = change.applyAsInt(args.next(), args.rest());
+    if (count > 0) {
+      Indexes.of(call).definitionChanged(call);
     }
-    if (terms.isEmpty()) {
-      indexes.dictionaries().remove(name);
-    }
-    if (terms.size() != before) {
-      indexes.definitionChanged(call);
-    }
-    call.reply().integer(Math.abs(terms.size() - before));
+    call.reply().integer(count);
   }
 
   static void dump(Call call) {
-    Set<String> terms =
-        Indexes.of(call)
-            .dictionaries()
-            .getOrDefault(SearchCommands.text(call, 1), Collections.emptyNavigableSet());
+    Set<String> terms = Indexes.of(call).dictionaries().terms(SearchCommands.text(call, 1));
     call.reply().set(terms.size());
     terms.forEach(term -> call.reply().bulk(Utf8.encode(term)));
   }

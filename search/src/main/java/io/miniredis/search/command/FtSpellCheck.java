@@ -91,8 +91,8 @@ final class FtSpellCheck {
       throw CommandError.of("bad format, exclude/include operation was not given");
     }
     String name = args.next();
-    Set<String> terms = Indexes.of(call).dictionaries().get(name);
-    if (terms == null) {
+    Set<String> terms = Indexes.of(call).dictionaries().terms(name);
+    if (terms.isEmpty()) {
       throw CommandError.of("Dict does not exist: " + Slice.of(Utf8.encode(name)));
     }
     List<Set<String>> target = includes ? included : excluded;

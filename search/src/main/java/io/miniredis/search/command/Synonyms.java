@@ -28,7 +28,7 @@ final class Synonyms {
     SearchIndex index = Indexes.of(call).find(call, args.next());
     String group = args.next();
     boolean scans = !args.accept("SKIPINITIALSCAN");
-    index.variants().addSynonyms(group, args.rest());
+    index.addSynonyms(group, args.rest());
     if (scans) {
       index.rebuild();
     }

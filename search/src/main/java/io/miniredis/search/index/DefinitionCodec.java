@@ -13,7 +13,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 
 /**
  * The definitions in a snapshot: a sequence of records, each a kind, a name and arguments. A record
@@ -89,9 +88,9 @@ final class DefinitionCodec {
     switch (kind) {
       case "index" -> created.put(name, into.create(new IndexDefinition(name, rest)));
       case "fields" -> defined(created, name).definition().addFields(rest);
-      case "synonym" -> defined(created, name).variants().addSynonyms(args.next(), args.rest());
+      case "synonym" -> defined(created, name).addSynonyms(args.next(), args.rest());
       case "alias" -> into.aliases().put(args.next(), defined(created, name));
-      case "dictionary" -> into.dictionaries().put(name, new TreeSet<>(args.rest()));
+      case "dictionary" -> into.dictionaries().add(name, args.rest());
       default -> throw new IOException("search data of the unknown kind " + kind);
     }
   }

@@ -15,8 +15,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
@@ -33,7 +31,7 @@ public final class Indexes implements Extension.State {
   private final Cursors cursors;
   private final Map<String, SearchIndex> byName = new LinkedHashMap<>();
   private final Map<String, SearchIndex> aliases = new LinkedHashMap<>();
-  private final Map<String, NavigableSet<String>> dictionaries = new TreeMap<>();
+  private final Dictionaries dictionaries = new Dictionaries();
   private final List<SearchIndex> temporary = new CopyOnWriteArrayList<>(); // read without locks
   private final AtomicLong heapBytes = new AtomicLong();
 
@@ -86,8 +84,7 @@ public final class Indexes implements Extension.State {
     return cursors;
   }
 
-  /** The dictionaries of FT.DICTADD. */
-  public Map<String, NavigableSet<String>> dictionaries() {
+  public Dictionaries dictionaries() {
     return dictionaries;
   }
 
@@ -185,7 +182,7 @@ public final class Indexes implements Extension.State {
 
   @Override
   public long heapBytes() {
-    return heapBytes.get();
+    return heapBytes.get() + dictionaries.heapBytes();
   }
 
   @Override

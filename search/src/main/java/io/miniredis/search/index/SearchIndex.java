@@ -64,6 +64,12 @@ public final class SearchIndex {
     return variants;
   }
 
+  /** Adds words to a synonym group, for the documents that are indexed from now on. */
+  public void addSynonyms(String group, List<String> words) {
+    variants.addSynonyms(group, words);
+    account();
+  }
+
   public IndexStats stats() {
     return stats;
   }
@@ -238,7 +244,8 @@ public final class SearchIndex {
   }
 
   private void account() {
-    long bytes = contents == null ? 0 : contents.heapBytes();
+    long bytes =
+        (dropped ? 0 : variants.synonymBytes()) + (contents == null ? 0 : contents.heapBytes());
     memoryAccount.accept(bytes - accounted);
     accounted = bytes;
   }

@@ -22,9 +22,13 @@ public final class TermVariants {
   /** The first character of a stem's term. */
   public static final String STEM = "+";
 
+  /** An entry of the map with its set, and two strings without their characters. */
+  private static final long SYNONYM_BYTES = 320;
+
   private final Map<Language, SnowballStemmer> stemmers = new EnumMap<>(Language.class);
   private final Map<String, Set<String>> synonymGroups = new LinkedHashMap<>();
   private final Config config;
+  private long synonymBytes;
 
   public TermVariants(Config config) {
     this.config = config;
@@ -69,12 +73,21 @@ public final class TermVariants {
 
   public void addSynonyms(String group, List<String> words) {
     for (String word : words) {
-      synonymGroups.computeIfAbsent(Tokenizer.fold(word), w -> new LinkedHashSet<>()).add(group);
+      Set<String> groups =
+          synonymGroups.computeIfAbsent(Tokenizer.fold(word), w -> new LinkedHashSet<>());
+      if (groups.add(group)) {
+        synonymBytes += SYNONYM_BYTES + word.length() + group.length();
+      }
     }
   }
 
   /** The groups of each word that has synonyms. */
   public Map<String, Set<String>> synonymGroups() {
     return Collections.unmodifiableMap(synonymGroups);
+  }
+
+  /** An estimate of the heap that the synonyms take. */
+  public long synonymBytes() {
+    return synonymBytes;
   }
 }

@@ -70,6 +70,25 @@ class IndexesTest extends SearchTestBase {
     assertThat(send("FT.SEARCH idx x LIMIT 0 0")).isEqualTo("[:" + keys + "]");
   }
 
+  @Test
+  void expiryFreesTheMemoryOfDocumentsWithoutAQuery() {
+    given(CREATE);
+    long empty = figure("search_used_memory_indexes");
+    given("HSET p1 t x", "EXPIRE p1 1");
+    advance(Duration.ofSeconds(2));
+    assertThat(send("EXISTS p1")).isEqualTo(":0");
+    assertThat(figure("search_used_memory_indexes")).isEqualTo(empty);
+  }
+
+  @Test
+  void dictionariesAndSynonymsCountForMemoryUntilTheyAreDeleted() {
+    String word = "w".repeat(50_000);
+    given(CREATE, "FT.DICTADD d " + word, "FT.SYNUPDATE idx g SKIPINITIALSCAN " + word);
+    assertThat(figure("search_used_memory_indexes")).isBetween(100_000L, 150_000L);
+    given("FT.DICTDEL d " + word, "FT.DROPINDEX idx");
+    assertThat(figure("search_used_memory_indexes")).isZero();
+  }
+
   private long figure(String name) {
     return Long.parseLong(send("INFO").split("\n" + name + ":")[1].split("\r")[0]);
   }

@@ -75,6 +75,11 @@ final class KeyChanges implements KeyspaceListener {
       boolean touched = event.effect() == KeyspaceEvent.Effect.CHANGES;
       observed.changed(database, a, offset, length, hash, touched);
     }
+    notifyExtensionsAndSubscribers(a, offset, length, database, event);
+  }
+
+  private void notifyExtensionsAndSubscribers(
+      byte[] a, int offset, int length, int database, KeyspaceEvent event) {
     if (conditions.has(ServerConditions.INDEXED)) {
       engine.extensions().keyChanged(database, new Slice().wrap(a, offset, length), event);
     }
@@ -117,7 +122,7 @@ final class KeyChanges implements KeyspaceListener {
     long hash = Hashing.hash(key, 0, key.length);
     invalidate(key, 0, key.length, hash, null);
     engine.observedKeys().of(hash).expired(database, key, hash);
-    notifyKeyspaceEvent(key, 0, key.length, database, KeyspaceEvent.EXPIRED);
+    notifyExtensionsAndSubscribers(key, 0, key.length, database, KeyspaceEvent.EXPIRED);
   }
 
   @Override

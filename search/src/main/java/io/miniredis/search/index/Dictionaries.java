@@ -1,0 +1,71 @@
+package io.miniredis.search.index;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+
+/** The dictionaries of FT.DICTADD. A dictionary is no key, and exists while it has terms. */
+public final class Dictionaries {
+  /** A node of a tree, and a string without its characters. */
+  private static final long ENTRY_BYTES = 88;
+
+  private final Map<String, Set<String>> byName = new TreeMap<>();
+  private final AtomicLong heapBytes = new AtomicLong(); // read without locks
+
+  /** The sorted terms of a dictionary; none if it does not exist. */
+  public Set<String> terms(String name) {
+    return Collections.unmodifiableSet(byName.getOrDefault(name, Set.of()));
+  }
+
+  /** Adds terms, except the empty one, and returns how many are new. */
+  public int add(String name, List<String> added) {
+    Set<String> terms = byName.getOrDefault(name, new TreeSet<>());
+    int before = terms.size();
+    for (String term : added) {
+      if (!term.isEmpty() && terms.add(term)) {
+        heapBytes.addAndGet(bytes(term));
+      }
+    }
+    if (!terms.isEmpty() && byName.put(name, terms) == null) {
+      heapBytes.addAndGet(bytes(name));
+    }
+    return terms.size() - before;
+  }
+
+  /** Removes terms, and returns how many were there. */
+  public int remove(String name, List<String> removed) {
+    Set<String> terms = byName.getOrDefault(name, new TreeSet<>());
+    int before = terms.size();
+    for (String term : removed) {
+      if (terms.remove(term)) {
+        heapBytes.addAndGet(-bytes(term));
+      }
+    }
+    if (terms.isEmpty() && byName.remove(name) != null) {
+      heapBytes.addAndGet(-bytes(name));
+    }
+    return before - terms.size();
+  }
+
+  void forEach(BiConsumer<String, Set<String>> action) {
+    byName.forEach(action);
+  }
+
+  void clear() {
+    byName.clear();
+    heapBytes.set(0);
+  }
+
+  long heapBytes() {
+    return heapBytes.get();
+  }
+
+  private static long bytes(String text) {
+    return ENTRY_BYTES + text.length();
+  }
+}
