@@ -66,6 +66,7 @@ final class RaftMember {
     if (!node.init(options)) {
       return false;
     }
+    shortenElectionTimer();
     if (lastStored().getIndex() == 0) {
       options.bus.endQuarantine();
     }
@@ -77,6 +78,16 @@ final class RaftMember {
         BusService.STATUS,
         request -> CompletableFuture.supplyAsync(() -> status().encode(), workers));
     return true;
+  }
+
+  /**
+   * SOFAJRaft looks for a silent leader once in each timeout, which can double the wait. This
+   * leaves the timeout as it is, and shortens only the period of that timer.
+   */
+  private void shortenElectionTimer() {
+    int timeout = options.getElectionTimeoutMs();
+    node.resetElectionTimeoutMs(timeout / 4);
+    options.setElectionTimeoutMs(timeout);
   }
 
   MemberStatus status() {
