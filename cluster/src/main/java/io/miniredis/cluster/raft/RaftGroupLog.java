@@ -145,8 +145,8 @@ public final class RaftGroupLog implements GroupLog {
           enter(admitted, machine);
           return;
         }
-        if (decision instanceof Admission.Wait(String reason) && polls >= QUIET_POLLS) {
-          warnings.warn("This node has no data and cannot enter its group yet: " + reason);
+        if (decision instanceof Admission.Wait wait && polls >= QUIET_POLLS) {
+          warnings.warn("This node has no data and cannot enter its group yet: " + wait.reason());
         }
         Thread.sleep(POLL_MILLIS);
       }

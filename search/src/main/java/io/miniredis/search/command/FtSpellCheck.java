@@ -105,8 +105,11 @@ final class FtSpellCheck {
   /** Checks the words below a node. The scope restricts a query to the fields around that node. */
   private void visit(QueryNode node, UnaryOperator<QueryNode> scope) {
     switch (node) {
-      case QueryNode.Term term when !isKnown(term.text()) ->
+      case QueryNode.Term term -> {
+        if (!isKnown(term.text())) {
           corrections.computeIfAbsent(term.text(), word -> correct(word, scope));
+        }
+      }
       case QueryNode.InFields in ->
           visit(in.child(), query -> scope.apply(new QueryNode.InFields(in.fields(), query)));
       case QueryNode.Tags tags -> {}

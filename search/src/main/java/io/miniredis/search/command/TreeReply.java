@@ -65,8 +65,13 @@ final class TreeReply {
         list.forEach(element -> writeValue(reply, element));
       }
       case ScoreExplanation explanation -> explanation.write(reply);
-      case Object nothing when nothing == Values.NULL -> reply.nil();
-      default -> reply.bulk(Values.bytes(value));
+      default -> {
+        if (value == Values.NULL) {
+          reply.nil();
+        } else {
+          reply.bulk(Values.bytes(value));
+        }
+      }
     }
   }
 }

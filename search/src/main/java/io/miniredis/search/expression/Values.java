@@ -37,9 +37,7 @@ public final class Values {
     return switch (value) {
       case String text -> text;
       case byte[] bytes -> Utf8.decode(bytes);
-      case Double number when number.isNaN() -> "nan";
-      case Double number when number == number.longValue() -> Long.toString(number.longValue());
-      case Double number -> PrintfDouble.of(number, PRINTED_DIGITS);
+      case Double number -> format(number);
       default -> "";
     };
   }
@@ -77,5 +75,14 @@ public final class Values {
       return list.isEmpty() ? NULL : scalar(list.getFirst());
     }
     return value;
+  }
+
+  private static String format(double number) {
+    if (Double.isNaN(number)) {
+      return "nan";
+    }
+    return number == (long) number
+        ? Long.toString((long) number)
+        : PrintfDouble.of(number, PRINTED_DIGITS);
   }
 }

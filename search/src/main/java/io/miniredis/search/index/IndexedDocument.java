@@ -69,7 +69,8 @@ public final class IndexedDocument {
       case String text -> text;
       case Double number -> number;
       case Positions positions -> positions.sortValue;
-      case null, default -> null;
+      case null -> null;
+      default -> null;
     };
   }
 

@@ -54,10 +54,12 @@ public final class QueryExplainer {
       case QueryNode.InFields n -> print(n.child(), n.fields());
       case QueryNode.Attributed n -> attributed(n, fields);
       case QueryNode.NumericRange n -> out.append(range(n));
-      case QueryNode.GeoRadius(Field field, GeoCircle c) ->
-          format(
-              "GEO %s:{%f,%f --> %f %s}",
-              field.name(), c.longitude(), c.latitude(), c.radius(), c.unit());
+      case QueryNode.GeoRadius n -> {
+        GeoCircle c = n.circle();
+        format(
+            "GEO %s:{%f,%f --> %f %s}",
+            n.field().name(), c.longitude(), c.latitude(), c.radius(), c.unit());
+      }
       case QueryNode.Shape n -> format("GEOSHAPE{%d %s}", n.relation().ordinal() + 1, n.wkt());
       case QueryNode.Missing n -> format("ISMISSING{%s}", n.field().name());
       case QueryNode.Keys n -> format("IDS {%s}", String.join(",", n.keys()));
