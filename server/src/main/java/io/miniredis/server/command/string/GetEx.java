@@ -51,7 +51,9 @@ final class GetEx implements Command {
     long expiry = expiryAt == 0 ? PackedRecord.NO_EXPIRY : ExpiryOption.parse(call, expiryAt);
     call.reply(value);
     if (expiryAt != 0) {
-      call.expireAt(1, expiry);
+      if (expiry > call.now()) {
+        call.expireAt(1, expiry);
+      }
       ExpiryOption.announce(call, 1, expiry);
       StatePropagation.ofExpiry(call, 1);
     } else if (persist && call.expiry(1) != PackedRecord.NO_EXPIRY) {
