@@ -4,6 +4,9 @@ import static io.miniredis.server.value.bytes.ByteArrayViews.INT_LE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.SHORT_LE;
 
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Allocates small blocks of bytes in chunks, which the garbage collector sees as a few large arrays
@@ -35,6 +38,7 @@ public final class Arena {
 
   private static final int ARRAY_HEADER = 24;
   private static final int MAX_CHUNKS = 1 << 13;
+  private static final int LARGE_BYTES = 32 << 20;
   private static final int MIN_BLOCK = 16;
   private static final int BLOCKS_A_CHUNK = 32; // bounds the unused end of a chunk
   private static final int NEXT = 4; // the links of a free block
@@ -59,6 +63,7 @@ public final class Arena {
   private int top;
   private int evacuated = NONE; // the chunk that is being emptied
   private int evacuatedTo;
+  private @Nullable Future<byte[]> spare;
   private long used;
   private long capacity;
   private int toleratedGaps; // one chunk for the largest block so far
@@ -144,11 +149,24 @@ public final class Arena {
       chunks = more;
     }
     long wanted = Long.highestOneBit(Math.max(used / 16, (long) BLOCKS_A_CHUNK * blockSize));
-    chunks[index] = new byte[(int) Math.min(wanted - ARRAY_HEADER, REGION_BYTES)];
+    chunks[index] = wanted > REGION_BYTES ? newRegion() : new byte[(int) wanted - ARRAY_HEADER];
     capacity += chunks[index].length;
     open = index;
     top = 0;
     return true;
+  }
+
+  /** A large arena has its next chunk made by another thread, as page faults take milliseconds. */
+  private byte[] newRegion() {
+    byte[] chunk =
+        spare != null && spare.state() == Future.State.SUCCESS
+            ? spare.resultNow()
+            : new byte[REGION_BYTES];
+    if (spare == null || spare.isDone()) {
+      spare =
+          used < LARGE_BYTES ? null : CompletableFuture.supplyAsync(() -> new byte[REGION_BYTES]);
+    }
+    return chunk;
   }
 
   // ---- defragmentation
