@@ -6,7 +6,7 @@ import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.ClusterGate;
-import io.miniredis.server.engine.ClusterRouting;
+import io.miniredis.server.engine.client.ClusterRouting;
 import io.miniredis.server.engine.client.CommitBarrier;
 import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.spec.Arguments;

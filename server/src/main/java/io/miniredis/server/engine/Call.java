@@ -9,6 +9,7 @@ import io.miniredis.server.engine.blocking.TimeoutReply;
 import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.client.CommandRetryException;
 import io.miniredis.server.engine.client.OffloadedTask;
+import io.miniredis.server.engine.client.PushMessages;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.engine.keyspace.DatabaseKey;

@@ -1,8 +1,9 @@
 package io.miniredis.server.engine;
 
 import io.miniredis.protocol.ReplyWriter;
-import io.miniredis.server.engine.ClusterRouting.Access;
 import io.miniredis.server.engine.blocking.BlockedClient;
+import io.miniredis.server.engine.client.ClusterRouting;
+import io.miniredis.server.engine.client.ClusterRouting.Access;
 import io.miniredis.server.engine.client.CommitBarrier;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.client.Transaction;

@@ -1,6 +1,7 @@
 package io.miniredis.server.engine;
 
 import io.miniredis.server.engine.blocking.ObservedShard;
+import io.miniredis.server.engine.client.ClusterRouting;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.keyspace.KeyspaceListener;
 import io.miniredis.server.engine.keyspace.ServerConditions;

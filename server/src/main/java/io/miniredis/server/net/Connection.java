@@ -5,7 +5,7 @@ import io.miniredis.protocol.ProtocolException;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.CommandDispatcher;
 import io.miniredis.server.engine.Engine;
-import io.miniredis.server.engine.LongScriptScheduler;
+import io.miniredis.server.engine.client.LongScriptScheduler;
 import io.miniredis.server.engine.client.Session;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

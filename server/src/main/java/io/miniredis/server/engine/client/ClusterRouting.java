@@ -1,6 +1,5 @@
-package io.miniredis.server.engine;
+package io.miniredis.server.engine.client;
 
-import io.miniredis.server.engine.client.CommitBarrier;
 import io.miniredis.server.engine.spec.Arguments;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
-package io.miniredis.server.engine;
+package io.miniredis.server.engine.client;
 
-import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Error replies for unknown commands and subcommands. */
-final class UnknownCommandErrors {
+public final class UnknownCommandErrors {
   private static final Logger LOG = LoggerFactory.getLogger(UnknownCommandErrors.class);
   private static final int SHOWN = 128; // characters of a name, and of the arguments together
   private static final long WARNING_PAUSE_MILLIS = 60_000;
@@ -17,7 +16,7 @@ final class UnknownCommandErrors {
   private long warnedMillis = -WARNING_PAUSE_MILLIS;
 
   /** The error for an unknown command: its name and the beginning of its arguments. */
-  static String command(Arguments args) {
+  public static String command(Arguments args) {
     StringBuilder line = new StringBuilder("ERR unknown command '");
     line.append(text(args, 0, SHOWN)).append('\'');
     if (args.argc() > 1) {
@@ -33,7 +32,7 @@ final class UnknownCommandErrors {
   }
 
   /** The error for an unknown subcommand. */
-  static String subcommand(Arguments args) {
+  public static String subcommand(Arguments args) {
     String container = text(args, 0, SHOWN).toUpperCase(Locale.ROOT);
     return "ERR unknown subcommand '" + text(args, 1, SHOWN) + "'. Try " + container + " HELP.";
   }
@@ -42,7 +41,7 @@ final class UnknownCommandErrors {
    * Warns of a client that speaks HTTP, at most once a minute, so that an attacker cannot fill the
    * log.
    */
-  void warnOfAttack(Session session, long millis) {
+  public void warnOfAttack(Session session, long millis) {
     if (millis - warnedMillis < WARNING_PAUSE_MILLIS) {
       return;
     }

@@ -1,6 +1,5 @@
-package io.miniredis.server.engine;
+package io.miniredis.server.engine.client;
 
-import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.spec.CommandSpec;
 
 /**
@@ -14,7 +13,7 @@ public final class LongScriptScheduler {
   private boolean inTask;
   private boolean lacksMemory;
 
-  LongScriptScheduler(PushMessages pushMessages) {
+  public LongScriptScheduler(PushMessages pushMessages) {
     this.pushMessages = pushMessages;
   }
 
@@ -35,7 +34,7 @@ public final class LongScriptScheduler {
   }
 
   /** Serves the loop's other clients in the middle of a script. */
-  void serveOtherClients() {
+  public void serveOtherClients() {
     pushMessages.hold(true);
     try {
       others.run();
@@ -45,7 +44,7 @@ public final class LongScriptScheduler {
   }
 
   /** Whether a command that runs scripts must be deferred to a task. */
-  boolean mustRunInTask() {
+  public boolean mustRunInTask() {
     return hasOthers && !inTask;
   }
 
@@ -53,7 +52,7 @@ public final class LongScriptScheduler {
    * Defers a command that runs scripts to a task of the event loop, unless it runs from one
    * already.
    */
-  boolean defers(CommandSpec spec, Session session) {
+  public boolean defers(CommandSpec spec, Session session) {
     if (!mustRunInTask() || !mayRunLong(spec, session)) {
       return false;
     }
@@ -63,17 +62,17 @@ public final class LongScriptScheduler {
   }
 
   /** Whether a command runs scripts, itself or in its transaction. */
-  static boolean mayRunLong(CommandSpec spec, Session session) {
+  public static boolean mayRunLong(CommandSpec spec, Session session) {
     return spec.runsScripts
         || (spec.locks() == CommandSpec.Locks.TRANSACTION && session.transaction().runsScripts());
   }
 
   /** Whether memory was exhausted when the running script began. */
-  boolean lacksMemory() {
+  public boolean lacksMemory() {
     return lacksMemory;
   }
 
-  void lacksMemory(boolean yes) {
+  public void lacksMemory(boolean yes) {
     lacksMemory = yes;
   }
 }

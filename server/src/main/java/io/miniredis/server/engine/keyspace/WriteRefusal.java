@@ -1,19 +1,18 @@
-package io.miniredis.server.engine;
+package io.miniredis.server.engine.keyspace;
 
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
-import io.miniredis.server.engine.keyspace.ServerConditions;
 import org.jspecify.annotations.Nullable;
 
 /** The reason why writes are refused, if any: a failing disk, or too few replicas. */
-final class WriteRefusal {
-  static final String NO_REPLICAS = "NOREPLICAS Not enough good replicas to write.";
+public final class WriteRefusal {
+  public static final String NO_REPLICAS = "NOREPLICAS Not enough good replicas to write.";
 
   private final Config config;
   private final ServerConditions conditions;
   private volatile @Nullable String diskFailure;
 
-  WriteRefusal(Config config, ServerConditions conditions) {
+  public WriteRefusal(Config config, ServerConditions conditions) {
     this.config = config;
     this.conditions = conditions;
     config.follow(Settings.MIN_REPLICAS_TO_WRITE, replicas -> update());
@@ -21,13 +20,13 @@ final class WriteRefusal {
   }
 
   /** Sets the error line of a failing disk; null if the disk works. */
-  void diskFailure(@Nullable String line) {
+  public void diskFailure(@Nullable String line) {
     diskFailure = line;
     update();
   }
 
   /** The error line for writes, or null if they are allowed. */
-  @Nullable String line() {
+  public @Nullable String line() {
     String line = diskFailure;
     return line == null && lacksReplicas() ? NO_REPLICAS : line;
   }

@@ -1,4 +1,4 @@
-package io.miniredis.server.engine;
+package io.miniredis.server.engine.client;
 
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.pubsub.Mailbox;
@@ -8,7 +8,7 @@ import io.miniredis.server.pubsub.Mailbox;
  * running gets them between its reply and the next one; other clients get them at once. Used by the
  * loop's thread only.
  */
-final class PushMessages {
+public final class PushMessages {
   private final Mailbox mailbox;
   private final ReplyWriter reply;
   private final ReplyWriter behind = new ReplyWriter();
@@ -19,29 +19,29 @@ final class PushMessages {
    * @param mailbox messages for the loop's clients
    * @param reply collects the reply of the running command
    */
-  PushMessages(Mailbox mailbox, ReplyWriter reply) {
+  public PushMessages(Mailbox mailbox, ReplyWriter reply) {
     this.mailbox = mailbox;
     this.reply = reply;
   }
 
-  Mailbox mailbox() {
+  public Mailbox mailbox() {
     return mailbox;
   }
 
   /** Collects messages to the running command's client that follow its reply. */
-  ReplyWriter behindReply(int protocol) {
+  public ReplyWriter behindReply(int protocol) {
     behind.protocol(protocol);
     return behind;
   }
 
   /** Collects messages that replace the reply of a command in a transaction. */
-  ReplyWriter inPlaceOfReply(int protocol) {
+  public ReplyWriter inPlaceOfReply(int protocol) {
     inPlace.protocol(protocol);
     return inPlace;
   }
 
   /** Sends the messages that replace a command's reply. */
-  void replace() {
+  public void replace() {
     move(inPlace);
   }
 
@@ -54,12 +54,12 @@ final class PushMessages {
   }
 
   /** Sets whether pushed messages wait until the reply is complete. */
-  void hold(boolean yes) {
+  public void hold(boolean yes) {
     putBehind = yes;
   }
 
   /** Sends bytes that are not a reply to the client whose command is running. */
-  void push(byte[] frame) {
+  public void push(byte[] frame) {
     ReplyWriter out = putBehind ? behind : reply;
     out.raw(frame, 0, frame.length);
   }
@@ -70,14 +70,14 @@ final class PushMessages {
    * @param behindReply whether messages to the running command's client wait until its reply is
    *     complete
    */
-  void deliver(boolean behindReply) {
+  public void deliver(boolean behindReply) {
     putBehind = behindReply;
     mailbox.deliver();
     putBehind = false;
   }
 
   /** Delivers all messages after a command, when its reply is complete. */
-  void follow() {
+  public void follow() {
     move(behind);
     mailbox.deliver();
   }
