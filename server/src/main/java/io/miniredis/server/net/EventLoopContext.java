@@ -159,7 +159,7 @@ final class EventLoopContext {
     }
     if (!flushScheduled) {
       flushScheduled = true;
-      loop.execute(endTurn);
+      loop.execute(active().commandTimer.timesTurns ? endTurn : flush);
     }
   }
 

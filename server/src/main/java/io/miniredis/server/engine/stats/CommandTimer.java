@@ -34,6 +34,9 @@ public final class CommandTimer {
   private boolean tracksCpu; // off-cpu-tracking, as of the last restart
   private long turnNanos; // work in this turn of the loop, without the commands that LATENCY has
 
+  /** Whether LATENCY is on, so that turns must end with {@link #endTurn}. */
+  public boolean timesTurns;
+
   public CommandTimer(
       Clock clock, SlowCommandRecorder slowCommandRecorder, CachedSettings settings) {
     this.settings = settings;
@@ -102,7 +105,8 @@ public final class CommandTimer {
   public void endBatch(long begin, CommandStats stats) {
     flush(NONE, stats);
     stats.workedNanos += nanos - begin;
-    turnNanos += nanos - begin;
+    timesTurns = slowCommandRecorder.eventNanos != Long.MAX_VALUE;
+    turnNanos = timesTurns ? turnNanos + nanos - begin : 0;
   }
 
   /**
@@ -110,15 +114,10 @@ public final class CommandTimer {
    * together, LATENCY gets an {@code event-loop} event.
    */
   public void endTurn(Runnable writeReplies) {
-    long commands = turnNanos;
+    long begin = clock.nanos() - turnNanos;
     turnNanos = 0;
-    if (slowCommandRecorder.monitorsLatency()) {
-      long begin = clock.nanos();
-      writeReplies.run();
-      slowCommandRecorder.took("event-loop", commands + clock.nanos() - begin);
-    } else {
-      writeReplies.run();
-    }
+    writeReplies.run();
+    slowCommandRecorder.took("event-loop", clock.nanos() - begin);
   }
 
   /** Leaves out a command that has blocked, and counts when its wait ends. Returns -1. */
