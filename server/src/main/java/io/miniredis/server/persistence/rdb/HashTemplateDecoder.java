@@ -59,7 +59,7 @@ final class HashTemplateDecoder {
       return hash;
     }
     ListpackReader values = new ListpackReader(in.readString(packed), offset);
-    long number = values.needLong(text);
+    long number = values.needLong();
     List<byte[]> fields = refers ? template(number, offset) : ownFields;
     HashValue hash = create(fields);
     for (byte[] field : fields) {

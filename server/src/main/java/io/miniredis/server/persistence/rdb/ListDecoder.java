@@ -4,7 +4,6 @@ import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.list.ListEnd;
 import io.miniredis.server.value.list.ListValue;
-import io.miniredis.server.value.list.ListpackSize;
 import java.io.IOException;
 
 /** Decodes lists: element by element, or as one or many packed arrays. */
@@ -52,7 +51,7 @@ final class ListDecoder {
       list.push(ListEnd.RIGHT, element);
     } else if (container == PACKED) {
       offset = in.offset();
-      appendAll(new ListpackReader(in.readString(packed), offset), list);
+      appendNode(new ListpackReader(in.readString(packed), offset), list);
     } else {
       throw new RdbException(offset, "a list node of the unknown kind " + container);
     }
@@ -64,16 +63,13 @@ final class ListDecoder {
     }
   }
 
-  private void appendAll(ListpackReader elements, ListValue list) throws RdbException {
+  private static void appendNode(ListpackReader elements, ListValue list) throws RdbException {
+    int first = elements.at;
     while (elements.hasNext()) {
-      if (elements.isAtNumber()) {
-        long number = elements.needLong(element);
-        list.append(element.number(number), ListpackSize.ofNumber(number));
-      } else {
-        elements.next(element);
-        list.append(
-            element, ListpackSize.ofEntry(element.array(), element.offset(), element.length()));
-      }
+      elements.skip();
+    }
+    if (elements.seen > 0) {
+      list.appendNode(elements.since(first), elements.seen);
     }
   }
 }

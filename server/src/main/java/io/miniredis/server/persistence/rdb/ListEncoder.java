@@ -1,8 +1,7 @@
 package io.miniredis.server.persistence.rdb;
 
+import io.miniredis.server.value.bytes.Listpack;
 import io.miniredis.server.value.bytes.Slice;
-import io.miniredis.server.value.list.ListCursor;
-import io.miniredis.server.value.list.ListEnd;
 import io.miniredis.server.value.list.ListValue;
 
 /** Encodes lists as Redis 7 does: one listpack per node, and huge elements as plain nodes. */
@@ -21,18 +20,18 @@ final class ListEncoder {
   /** Encodes a non-empty list. */
   void write(ListValue list, RdbOutput out) {
     out.writeLength(list.nodes());
-    ListCursor c = list.cursor(0, ListEnd.RIGHT);
-    while (c.next(element)) {
-      if (element.length() > LARGEST_PACKED) { // a plain node
-        out.writeLength(PLAIN);
-        out.writeString(element);
-        continue;
-      }
-      listpack.add(element);
-      if (c.isAtNodeEnd()) {
-        out.writeLength(PACKED);
-        listpack.writeTo(out);
-      }
+    list.forEachNode((elements, count) -> writeNode(elements, count, out));
+  }
+
+  private void writeNode(Slice elements, int count, RdbOutput out) {
+    if (count == 1 && elements.length() > LARGEST_PACKED) {
+      Listpack.read(elements.array(), elements.offset(), element);
+      out.writeLength(PLAIN);
+      out.writeString(element);
+    } else {
+      listpack.addEncoded(elements, count);
+      out.writeLength(PACKED);
+      listpack.writeTo(out);
     }
   }
 }

@@ -3,6 +3,7 @@ package io.miniredis.server.persistence.rdb;
 import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.stream.StreamId;
+import io.miniredis.server.value.stream.StreamNode;
 import io.miniredis.server.value.stream.StreamValue;
 import java.io.IOException;
 
@@ -14,15 +15,10 @@ import java.io.IOException;
  */
 final class StreamDecoder {
   private static final int ID_BYTES = 16;
-  private static final int DELETED = 1;
-  private static final int SAME_FIELDS = 2;
 
   private final ValueLimits limits;
   private final StreamGroupDecoder groups = new StreamGroupDecoder();
   private final Slice packed = new Slice();
-  private final Slice number = new Slice();
-  private final StreamEntryBuffer master = new StreamEntryBuffer();
-  private final StreamEntryBuffer entry = new StreamEntryBuffer();
 
   StreamDecoder(ValueLimits limits) {
     this.limits = limits;
@@ -75,81 +71,80 @@ final class StreamDecoder {
       throw new RdbException(offset, "an id of " + packed.length() + " bytes in a stream");
     }
     RdbInput id = new RdbInput(packed.array(), packed.offset(), ID_BYTES);
-    long ms = id.readLongBe();
-    long seq = id.readLongBe();
+    StreamId base = new StreamId(id.readLongBe(), id.readLongBe());
     offset = in.offset();
-    ListpackReader elements = new ListpackReader(in.readString(packed), offset);
-    long live = count(elements);
-    long deleted = count(elements);
-    int fields = (int) count(elements);
-    master.clear();
-    for (int i = 0; i < fields; i++) {
-      elements.need(master.add());
-      master.add();
-    }
-    if (number(elements) != 0) {
+    readNode(base, new ListpackReader(in.readString(packed), offset), stream);
+  }
+
+  private static void readNode(StreamId base, ListpackReader elements, StreamValue stream)
+      throws RdbException {
+    int live = count(elements);
+    int deleted = count(elements);
+    int first = elements.at;
+    int fields = count(elements);
+    skip(elements, fields);
+    if (elements.needLong() != 0) {
       throw elements.corrupt("does not end its fields with 0");
     }
-    while (elements.hasNext()) {
-      if (readEntry(elements, number(elements), ms, seq, fields, stream)) {
-        live--;
+    long lastMs = stream.lastId().ms();
+    long lastSeq = stream.lastId().seq();
+    int entries = 0;
+    int marked = 0;
+    for (; elements.hasNext(); entries++) {
+      int flags = elements.bytes[elements.skip()];
+      long ms = base.ms() + elements.needLong();
+      long seq = base.seq() + elements.needLong();
+      skipFields(elements, flags, fields);
+      if ((flags & StreamNode.DELETED) != 0) {
+        marked++;
+      } else if (StreamId.compare(ms, seq, lastMs, lastSeq) > 0) {
+        lastMs = ms;
+        lastSeq = seq;
       } else {
-        deleted--;
+        throw elements.corrupt("has entries with unordered ids");
       }
     }
-    if (live != 0 || deleted != 0) {
+    if (marked != deleted || entries - marked != live) {
       throw elements.corrupt("has a wrong number of entries");
     }
+    if (stream.size() > 0 && !base.isAfter(stream.lastId())) {
+      throw elements.corrupt("begins before the end of the previous one");
+    }
+    if (live > 0) {
+      StreamNode node =
+          new StreamNode(base, live, deleted, elements.since(first), elements.seen - 2);
+      stream.append(node, new StreamId(lastMs, lastSeq));
+    }
   }
 
-  /** Decodes one entry. Returns false if it is marked as deleted. */
-  private boolean readEntry(
-      ListpackReader elements, long flags, long ms, long seq, int fields, StreamValue stream)
-      throws IOException {
-    if ((flags & ~(DELETED | SAME_FIELDS)) != 0) {
+  /** Validates an entry behind its id. */
+  private static void skipFields(ListpackReader elements, int flags, int fieldsOfNode)
+      throws RdbException {
+    if ((flags & ~(StreamNode.DELETED | StreamNode.SAME_FIELDS)) != 0) {
       throw elements.corrupt("has an entry with unknown flags");
     }
-    StreamId id = new StreamId(ms + number(elements), seq + number(elements));
-    long elementCount;
-    if ((flags & SAME_FIELDS) != 0) {
-      for (int i = 0; i < fields; i++) {
-        elements.need(master.elementToRead(2 * i + 1));
-      }
-      elementCount = fields + 3L;
-    } else {
-      long own = count(elements);
-      entry.clear();
-      for (long i = 0; i < 2 * own; i++) {
-        elements.need(entry.add());
-      }
-      elementCount = 2 * own + 4;
+    boolean same = (flags & StreamNode.SAME_FIELDS) != 0;
+    int texts = same ? fieldsOfNode : 2 * count(elements);
+    if (texts == 0) {
+      throw elements.corrupt("has an entry without fields");
     }
-    if (number(elements) != elementCount) {
+    skip(elements, texts);
+    if (elements.needLong() != texts + (same ? 3L : 4L)) {
       throw elements.corrupt("has an entry with a wrong number of elements");
     }
-    if ((flags & DELETED) != 0) {
-      return false;
-    }
-    StreamEntryBuffer content = (flags & SAME_FIELDS) != 0 ? master : entry;
-    if (!id.isAfter(stream.lastId())) {
-      throw elements.corrupt("has entries with unordered ids");
-    }
-    if (content.elements() == 0 || content.bytes() > StreamValue.LARGEST_ENTRY) {
-      throw elements.corrupt("has an entry without fields, or one that is too large");
-    }
-    stream.add(id, content);
-    return true;
   }
 
-  private long number(ListpackReader elements) throws RdbException {
-    return elements.needLong(number);
+  private static void skip(ListpackReader elements, int count) throws RdbException {
+    for (int i = 0; i < count; i++) {
+      elements.skip();
+    }
   }
 
-  private long count(ListpackReader elements) throws RdbException {
-    long n = number(elements);
+  private static int count(ListpackReader elements) throws RdbException {
+    long n = elements.needLong();
     if (n < 0 || n > Integer.MAX_VALUE / 2) {
       throw elements.corrupt("has a count of " + n);
     }
-    return n;
+    return (int) n;
   }
 }

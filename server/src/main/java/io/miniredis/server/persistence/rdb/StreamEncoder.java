@@ -1,14 +1,12 @@
 package io.miniredis.server.persistence.rdb;
 
-import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.stream.PendingEntry;
 import io.miniredis.server.value.stream.PendingEntryList;
 import io.miniredis.server.value.stream.StreamConsumer;
-import io.miniredis.server.value.stream.StreamCursor;
 import io.miniredis.server.value.stream.StreamGroup;
 import io.miniredis.server.value.stream.StreamId;
+import io.miniredis.server.value.stream.StreamNode;
 import io.miniredis.server.value.stream.StreamValue;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -17,12 +15,8 @@ import java.util.List;
  */
 final class StreamEncoder {
   private static final int ID_BYTES = 16;
-  private static final int SAME_FIELDS = 2;
 
   private final ListpackBuilder listpack;
-  private final List<byte[]> masterFields = new ArrayList<>();
-  private final StreamEntryBuffer entry = new StreamEntryBuffer();
-  private final Slice value = new Slice();
 
   StreamEncoder(ListpackBuilder listpack) {
     this.listpack = listpack;
@@ -63,92 +57,17 @@ final class StreamEncoder {
   // ---- entries
 
   private void writeEntries(StreamValue stream, RdbOutput out) {
-    out.writeLength(stream.liveBlocks());
-    StreamCursor c = stream.cursor(StreamId.MIN, StreamId.MAX, false);
-    while (c != null && c.next()) {
-      writeBlock(c, out);
+    List<StreamNode> nodes = stream.nodes();
+    out.writeLength(nodes.size());
+    for (StreamNode node : nodes) {
+      out.writeLength(ID_BYTES);
+      out.writeLongBe(node.id().ms());
+      out.writeLongBe(node.id().seq());
+      listpack.add(node.live());
+      listpack.add(node.deleted());
+      listpack.addEncoded(node.elements(), node.count());
+      listpack.writeTo(out);
     }
-  }
-
-  /** Writes the block whose first entry the cursor is at, and leaves the cursor at its last one. */
-  private void writeBlock(StreamCursor c, RdbOutput out) {
-    StreamId first = c.id();
-    int live = c.entriesOfBlock();
-    boolean sameMaster = c.hasFieldsOfBlock();
-    readEntry(c);
-    begin(c, live, out);
-    writeEntry(c, first);
-    for (int i = 1; i < live && c.next(); i++) {
-      if (sameMaster && c.hasFieldsOfBlock()) {
-        writeValues(c, first);
-      } else {
-        readEntry(c);
-        writeEntry(c, first);
-      }
-    }
-    listpack.writeTo(out);
-  }
-
-  private void readEntry(StreamCursor c) {
-    entry.clear();
-    for (int i = 0; i < c.fields(); i++) {
-      c.nextField(entry.add(), entry.add());
-    }
-  }
-
-  /** Writes an entry that is known to have the master fields. */
-  private void writeValues(StreamCursor c, StreamId first) {
-    listpack.add(SAME_FIELDS);
-    listpack.add(c.ms() - first.ms());
-    listpack.add(c.seq() - first.seq());
-    for (int i = 0; i < c.fields(); i++) {
-      listpack.add(c.nextValue(value));
-    }
-    listpack.add(c.fields() + 3);
-  }
-
-  private void begin(StreamCursor c, int live, RdbOutput out) {
-    byte[] id = new byte[ID_BYTES];
-    for (int i = 0; i < Long.BYTES; i++) {
-      id[i] = (byte) (c.ms() >>> 56 - 8 * i);
-      id[Long.BYTES + i] = (byte) (c.seq() >>> 56 - 8 * i);
-    }
-    out.writeString(id, 0, ID_BYTES);
-    listpack.add(live);
-    listpack.add(0);
-    listpack.add(c.fields());
-    masterFields.clear();
-    for (int i = 0; i < entry.elements(); i += 2) {
-      listpack.add(entry.element(i));
-      masterFields.add(entry.element(i).toBytes());
-    }
-    listpack.add(0);
-  }
-
-  private void writeEntry(StreamCursor c, StreamId first) {
-    boolean same = hasMasterFields();
-    listpack.add(same ? SAME_FIELDS : 0);
-    listpack.add(c.ms() - first.ms());
-    listpack.add(c.seq() - first.seq());
-    if (!same) {
-      listpack.add(c.fields());
-    }
-    for (int i = same ? 1 : 0; i < entry.elements(); i += same ? 2 : 1) {
-      listpack.add(entry.element(i));
-    }
-    listpack.add(same ? c.fields() + 3 : 2L * c.fields() + 4);
-  }
-
-  private boolean hasMasterFields() {
-    if (entry.elements() != 2 * masterFields.size()) {
-      return false;
-    }
-    for (int i = 0; i < masterFields.size(); i++) {
-      if (!entry.element(2 * i).contentEquals(masterFields.get(i))) {
-        return false;
-      }
-    }
-    return true;
   }
 
   // ---- groups

@@ -24,19 +24,6 @@ public final class Varint {
     return p;
   }
 
-  /** Writes a number that can be read backwards. Returns the index behind it. */
-  public static int writeReversed(int n, byte[] a, int at) {
-    int end = at + size(n);
-    int rest = n;
-    int p = end - 1;
-    while ((rest & ~0x7F) != 0) {
-      a[p--] = (byte) (rest | 0x80);
-      rest >>>= 7;
-    }
-    a[p] = (byte) rest;
-    return end;
-  }
-
   public static long read(byte[] a, int at) {
     if (a[at] >= 0) {
       return a[at];
@@ -54,17 +41,5 @@ public final class Varint {
   public static int readInt(byte[] a, int at) {
     int b = a[at];
     return b >= 0 ? b : (int) read(a, at);
-  }
-
-  /** Reads a number of {@link #writeReversed} that ends before {@code end}. */
-  public static int readReversed(byte[] a, int end) {
-    int n = 0;
-    int p = end - 1;
-    int shift = 0;
-    while (a[p] < 0) {
-      n |= (a[p--] & 0x7F) << shift;
-      shift += 7;
-    }
-    return n | a[p] << shift;
   }
 }

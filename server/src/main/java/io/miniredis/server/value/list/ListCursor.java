@@ -1,5 +1,6 @@
 package io.miniredis.server.value.list;
 
+import io.miniredis.server.value.bytes.Listpack;
 import io.miniredis.server.value.bytes.Slice;
 import org.jspecify.annotations.Nullable;
 
@@ -21,25 +22,11 @@ public final class ListCursor {
     return forward ? nextForward(into) : nextBackward(into);
   }
 
-  /** Whether the last element, in an iteration to the right, is the last of its node. */
-  public boolean isAtNodeEnd() {
-    return position == node.to;
-  }
-
   private boolean nextForward(Slice into) {
     if (position == node.to && !enter(node.next)) {
       return false;
     }
-    QuicklistNode n = node;
-    int p = position;
-    int length = n.bytes[p];
-    if (length >= 0) { // a short element, with one length byte on each side
-      into.wrap(n.bytes, p + 1, length);
-      position = p + length + 2;
-    } else {
-      n.at(p, into);
-      position = n.next(p);
-    }
+    position = Listpack.read(node.bytes, position, into);
     return true;
   }
 

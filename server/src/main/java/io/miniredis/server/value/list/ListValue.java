@@ -2,8 +2,10 @@ package io.miniredis.server.value.list;
 
 import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.ValueType;
+import io.miniredis.server.value.bytes.Listpack;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.CopyOnWriteMark;
+import java.util.function.ObjIntConsumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -113,25 +115,38 @@ public final class ListValue extends Quicklist {
     if (!packed) {
       return;
     }
-    int limit = limits.listMaxListpackSize;
-    if (head.listpackBytes + bytes > sizeLimit(limit) || head.count + count > countLimit(limit)) {
+    if (outgrowsNode(bytes, count)) {
       packed = false;
     } else if (size == 0 && head.bytes.length == 0 && count > 1) {
-      head.reserve((int) (bytes + (bytes / count > 127 ? 4 : 2) * count));
+      head.reserve((int) (bytes + (bytes / count > 63 ? 4 : 2) * count));
       heapBytes += head.bytes.length;
     }
   }
 
-  /**
-   * Pushes an element on the right of a list that is being loaded, faster than {@link #push}.
-   *
-   * @param listpackBytes its {@link ListpackSize}
-   */
-  public void append(Slice element, int listpackBytes) {
-    if (!packed && fits(tail, element.length()) && tail.appendShort(element, listpackBytes)) {
-      size++;
-    } else {
-      push(ListEnd.RIGHT, element);
+  private boolean outgrowsNode(long bytes, long count) {
+    int limit = limits.listMaxListpackSize;
+    return head.listpackBytes() + bytes > sizeLimit(limit)
+        || head.count + count > countLimit(limit);
+  }
+
+  /** Appends a node: at least one valid element of a {@link Listpack}, and their number. */
+  public void appendNode(Slice elements, int count) {
+    packed &= size == 0 && !outgrowsNode(elements.length(), count);
+    if (size > 0) {
+      link(new QuicklistNode(), tail, null);
+      heapBytes += QuicklistNode.HEAP_BYTES;
+    }
+    heapBytes -= tail.bytes.length;
+    tail.fill(elements.array(), elements.offset(), elements.length(), count);
+    heapBytes += tail.bytes.length;
+    size += count;
+  }
+
+  /** Visits the nodes from left to right, as {@link #appendNode} takes them. */
+  public void forEachNode(ObjIntConsumer<Slice> visitor) {
+    Slice elements = new Slice();
+    for (QuicklistNode node = head; node != null; node = node.next) {
+      visitor.accept(elements.wrap(node.bytes, node.from, node.used()), node.count);
     }
   }
 
@@ -165,7 +180,7 @@ public final class ListValue extends Quicklist {
 
   /**
    * Points {@code into} at the element at an end. The list must not be empty. The bytes stay valid
-   * until the next element is added.
+   * until the next element is added, or {@code into} is used again.
    */
   public Slice peek(ListEnd end, Slice into) {
     return end == ListEnd.LEFT ? head.at(head.from, into) : tail.at(tail.previous(tail.to), into);
@@ -207,12 +222,11 @@ public final class ListValue extends Quicklist {
     QuicklistNode node = seek(index);
     int indexInNode = placeIn(index);
     int position = node.positionOf(indexInNode);
-    int after =
-        node.listpackBytes
-            - node.listpackSize(position)
-            + ListpackSize.ofEntry(element.array(), element.offset(), element.length());
+    int replaced = node.next(position) - position;
+    int after = node.listpackBytes() - replaced + Listpack.sizeOf(element);
     int limit = sizeLimit(limits.listMaxListpackSize);
-    boolean wasLarge = node.length(position) > limit;
+    boolean wasLarge = replaced > limit;
+
     size--;
     node.remove(position);
     QuicklistNode next = node.next;

@@ -2,6 +2,7 @@ package io.miniredis.server.value.list;
 
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueLimits;
+import io.miniredis.server.value.bytes.Listpack;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ abstract class Quicklist extends Value {
   /** Returns an empty, unlinked node with room for this element and more. */
   QuicklistNode freshNode(Slice element) {
     QuicklistNode node = spare;
-    int need = QuicklistNode.sizeOf(element.length());
+    int need = Listpack.sizeOf(element);
     // the element may still be in the spare node, which must not be overwritten before it is copied
     if (node == null || node.bytes.length < need || node.bytes == element.array()) {
       node = new QuicklistNode();
@@ -170,7 +171,7 @@ abstract class Quicklist extends Value {
     shrink(head);
     int limit = limits.listMaxListpackSize;
     if (!packed
-        && head.listpackBytes <= (limit < 0 ? sizeLimit(limit) >> 1 : SAFE_BYTES)
+        && head.listpackBytes() <= (limit < 0 ? sizeLimit(limit) >> 1 : SAFE_BYTES)
         && head.count <= countLimit(limit) >> 1) {
       packed = true;
     }
@@ -187,7 +188,7 @@ abstract class Quicklist extends Value {
       return true;
     }
     int limit = limits.listMaxListpackSize;
-    return (long) node.listpackBytes + length + ENTRY_ESTIMATE <= sizeLimit(limit)
+    return (long) node.listpackBytes() + length + ENTRY_ESTIMATE <= sizeLimit(limit)
         && node.count < countLimit(limit);
   }
 

@@ -1,6 +1,6 @@
 package io.miniredis.server.value.list;
 
-import io.miniredis.server.value.bytes.ByteArrayViews;
+import io.miniredis.server.value.bytes.Listpack;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.CopyOnWriteMark;
 import org.jspecify.annotations.Nullable;
@@ -9,9 +9,8 @@ import org.jspecify.annotations.Nullable;
  * A node of a {@link Quicklist}: elements in the middle of an array, with free space on both sides,
  * so that both ends can grow and shrink without moving the other elements.
  *
- * <p>An element is its length, its bytes, and its length again in reverse, so that it can be read
- * in both directions. Lengths are {@link io.miniredis.server.value.bytes.Varint}s. A position is
- * the index of an element's first byte; {@link #to} is the position behind the last element.
+ * <p>The elements are those of a {@link Listpack}. A position is the index of an element's first
+ * byte; {@link #to} is the position behind the last element.
  *
  * <p>When the space on one side is used up, the elements move to the middle if a quarter of the
  * array is free, or else to a larger array with the new space on that side. Both have a constant
@@ -29,53 +28,36 @@ final class QuicklistNode {
   int to;
   int count;
 
-  /** The size that Redis's listpack of the elements would have. */
-  int listpackBytes = ListpackSize.EMPTY;
-
   /** Set while {@link #bytes} is shared with a snapshot: the array is copied before a write. */
   private @Nullable CopyOnWriteMark copyOnWriteMark;
 
   @Nullable QuicklistNode prev;
   @Nullable QuicklistNode next;
 
-  static int sizeOf(int length) {
-    return length + 2 * lengthBytes(length);
-  }
-
-  private static int lengthBytes(int length) {
-    return length < 1 << 7
-        ? 1
-        : length < 1 << 14 ? 2 : length < 1 << 21 ? 3 : length < 1 << 28 ? 4 : 5;
-  }
-
   int used() {
     return to - from;
   }
 
+  /** The size of a listpack of the elements. */
+  int listpackBytes() {
+    return Listpack.EMPTY + used();
+  }
+
   int next(int position) {
-    return position + sizeOf(length(position));
+    return Listpack.next(bytes, position);
   }
 
   int previous(int position) {
-    int b = bytes[position - 1];
-    return position - sizeOf(b >= 0 ? b : readLength(position - 1, -1));
-  }
-
-  /** The length of the element at a position. */
-  int length(int position) {
-    int b = bytes[position];
-    return b >= 0 ? b : readLength(position, 1);
+    return Listpack.previous(bytes, position);
   }
 
   Slice at(int position, Slice into) {
-    int length = length(position);
-    return into.wrap(bytes, position + lengthBytes(length), length);
+    Listpack.read(bytes, position, into);
+    return into;
   }
 
   boolean contentEquals(int position, Slice other) {
-    int length = length(position);
-    return length == other.length()
-        && other.contentEquals(bytes, position + lengthBytes(length), length);
+    return Listpack.contentEquals(bytes, position, other);
   }
 
   /** The position of the element with an index in this node. */
@@ -110,7 +92,6 @@ final class QuicklistNode {
     count = 0;
     from = 0;
     to = 0;
-    listpackBytes = ListpackSize.EMPTY;
   }
 
   /** Prepares an empty node for elements that are pushed at an end. */
@@ -122,48 +103,22 @@ final class QuicklistNode {
   /** Inserts an element, which may be in this node, before the one at {@code position}. */
   void insert(int position, Slice element, int roomyCapacity) {
     unshare();
-    byte[] source = element.array();
-    int length = element.length();
-    int offset = element.offset();
-    int at = open(position, sizeOf(length), source == bytes, roomyCapacity);
-    at = writeLength(at, 1, length);
-    System.arraycopy(source, offset, bytes, at, length);
-    at += length;
-    writeLength(at + lengthBytes(length) - 1, -1, length);
+    int at = open(position, Listpack.sizeOf(element), element.array() == bytes, roomyCapacity);
+    Listpack.write(element, bytes, at);
     count++;
-    listpackBytes += ListpackSize.ofEntry(source, offset, length);
-  }
-
-  /** Appends a short element of another array in place. Returns false if that is not possible. */
-  boolean appendShort(Slice element, int listpackSize) {
-    int length = element.length();
-    if (length > Byte.MAX_VALUE || length + 2 > bytes.length - to || copyOnWriteMark != null) {
-      return false;
-    }
-    bytes[to] = (byte) length;
-    ByteArrayViews.wildCopy(element.array(), element.offset(), bytes, to + 1, length);
-    bytes[to + 1 + length] = (byte) length;
-    to += length + 2;
-    count++;
-    listpackBytes += listpackSize;
-    return true;
   }
 
   /** Removes the element at {@code position}. */
   void remove(int position) {
     unshare();
-    int end = next(position);
-    listpackBytes -= listpackSize(position);
     count--;
-    close(position, end);
+    close(position, next(position));
   }
 
   /** Removes the first {@code n} elements. */
   void removeFirst(int n) {
     for (int i = 0; i < n; i++) {
-      int end = next(from);
-      listpackBytes -= listpackSize(from);
-      from = end;
+      from = next(from);
     }
     count -= n;
   }
@@ -172,7 +127,6 @@ final class QuicklistNode {
   void removeLast(int n) {
     for (int i = 0; i < n; i++) {
       to = previous(to);
-      listpackBytes -= listpackSize(to);
     }
     count -= n;
   }
@@ -199,7 +153,7 @@ final class QuicklistNode {
     if (removed > 0) {
       System.arraycopy(bytes, kept, bytes, write, to - kept);
       to = write + to - kept;
-      removed(element, removed);
+      count -= removed;
     }
     return removed;
   }
@@ -227,7 +181,7 @@ final class QuicklistNode {
       write -= kept - from;
       System.arraycopy(bytes, from, bytes, write, kept - from);
       from = write;
-      removed(element, removed);
+      count -= removed;
     }
     return removed;
   }
@@ -238,29 +192,29 @@ final class QuicklistNode {
     right.fill(bytes, position, to - position);
     to = position;
     count -= right.count;
-    listpackBytes -= right.listpackBytes - ListpackSize.EMPTY;
     return right;
   }
 
-  /** Copies whole elements of another node into this new one. */
+  /** Copies whole elements into this new node, and counts them. */
   void fill(byte[] elements, int offset, int length) {
-    reserve(length);
-    to = length;
-    System.arraycopy(elements, offset, bytes, 0, length);
+    fill(elements, offset, length, 0);
     for (int p = 0; p < to; p = next(p)) {
       count++;
-      listpackBytes += listpackSize(p);
     }
+  }
+
+  /** Copies a known number of elements into this new node. */
+  void fill(byte[] elements, int offset, int length, int number) {
+    reserve(length);
+    System.arraycopy(elements, offset, bytes, 0, length);
+    to = length;
+    count = number;
   }
 
   /** Returns an unlinked copy without free space. */
   QuicklistNode copy() {
     QuicklistNode c = new QuicklistNode();
-    c.reserve(used());
-    c.to = used();
-    System.arraycopy(bytes, from, c.bytes, 0, c.to);
-    c.count = count;
-    c.listpackBytes = listpackBytes;
+    c.fill(bytes, from, used(), count);
     return c;
   }
 
@@ -271,7 +225,6 @@ final class QuicklistNode {
     c.from = from;
     c.to = to;
     c.count = count;
-    c.listpackBytes = listpackBytes;
     c.copyOnWriteMark = with;
     copyOnWriteMark = with;
     return c;
@@ -299,38 +252,6 @@ final class QuicklistNode {
       from = at;
       to = at + used;
     }
-  }
-
-  private void removed(Slice element, int times) {
-    count -= times;
-    listpackBytes -=
-        times * ListpackSize.ofEntry(element.array(), element.offset(), element.length());
-  }
-
-  int listpackSize(int position) {
-    int length = length(position);
-    return ListpackSize.ofEntry(bytes, position + lengthBytes(length), length);
-  }
-
-  private int readLength(int at, int step) {
-    int length = 0;
-    for (int i = at, shift = 0; ; i += step, shift += 7) {
-      int b = bytes[i];
-      length |= (b & 0x7f) << shift;
-      if (b >= 0) {
-        return length;
-      }
-    }
-  }
-
-  private int writeLength(int at, int step, int length) {
-    int i = at;
-    int rest = length;
-    for (; rest > 0x7f; rest >>>= 7, i += step) {
-      bytes[i] = (byte) (rest | 0x80);
-    }
-    bytes[i] = (byte) rest;
-    return i + step;
   }
 
   /** Makes room for {@code need} bytes before {@code position}. Returns the start of the room. */

@@ -1,36 +1,29 @@
 package io.miniredis.server.value.stream;
 
-import io.miniredis.server.value.bytes.ByteArrayViews;
+import io.miniredis.server.value.bytes.Listpack;
 import io.miniredis.server.value.bytes.Slice;
-import io.miniredis.server.value.bytes.Varint;
-import io.miniredis.server.value.list.ListpackSize;
 import io.miniredis.server.value.table.CopyOnWriteMark;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of a stream: entries in one array, sorted by id.
+ * A node of a stream: entries in one array, sorted by id, as the elements of a {@link Listpack}.
  *
  * <p>A block begins with the field names of its first entry; entries with the same fields contain
- * values only. Ids are differences from the block's first id. All numbers are varints:
+ * values only. Ids are differences from the block's first id. Deleted entries are only marked.
  *
  * <pre>
- * block = number of names, names, entries
- * entry = length of body, body, length of body with its bytes reversed (to read backwards)
- * body  = flags (1 byte), milliseconds, zigzag of sequence number, then values,
- * or the number of fields, then fields and values
- * name, field, value = length, bytes
+ * block = number of names, names, 0, entries
+ * entry = flags, milliseconds, sequence number,
+ *         then values, or the number of fields and then fields and values,
+ *         number of these elements (to read backwards)
  * </pre>
- *
- * <p>Deleted entries are only marked. The size that Redis's listpack of the same entries would have
- * is tracked, since a block must end where Redis's does: approximate trimming removes whole blocks,
- * so its results depend on that.
  */
 final class StreamBlock extends SortedRun {
-  static final int DELETED = 1;
-  static final int SAME_FIELDS = 2;
+
   static final int LARGEST = 1 << 30;
-  private static final int HEAP_BYTES = 72 + 16;
+  private static final int HEAP_BYTES = 64 + 16;
+  private static final int ENTRY_HEAD = 3; // flags and id
 
   byte[] bytes;
   int used;
@@ -48,55 +41,56 @@ final class StreamBlock extends SortedRun {
   // set while the bytes up to used are shared with a snapshot
   private @Nullable CopyOnWriteMark copyOnWriteMark;
 
-  private long listpackBytes; // without the two counters in its header
+  private int count; // of elements
+
+  /** Creates a block of valid elements, in an array that it keeps. */
+  private StreamBlock(StreamNode node, byte[] bytes) {
+    super(node.id().ms(), node.id().seq());
+    this.bytes = bytes;
+    used = node.elements().length();
+    live = node.live();
+    deleted = node.deleted();
+    count = node.count();
+    fields = (int) Listpack.number(bytes, 0);
+    names = Listpack.next(bytes, 0);
+    firstEntry = skip(names, fields + 1);
+  }
+
+  /** Creates a block with a copy of valid elements. */
+  static StreamBlock of(StreamNode node) {
+    return new StreamBlock(node, node.elements().toBytes());
+  }
 
   /** Creates a block for an entry, which must then be appended. */
-  StreamBlock(long ms, long seq, StreamEntry entry, int capacity) {
-    super(ms, seq);
-    fields = entry.elements() / 2;
-    int size = Varint.size(fields);
+  static StreamBlock forEntry(StreamId id, StreamEntry entry, int capacity) {
+    int fields = entry.elements() / 2;
+    int size = Listpack.sizeOf(fields) + Listpack.sizeOf(0);
     for (int i = 0; i < entry.elements(); i += 2) {
-      size += sizeOf(entry.element(i));
+      size += Listpack.sizeOf(entry.element(i));
     }
-    bytes = new byte[Math.max(capacity, size)];
-    int at = Varint.write(fields, bytes, 0);
-    names = at;
-    long listpack =
-        (long) ListpackSize.EMPTY + ListpackSize.ofNumber(fields) + ListpackSize.ofNumber(0);
+    byte[] bytes = new byte[Math.max(capacity, size)];
+    int at = Listpack.write(fields, bytes, 0);
     for (int i = 0; i < entry.elements(); i += 2) {
-      Slice name = entry.element(i);
-      at = write(name, at);
-      listpack += ListpackSize.ofEntry(name.array(), name.offset(), name.length());
+      at = Listpack.write(entry.element(i), bytes, at);
     }
-    firstEntry = at;
-    used = at;
-    listpackBytes = listpack;
+    Slice elements = new Slice().wrap(bytes, 0, Listpack.write(0, bytes, at));
+    return new StreamBlock(new StreamNode(id, 0, 0, elements, fields + 2), bytes);
   }
 
-  private StreamBlock(StreamBlock other) {
-    this(other, Arrays.copyOf(other.bytes, other.used));
-  }
-
-  private StreamBlock(StreamBlock other, byte[] bytes) {
-    super(other.ms, other.seq);
-    this.bytes = bytes;
-    used = other.used;
-    live = other.live;
-    deleted = other.deleted;
-    firstEntry = other.firstEntry;
-    fields = other.fields;
-    names = other.names;
-    listpackBytes = other.listpackBytes;
+  /** A view of the block, valid until it changes. */
+  StreamNode node() {
+    Slice elements = new Slice().wrap(bytes, 0, used);
+    return new StreamNode(new StreamId(ms, seq), live, deleted, elements, count);
   }
 
   StreamBlock copy() {
-    return new StreamBlock(this);
+    return of(node());
   }
 
   /** Returns a block that shares the bytes until one of both changes an entry. */
   StreamBlock share(CopyOnWriteMark with) {
     copyOnWriteMark = with;
-    return new StreamBlock(this, bytes);
+    return new StreamBlock(node(), bytes);
   }
 
   /** Marks an entry as deleted, by the index of its flags. */
@@ -107,7 +101,7 @@ final class StreamBlock extends SortedRun {
       }
       copyOnWriteMark = null;
     }
-    bytes[flagsAt] |= DELETED;
+    bytes[flagsAt] |= StreamNode.DELETED;
     live--;
     deleted++;
   }
@@ -117,18 +111,33 @@ final class StreamBlock extends SortedRun {
     return HEAP_BYTES + ((bytes.length + 7L) & ~7L);
   }
 
-  /** The size that Redis's listpack would have. */
+  /** The size of a listpack of the block, with its two counters. */
   long listpackBytes() {
-    return listpackBytes + ListpackSize.ofNumber(live) + ListpackSize.ofNumber(deleted);
+    return (long) Listpack.EMPTY + Listpack.sizeOf(live) + Listpack.sizeOf(deleted) + used;
+  }
+
+  /** The index behind so many elements. */
+  int skip(int from, int elements) {
+    int at = from;
+    for (int i = 0; i < elements; i++) {
+      at = Listpack.next(bytes, at);
+    }
+    return at;
+  }
+
+  /** The index of the entry that ends before {@code end}. */
+  int entryBefore(int end) {
+    int at = Listpack.previous(bytes, end);
+    for (long left = Listpack.number(bytes, at); left > 0; left--) {
+      at = Listpack.previous(bytes, at);
+    }
+    return at;
   }
 
   /** The id of the last entry, deleted or not. */
   StreamId lastId() {
-    int body = Varint.readReversed(bytes, used);
-    int at = used - Varint.size(body) - body + 1;
-    long m = Varint.read(bytes, at);
-    long s = Varint.read(bytes, at + Varint.size(m));
-    return new StreamId(ms + m, seq + unzigzag(s));
+    int at = skip(entryBefore(used), 1);
+    return new StreamId(ms + Listpack.number(bytes, at), seq + Listpack.number(bytes, skip(at, 1)));
   }
 
   /** Releases the room behind the last entry. */
@@ -141,49 +150,28 @@ final class StreamBlock extends SortedRun {
   /** Appends an entry, whose id must be greater than all others. */
   void append(long entryMs, long entrySeq, StreamEntry entry) {
     boolean same = hasSameFields(entry);
-    int elements = entry.elements();
-    long seqDifference = zigzag(entrySeq - seq);
-    int body = 1 + Varint.size(entryMs - ms) + Varint.size(seqDifference);
+    int flags = same ? StreamNode.SAME_FIELDS : 0;
     int step = same ? 2 : 1;
+    int elements = ENTRY_HEAD + (same ? fields : 1 + entry.elements());
+    int size = Listpack.sizeOf(flags) + Listpack.sizeOf(entryMs - ms);
+    size += Listpack.sizeOf(entrySeq - seq) + Listpack.sizeOf(elements);
+    size += same ? 0 : Listpack.sizeOf(entry.elements() / 2);
+    for (int i = step - 1; i < entry.elements(); i += step) {
+      size = Math.addExact(size, Listpack.sizeOf(entry.element(i)));
+    }
+    makeRoom(size);
+    int at = Listpack.write(flags, bytes, used);
+    at = Listpack.write(entryMs - ms, bytes, at);
+    at = Listpack.write(entrySeq - seq, bytes, at);
     if (!same) {
-      body += Varint.size(elements / 2);
+      at = Listpack.write(entry.elements() / 2, bytes, at);
     }
-    for (int i = step - 1; i < elements; i += step) {
-      body = Math.addExact(body, sizeOf(entry.element(i)));
+    for (int i = step - 1; i < entry.elements(); i += step) {
+      at = Listpack.write(entry.element(i), bytes, at);
     }
-    int frame = Varint.size(body);
-    makeRoom(Math.addExact(body, 2 * frame));
-    int at = Varint.write(body, bytes, used);
-    bytes[at++] = (byte) (same ? SAME_FIELDS : 0);
-    at = Varint.write(entryMs - ms, bytes, at);
-    at = Varint.write(seqDifference, bytes, at);
-    if (!same) {
-      at = Varint.write(elements / 2, bytes, at);
-    }
-    for (int i = step - 1; i < elements; i += step) {
-      at = write(entry.element(i), at);
-    }
-    used = Varint.writeReversed(body, bytes, at);
+    used = Listpack.write(elements, bytes, at);
+    count += elements + 1;
     live++;
-    accountListpack(entryMs, entrySeq, entry, same);
-  }
-
-  private void accountListpack(long entryMs, long entrySeq, StreamEntry entry, boolean same) {
-    int elements = entry.elements();
-    int numFields = elements / 2;
-    long size = ListpackSize.ofNumber(same ? SAME_FIELDS : 0);
-    size += ListpackSize.ofNumber(entryMs - ms) + ListpackSize.ofNumber(entrySeq - seq);
-    int step = same ? 2 : 1;
-    for (int i = step - 1; i < elements; i += step) {
-      Slice e = entry.element(i);
-      size += ListpackSize.ofEntry(e.array(), e.offset(), e.length());
-    }
-    if (same) {
-      size += ListpackSize.ofNumber(numFields + 3);
-    } else {
-      size += ListpackSize.ofNumber(numFields) + ListpackSize.ofNumber(2L * numFields + 4);
-    }
-    listpackBytes += size;
   }
 
   private boolean hasSameFields(StreamEntry entry) {
@@ -191,13 +179,10 @@ final class StreamBlock extends SortedRun {
       return false;
     }
     int at = names;
-    for (int i = 0; i < entry.elements(); i += 2) {
-      int length = Varint.readInt(bytes, at);
-      at += Varint.size(length);
-      if (!entry.element(i).contentEquals(bytes, at, length)) {
+    for (int i = 0; i < entry.elements(); i += 2, at = Listpack.next(bytes, at)) {
+      if (!Listpack.contentEquals(bytes, at, entry.element(i))) {
         return false;
       }
-      at += length;
     }
     return true;
   }
@@ -207,23 +192,5 @@ final class StreamBlock extends SortedRun {
     if (needed > bytes.length) {
       bytes = Arrays.copyOf(bytes, Math.max(needed, used + (used >> 1)));
     }
-  }
-
-  private int write(Slice element, int at) {
-    int p = Varint.write(element.length(), bytes, at);
-    ByteArrayViews.wildCopy(element.array(), element.offset(), bytes, p, element.length());
-    return p + element.length();
-  }
-
-  private static int sizeOf(Slice element) {
-    return Varint.size(element.length()) + element.length();
-  }
-
-  static long zigzag(long n) {
-    return n << 1 ^ n >> 63;
-  }
-
-  static long unzigzag(long n) {
-    return n >>> 1 ^ -(n & 1);
   }
 }

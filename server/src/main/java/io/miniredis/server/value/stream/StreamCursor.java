@@ -1,7 +1,7 @@
 package io.miniredis.server.value.stream;
 
+import io.miniredis.server.value.bytes.Listpack;
 import io.miniredis.server.value.bytes.Slice;
-import io.miniredis.server.value.bytes.Varint;
 
 /**
  * An iterator over a stream's entries, forward or in reverse. It starts before the first entry, and
@@ -26,16 +26,16 @@ public final class StreamCursor {
 
   private int index; // of the block
   private StreamBlock block;
-  private int position; // start of the next entry, or its end in reverse
+  private int position; // of the next element
+  private int unread; // elements from there to the end of the entry
   private boolean done;
 
   private long ms;
   private long seq;
   private int fields;
   private boolean sameFields;
-  private int flagsAt;
+  private int flagsAt; // the start of the entry
   private int nameAt;
-  private int valueAt;
 
   /** Iterates from one id to another, both inclusive. There must be a block. */
   StreamCursor(SortedRuns<StreamBlock> blocks, StreamId first, StreamId last, boolean reverse) {
@@ -52,22 +52,22 @@ public final class StreamCursor {
     }
     done = index < 0 || first.isAfter(last);
     block = blocks.get(Math.max(0, index));
-    position = reverse ? block.used : block.firstEntry;
+    position = block.firstEntry;
+    flagsAt = block.used;
   }
 
   /** Advances to the next entry. Returns false at the end. */
   public boolean next() {
     while (!done) {
+      position = reverse ? flagsAt : block.skip(position, unread);
+      unread = 0;
       if (position == (reverse ? block.firstEntry : block.used)) {
         nextBlock();
-        continue;
-      }
-      int flags = reverse ? readBackwards() : readForwards();
-      if (behind()) {
-        done = true;
-      } else if ((flags & StreamBlock.DELETED) == 0 && !before()) {
-        readFields(flags);
-        return true;
+      } else if (readHead(reverse ? block.entryBefore(position) : position)) {
+        done = behind();
+        if (!done && !before()) {
+          return true;
+        }
       }
     }
     return false;
@@ -80,46 +80,28 @@ public final class StreamCursor {
       return;
     }
     block = blocks.get(index);
-    position = reverse ? block.used : block.firstEntry;
+    position = block.firstEntry;
+    flagsAt = block.used;
   }
 
-  private int readForwards() {
-    byte[] bytes = block.bytes;
-    int body = Varint.readInt(bytes, position);
-    int frame = Varint.size(body);
-    int flags = readHead(position + frame);
-    position += 2 * frame + body;
-    return flags;
-  }
-
-  private int readBackwards() {
-    int body = Varint.readReversed(block.bytes, position);
-    int frame = Varint.size(body);
-    position -= 2 * frame + body;
-    return readHead(position + frame);
-  }
-
-  private int readHead(int at) {
-    byte[] bytes = block.bytes;
+  /** Reads an entry up to its first field or value. Returns false if it is deleted. */
+  private boolean readHead(int at) {
+    int flags = block.bytes[at];
     flagsAt = at;
-    long m = Varint.read(bytes, at + 1);
-    int p = at + 1 + Varint.size(m);
-    long s = Varint.read(bytes, p);
-    valueAt = p + Varint.size(s);
-    ms = block.ms + m;
-    seq = block.seq + StreamBlock.unzigzag(s);
-    return bytes[at];
+    position = at + 2;
+    ms = block.ms + readNumber();
+    seq = block.seq + readNumber();
+    sameFields = (flags & StreamNode.SAME_FIELDS) != 0;
+    fields = sameFields ? block.fields : (int) readNumber();
+    nameAt = block.names;
+    unread = (sameFields ? fields : 2 * fields) + 1;
+    return (flags & StreamNode.DELETED) == 0;
   }
 
-  private void readFields(int flags) {
-    sameFields = (flags & StreamBlock.SAME_FIELDS) != 0;
-    if (sameFields) {
-      fields = block.fields;
-      nameAt = block.names;
-    } else {
-      fields = Varint.readInt(block.bytes, valueAt);
-      valueAt += Varint.size(fields);
-    }
+  private long readNumber() {
+    long number = Listpack.number(block.bytes, position);
+    position = Listpack.next(block.bytes, position);
+    return number;
   }
 
   /** Whether the entry is before the range, in the direction of the iteration. */
@@ -157,34 +139,16 @@ public final class StreamCursor {
   /** Points the slices at the current entry's next field and its value. */
   public void nextField(Slice field, Slice value) {
     if (sameFields) {
-      nameAt = read(nameAt, field);
+      nameAt = Listpack.read(block.bytes, nameAt, field);
     } else {
-      valueAt = read(valueAt, field);
+      read(field);
     }
-    valueAt = read(valueAt, value);
+    read(value);
   }
 
-  /** The number of entries in the block of the current one. */
-  public int entriesOfBlock() {
-    return block.live;
-  }
-
-  /** Whether the current entry has the fields that its block began with. */
-  public boolean hasFieldsOfBlock() {
-    return sameFields;
-  }
-
-  /** Reads the next value in place of {@link #nextField}, if {@link #hasFieldsOfBlock}. */
-  public Slice nextValue(Slice into) {
-    valueAt = read(valueAt, into);
-    return into;
-  }
-
-  private int read(int at, Slice into) {
-    int length = Varint.readInt(block.bytes, at);
-    int from = at + Varint.size(length);
-    into.wrap(block.bytes, from, length);
-    return from + length;
+  private void read(Slice into) {
+    position = Listpack.read(block.bytes, position, into);
+    unread--;
   }
 
   StreamBlock block() {

@@ -6,6 +6,7 @@ import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.CopyOnWriteMark;
 import io.miniredis.server.value.table.HeapCounter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -112,13 +113,15 @@ public final class StreamValue extends Value {
     return blocks.size();
   }
 
-  /** The number of blocks with entries: XTRIM can leave empty ones. */
-  public int liveBlocks() {
-    int live = 0;
+  /** Views of the blocks with entries: XTRIM can leave empty ones. */
+  public List<StreamNode> nodes() {
+    List<StreamNode> nodes = new ArrayList<>(blocks.size());
     for (int i = 0; i < blocks.size(); i++) {
-      live += blocks.get(i).live > 0 ? 1 : 0;
+      if (blocks.get(i).live > 0) {
+        nodes.add(blocks.get(i).node());
+      }
     }
-    return live;
+    return nodes;
   }
 
   /** The first id of a block. */
@@ -199,7 +202,7 @@ public final class StreamValue extends Value {
         account.bytes += block.heapBytes();
         capacity = blocks.size() < ROOMY_BLOCKS ? 0 : block.used + (block.used >> 4);
       }
-      block = new StreamBlock(id.ms(), id.seq(), entry, capacity);
+      block = StreamBlock.forEntry(id, entry, capacity);
       blocks.append(block);
     } else {
       account.bytes -= block.heapBytes();
@@ -211,6 +214,23 @@ public final class StreamValue extends Value {
     lastId = id;
     if (size == 1) {
       firstId = id;
+    }
+  }
+
+  /**
+   * Adds a valid node with entries behind {@link #lastId}.
+   *
+   * @param last the id of its last entry that is not deleted
+   */
+  public void append(StreamNode node, StreamId last) {
+    StreamBlock block = StreamBlock.of(node);
+    blocks.append(block);
+    account.bytes += block.heapBytes();
+    size += block.live;
+    entriesAdded += block.live;
+    lastId = last;
+    if (blocks.size() == 1) {
+      findFirst();
     }
   }
 

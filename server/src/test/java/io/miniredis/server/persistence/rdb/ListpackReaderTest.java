@@ -40,7 +40,7 @@ class ListpackReaderTest {
     ListpackReader asNumbers = reader(packed);
     ListpackReader asText = reader(packed);
     for (long n : NUMBERS) {
-      assertThat(asNumbers.needLong(scratch)).isEqualTo(n);
+      assertThat(asNumbers.needLong()).isEqualTo(n);
       assertThat(asText.need(scratch)).hasToString(Long.toString(n));
     }
     assertThat(asNumbers.next(scratch)).isFalse();
@@ -51,7 +51,7 @@ class ListpackReaderTest {
   void textIsNotANumber() throws Exception {
     builder.add(Slice.of("seven"));
     ListpackReader reader = reader(packed());
-    assertThatThrownBy(() -> reader.needLong(scratch))
+    assertThatThrownBy(() -> reader.needLong())
         .isInstanceOf(RdbException.class)
         .hasMessageContaining("text instead of a number");
   }
@@ -60,8 +60,8 @@ class ListpackReaderTest {
   void aMissingNumberIsAnError() throws Exception {
     builder.add(7);
     ListpackReader reader = reader(packed());
-    assertThat(reader.needLong(scratch)).isEqualTo(7);
-    assertThatThrownBy(() -> reader.needLong(scratch))
+    assertThat(reader.needLong()).isEqualTo(7);
+    assertThatThrownBy(() -> reader.needLong())
         .isInstanceOf(RdbException.class)
         .hasMessageContaining("ends within an entry");
   }

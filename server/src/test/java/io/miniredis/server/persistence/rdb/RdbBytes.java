@@ -127,7 +127,11 @@ final class RdbBytes {
   static byte[] listpack(String... elements) {
     RdbBytes body = new RdbBytes();
     for (String e : elements) {
-      body.bytes(0x80 | e.length()).raw(e).bytes(e.length() + 1);
+      if (e.matches("[0-9]")) {
+        body.bytes(Integer.parseInt(e), 1);
+      } else {
+        body.bytes(0x80 | e.length()).raw(e).bytes(e.length() + 1);
+      }
     }
     byte[] inner = body.toBytes();
     return new RdbBytes()

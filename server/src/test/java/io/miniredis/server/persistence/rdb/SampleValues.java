@@ -11,6 +11,7 @@ import io.miniredis.server.value.queue.QueueSamples;
 import io.miniredis.server.value.set.SetValue;
 import io.miniredis.server.value.sortedset.SortedSetValue;
 import io.miniredis.server.value.stream.StreamConsumer;
+import io.miniredis.server.value.stream.StreamEntry;
 import io.miniredis.server.value.stream.StreamGroup;
 import io.miniredis.server.value.stream.StreamId;
 import io.miniredis.server.value.stream.StreamValue;
@@ -112,15 +113,29 @@ final class SampleValues {
     return array;
   }
 
+  private static final class TextEntry implements StreamEntry {
+    private final String[] texts;
+
+    TextEntry(String... texts) {
+      this.texts = texts;
+    }
+
+    @Override
+    public int elements() {
+      return texts.length;
+    }
+
+    @Override
+    public Slice element(int index) {
+      return Slice.of(texts[index]);
+    }
+  }
+
   private static StreamValue stream() {
     StreamValue stream = new StreamValue(USUAL);
-    StreamEntryBuffer entry = new StreamEntryBuffer();
     for (int i = 1; i < 6; i++) {
-      entry.clear();
-      for (String e : new String[] {"f", "v" + i, i == 3 ? "other" : "g", "12"}) {
-        byte[] bytes = RdbBytes.latin1(e);
-        entry.add().wrap(bytes, 0, bytes.length);
-      }
+      StreamEntry entry = new TextEntry("f", "v" + i, i == 3 ? "other" : "g", "12");
+
       stream.add(new StreamId(1000 + i, i), entry);
     }
     stream.delete(new StreamId(1002, 2));

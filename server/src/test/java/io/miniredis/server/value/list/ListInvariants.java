@@ -32,15 +32,15 @@ final class ListInvariants {
 
   private static void check(QuicklistNode node) {
     int count = 0;
-    int listpack = ListpackSize.EMPTY;
+
     int p = node.from;
     for (; p < node.to; p = node.next(p)) {
       count++;
-      listpack += node.listpackSize(p);
+      assertThat(node.previous(node.next(p))).isEqualTo(p);
     }
     assertThat(p).isEqualTo(node.to);
     assertThat(node.count).isEqualTo(count);
-    assertThat(node.listpackBytes).isEqualTo(listpack);
+
     assertThat(node.bytes.length % 8).isZero();
   }
 }

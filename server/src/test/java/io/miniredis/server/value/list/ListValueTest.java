@@ -227,18 +227,18 @@ class ListValueTest {
   }
 
   @Test
-  void loadingFillsTheNodesAsPushingDoes() {
+  void aListIsLoadedNodeByNode() {
     ListValue pushed = new ListValue(new ValueLimits());
-    ListValue loaded = new ListValue(new ValueLimits());
-    for (int i = 0; i < 3000; i++) {
-      Slice element = Slice.of(i % 3 == 0 ? "x".repeat(i % 140) : Integer.toString(i * i));
-      pushed.push(ListEnd.RIGHT, element);
-      loaded.append(element, ListpackSize.ofEntry(element.array(), 0, element.length()));
+    for (int i = 0; i < 3000; i += 7) {
+      for (int j = i; j < i + 7; j++) {
+        pushed.push(RIGHT, Slice.of(j % 3 == 0 ? "x".repeat(j % 140) : Integer.toString(j * j)));
+      }
+      ListValue loaded = new ListValue(new ValueLimits());
+      pushed.forEachNode(loaded::appendNode);
+      ListInvariants.check(loaded);
       assertThat(loaded.nodes()).isEqualTo(pushed.nodes());
-    }
-    ListInvariants.check(loaded);
-    for (int i = 0; i < 3000; i++) {
-      assertThat(loaded.get(i, new Slice())).hasToString(pushed.get(i, new Slice()).toString());
+      assertThat(loaded.encoding().equals("listpack")).isEqualTo(pushed.nodes() == 1);
+      assertThat(contents(loaded)).isEqualTo(contents(pushed));
     }
   }
 }

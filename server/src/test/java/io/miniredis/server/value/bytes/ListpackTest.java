@@ -1,12 +1,11 @@
-package io.miniredis.server.value.list;
+package io.miniredis.server.value.bytes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ListpackSizeTest {
+class ListpackTest {
   @ParameterizedTest(name = "{0} takes {1}")
   @CsvSource({
     "'', 2",
@@ -44,13 +43,32 @@ class ListpackSizeTest {
   }
 
   @ParameterizedTest(name = "{0} bytes take {1}")
-  @CsvSource({"63, 65", "64, 67", "125, 128", "126, 130", "4095, 4099", "4096, 4103"})
+  @CsvSource({
+    "63, 65",
+    "64, 67",
+    "125, 128",
+    "126, 130",
+    "4095, 4099",
+    "4096, 4103",
+    "16377, 16384",
+    "16378, 16386"
+  })
   void longerTextHasLongerHeads(int length, int size) {
     assertThat(sizeOf("x".repeat(length))).isEqualTo(size);
   }
 
+  /** The size of an element, which must read back as the same text. */
   private static int sizeOf(String text) {
-    byte[] a = ("##" + text).getBytes(StandardCharsets.ISO_8859_1);
-    return ListpackSize.ofEntry(a, 2, a.length - 2);
+    int size = Listpack.sizeOf(Slice.of(text));
+    byte[] a = new byte[2 + size];
+    Slice read = new Slice();
+    assertThat(Listpack.write(Slice.of(text), a, 2)).isEqualTo(a.length);
+    assertThat(Listpack.read(a, 2, read)).isEqualTo(a.length);
+    assertThat(read).hasToString(text);
+    assertThat(Listpack.next(a, 2)).isEqualTo(a.length);
+    assertThat(Listpack.previous(a, a.length)).isEqualTo(2);
+    assertThat(Listpack.contentEquals(a, 2, Slice.of(text))).isTrue();
+    assertThat(Listpack.contentEquals(a, 2, Slice.of("0" + text))).isFalse();
+    return size;
   }
 }
