@@ -4,12 +4,13 @@ import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
 
 /**
  * The checksum of RDB files and DUMP payloads: CRC-64 with the polynomial of David T. Jones
- * (0xad93d23594c935a9), reflected, with initial value 0 and no final XOR. Processes eight bytes per
- * step, each with its own table ("slicing by 8", Kounavis and Berry 2005).
+ * (0xad93d23594c935a9), reflected, with initial value 0 and no final XOR. Processes 16 bytes per
+ * step, each with its own table ("slicing", Kounavis and Berry 2005).
  */
 public final class Crc64 {
   private static final long REFLECTED_POLYNOMIAL = 0x95ac9329ac4bc9b5L;
   private static final int BYTE_VALUES = 256;
+  private static final int STEP = 2 * Long.BYTES;
 
   /** Row n, entry b: the checksum of the byte b followed by n zero bytes. */
   private static final long[] TABLE = table();
@@ -21,22 +22,27 @@ public final class Crc64 {
     long crc = before;
     int at = offset;
     int end = offset + length;
-    for (; end - at >= Long.BYTES; at += Long.BYTES) {
-      long x = crc ^ (long) LONG_LE.get(a, at);
-      crc =
-          TABLE[7 * BYTE_VALUES + (int) (x & 0xff)]
-              ^ TABLE[6 * BYTE_VALUES + (int) (x >>> 8 & 0xff)]
-              ^ TABLE[5 * BYTE_VALUES + (int) (x >>> 16 & 0xff)]
-              ^ TABLE[4 * BYTE_VALUES + (int) (x >>> 24 & 0xff)]
-              ^ TABLE[3 * BYTE_VALUES + (int) (x >>> 32 & 0xff)]
-              ^ TABLE[2 * BYTE_VALUES + (int) (x >>> 40 & 0xff)]
-              ^ TABLE[BYTE_VALUES + (int) (x >>> 48 & 0xff)]
-              ^ TABLE[(int) (x >>> 56)];
+    for (; end - at >= STEP; at += STEP) {
+      long second = slice((long) LONG_LE.get(a, at + Long.BYTES), 0);
+      crc = slice(crc ^ (long) LONG_LE.get(a, at), Long.BYTES * BYTE_VALUES) ^ second;
     }
+
     for (; at < end; at++) {
       crc = TABLE[(int) (crc ^ a[at]) & 0xff] ^ crc >>> 8;
     }
     return crc;
+  }
+
+  /** The checksum of eight bytes, by the eight rows of the table from an index on. */
+  private static long slice(long x, int rows) {
+    return TABLE[rows + 7 * BYTE_VALUES + (int) (x & 0xff)]
+        ^ TABLE[rows + 6 * BYTE_VALUES + (int) (x >>> 8 & 0xff)]
+        ^ TABLE[rows + 5 * BYTE_VALUES + (int) (x >>> 16 & 0xff)]
+        ^ TABLE[rows + 4 * BYTE_VALUES + (int) (x >>> 24 & 0xff)]
+        ^ TABLE[rows + 3 * BYTE_VALUES + (int) (x >>> 32 & 0xff)]
+        ^ TABLE[rows + 2 * BYTE_VALUES + (int) (x >>> 40 & 0xff)]
+        ^ TABLE[rows + BYTE_VALUES + (int) (x >>> 48 & 0xff)]
+        ^ TABLE[rows + (int) (x >>> 56)];
   }
 
   /** Returns the checksum of these bytes. */
@@ -45,7 +51,7 @@ public final class Crc64 {
   }
 
   private static long[] table() {
-    long[] table = new long[Long.BYTES * BYTE_VALUES];
+    long[] table = new long[STEP * BYTE_VALUES];
     for (int b = 0; b < BYTE_VALUES; b++) {
       long crc = b;
       for (int bit = 0; bit < Byte.SIZE; bit++) {

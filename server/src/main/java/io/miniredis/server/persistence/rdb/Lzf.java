@@ -1,6 +1,6 @@
 package io.miniredis.server.persistence.rdb;
 
-import static io.miniredis.server.value.bytes.ByteArrayViews.INT_BE;
+import static io.miniredis.server.value.bytes.ByteArrayViews.INT_LE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.wildCopy;
 
@@ -21,13 +21,17 @@ import java.util.Arrays;
 public final class Lzf {
   private static final int MAX_LITERALS = 32;
   private static final int MAX_DISTANCE = 1 << 13;
-  private static final int SHORTEST_MATCH = 3;
+
+  /** The format allows three bytes, but such matches save one byte at most and cost much time. */
+  private static final int SHORTEST_MATCH = 4;
+
+  private static final int LONGEST_TOKEN = 3;
   private static final int LONGEST_MATCH = 264;
   private static final int LONG_FORM = 7;
   private static final int LONGEST_SHORT_FORM = 8;
 
   /** The maximum number of output bytes per input byte: a match of 264 bytes takes three. */
-  private static final int MAX_GAIN = LONGEST_MATCH / 3;
+  private static final int MAX_GAIN = LONGEST_MATCH / LONGEST_TOKEN;
 
   private static final int HASH_BITS = 14;
 
@@ -113,25 +117,23 @@ public final class Lzf {
     int to = 0;
     int at = offset;
     while (at <= lastHashable) {
-      int next = (int) INT_BE.get(in, at) >>> 8;
+      int next = (int) INT_LE.get(in, at);
       int slot = slotOf(next);
       int from = places[slot] - first + offset;
       places[slot] = at - offset + first;
-      if (from < offset || at - from > MAX_DISTANCE || (int) INT_BE.get(in, from) >>> 8 != next) {
+      if (from < offset || at - from > MAX_DISTANCE || (int) INT_LE.get(in, from) != next) {
         at += 1 + Math.min(at - literals >> SKIP_SHIFT, MAX_SKIP);
         continue;
       }
       int n = matchLength(in, from, at, end);
       to = writeLiterals(in, literals, at, out, to, room);
-      if (to < 0 || room - to < SHORTEST_MATCH) {
+      if (to < 0 || room - to < LONGEST_TOKEN) {
         return 0;
       }
       to = writeMatch(out, to, at - from - 1, n);
       at += n;
       if (at <= lastHashable) { // the earlier copy stands for the rest of the match
-        int tail = (int) INT_BE.get(in, at - 2);
-        places[slotOf(tail >>> 8)] = at - 2 - offset + first;
-        places[slotOf(tail & 0xffffff)] = at - 1 - offset + first;
+        places[slotOf((int) INT_LE.get(in, at - 2))] = at - 2 - offset + first;
       }
       literals = at;
     }
@@ -150,8 +152,8 @@ public final class Lzf {
     return first;
   }
 
-  private static int slotOf(int threeBytes) {
-    return threeBytes * 0x9e3779b1 >>> Integer.SIZE - HASH_BITS;
+  private static int slotOf(int fourBytes) {
+    return fourBytes * 0x9e3779b1 >>> Integer.SIZE - HASH_BITS;
   }
 
   private static int matchLength(byte[] in, int from, int at, int end) {
