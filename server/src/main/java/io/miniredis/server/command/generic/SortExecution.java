@@ -7,6 +7,7 @@ import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.value.Value;
+import io.miniredis.server.value.bytes.NumericSort;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.list.ListCursor;
 import io.miniredis.server.value.list.ListEnd;
@@ -118,8 +119,10 @@ final class SortExecution {
     if (!valid) {
       throw NO_NUMBER; // when all weights are looked up, as in Redis
     }
-    candidates.sort(order);
-    return candidates.stream().map(Weighed::element).toList();
+    int sign = query.descending() ? -1 : 1;
+    return NumericSort.sorted(candidates, weighed -> sign * weighed.number, order).stream()
+        .map(Weighed::element)
+        .toList();
   }
 
   private Weighed weigh(byte[] element) {

@@ -4,6 +4,7 @@ import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.command.shared.StatePropagation;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
+import io.miniredis.server.value.bytes.NumericSort;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.sortedset.GeoShape;
 import io.miniredis.server.value.sortedset.ScoreRange;
@@ -14,12 +15,10 @@ import io.miniredis.server.value.string.GeoHash;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.ToDoubleFunction;
 
 /** Runs a {@link GeoQuery} and replies with the members found, or stores them. */
 final class GeoSearchExecution {
-  private static final Comparator<GeoPoint> NEAREST =
-      Comparator.comparingDouble(GeoPoint::distance);
-
   private GeoSearchExecution() {}
 
   /**
@@ -54,7 +53,8 @@ final class GeoSearchExecution {
       }
     }
     if (query.order != 0) {
-      places.sort(query.order > 0 ? NEAREST : NEAREST.reversed());
+      ToDoubleFunction<GeoPoint> rank = place -> query.order * place.distance();
+      places = NumericSort.sorted(places, rank, Comparator.comparingDouble(rank));
     }
     boolean tooMany = query.count != 0 && places.size() > query.count;
     return tooMany ? places.subList(0, (int) query.count) : places;
@@ -84,7 +84,7 @@ final class GeoSearchExecution {
   private static void store(Call call, GeoQuery query, List<GeoPoint> places, KeyspaceEvent event) {
     int key = query.storeKey;
     if (!places.isEmpty()) {
-      SortedSetBuilder builder = new SortedSetBuilder();
+      SortedSetBuilder builder = new SortedSetBuilder(places.size());
       for (GeoPoint place : places) {
         double score = query.storeDistance ? place.distance() / query.unit : place.score();
         builder.merge(Slice.of(place.member()), score, (old, now) -> now);

@@ -37,13 +37,12 @@ final class ZRangeStore implements Command {
   public void execute(Call call) {
     ZRangeQuery query = ZRangeQuery.toStore(call);
     SortedSetValue source = call.find(2, SortedSetValue.TYPE);
-    SortedSetBuilder result = new SortedSetBuilder();
-    if (source != null) {
-      SortedSetCursor c = query.select(source);
-      while (c.next()) {
-        result.add(c.member(), c.score());
-      }
+    SortedSetCursor c = source == null ? null : query.select(source);
+    SortedSetBuilder result = new SortedSetBuilder(c == null ? 0 : c.remaining());
+    while (c != null && c.next()) {
+      result.add(c.member(), c.score());
     }
+
     SortedSetValue stored = result.build(call.engine().limits());
     StoredResult.store(call, stored, stored.size(), EVENT);
   }

@@ -2,10 +2,12 @@ package io.miniredis.server.value.sortedset;
 
 import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.bytes.Hashing;
+import io.miniredis.server.value.bytes.NumericSort;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
 import io.miniredis.server.value.table.RecordTable;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.DoubleBinaryOperator;
 
 /**
@@ -14,8 +16,9 @@ import java.util.function.DoubleBinaryOperator;
  */
 public final class SortedSetBuilder {
   private final RecordTable table;
-  private byte[][] arrived = {}; // records added by addNew
-  private int arrivals;
+
+  /** The records in the order of their arrival, which sorts fastest; removed ones have NaN. */
+  private final List<byte[]> arrived = new ArrayList<>();
 
   public SortedSetBuilder() {
     this(0);
@@ -39,35 +42,33 @@ public final class SortedSetBuilder {
     long hash = Hashing.hash(member);
     byte[] r = (byte[]) table.find(member.array(), member.offset(), member.length(), hash);
     if (r == null) {
-      table.insert(IndexedSortedSet.record(member, score), hash);
+      insert(member, score, hash);
     } else {
       IndexedSortedSet.score(r, combine.applyAsDouble(IndexedSortedSet.score(r), score));
     }
   }
 
-  /**
-   * Adds a member unless it exists. Returns whether it is new. Sorting is fastest if members arrive
-   * in ascending or descending order.
-   */
+  /** Adds a member unless it exists. Returns whether it is new. */
   public boolean addNew(Slice member, double score) {
     long hash = Hashing.hash(member);
     if (table.locate(member.array(), member.offset(), member.length(), hash)
         != RecordTable.ABSENT) {
       return false;
     }
-    byte[] r = IndexedSortedSet.record(member, score);
-    table.insert(r, hash);
-    if (arrivals == arrived.length) {
-      arrived = Arrays.copyOf(arrived, Math.max(16, arrivals + (arrivals >>> 1)));
-    }
-    arrived[arrivals++] = r;
+    insert(member, score, hash);
+
     return true;
   }
 
   /** Adds a new member. */
   public void add(Slice member, double score) {
-    long hash = Hashing.hash(member);
-    table.insert(IndexedSortedSet.record(member, score), hash);
+    insert(member, score, Hashing.hash(member));
+  }
+
+  private void insert(Slice member, double score, long hash) {
+    byte[] record = IndexedSortedSet.record(member, score);
+    table.insert(record, hash);
+    arrived.add(record);
   }
 
   /** Removes a member if it exists. */
@@ -75,18 +76,18 @@ public final class SortedSetBuilder {
     long hash = Hashing.hash(member);
     long token = table.locate(member.array(), member.offset(), member.length(), hash);
     if (token != RecordTable.ABSENT) {
-      table.removeAt(token);
+      IndexedSortedSet.score((byte[]) table.removeAt(token), Double.NaN);
     }
   }
 
   /** Returns the set. The builder must not be used afterwards. */
   public SortedSetValue build(ValueLimits limits) {
-    byte[][] records = sorted();
+    List<byte[]> records = sorted();
     int longest = 0;
     for (byte[] r : records) {
       longest = Math.max(longest, PackedRecord.keyLength(r));
     }
-    if (SortedSetValue.fitsPacked(records.length, longest, limits)) {
+    if (SortedSetValue.fitsPacked(records.size(), longest, limits)) {
       PackedSortedSet packed = new PackedSortedSet();
       Slice member = new Slice();
       for (byte[] r : records) {
@@ -106,20 +107,11 @@ public final class SortedSetBuilder {
     return new Elements(sorted());
   }
 
-  @SuppressWarnings("NullAway") // nextSlot returns full slots only
-  private byte[][] sorted() {
-    if (arrivals == table.size()) {
-      byte[][] records = Arrays.copyOf(arrived, arrivals);
-      Arrays.sort(records, SortedSetBuilder::compare);
-      return records;
+  private List<byte[]> sorted() {
+    if (arrived.size() > table.size()) {
+      arrived.removeIf(record -> Double.isNaN(IndexedSortedSet.score(record)));
     }
-    byte[][] records = new byte[table.size()][];
-    int n = 0;
-    for (int i = table.nextSlot(-1); i >= 0; i = table.nextSlot(i)) {
-      records[n++] = (byte[]) table.slot(i);
-    }
-    Arrays.sort(records, SortedSetBuilder::compare);
-    return records;
+    return NumericSort.sorted(arrived, IndexedSortedSet::score, SortedSetBuilder::compare);
   }
 
   private static int compare(byte[] a, byte[] b) {
@@ -129,11 +121,11 @@ public final class SortedSetBuilder {
   }
 
   private static final class Elements extends SortedSetCursor {
-    private final byte[][] records;
+    private final List<byte[]> records;
     private int index;
 
-    Elements(byte[][] records) {
-      super(0, records.length, false);
+    Elements(List<byte[]> records) {
+      super(0, records.size(), false);
       this.records = records;
     }
 
@@ -149,12 +141,12 @@ public final class SortedSetBuilder {
 
     @Override
     void read(Slice into) {
-      PackedRecord.key(records[index], into);
+      PackedRecord.key(records.get(index), into);
     }
 
     @Override
     public double score() {
-      return IndexedSortedSet.score(records[index]);
+      return IndexedSortedSet.score(records.get(index));
     }
   }
 }
