@@ -16,6 +16,7 @@ public final class LatencyHistogram {
   private static final int FIRST_ROOM = 512; // up to 14 microseconds
 
   private long[] counts = new long[FIRST_ROOM];
+  private long total;
 
   /** Records a duration in nanoseconds. */
   public void count(long nanos) {
@@ -26,9 +27,10 @@ public final class LatencyHistogram {
   public void count(long nanos, int times) {
     int i = index(nanos);
     if (i >= counts.length) {
-      counts = Arrays.copyOf(counts, Math.max(2 * counts.length, i + 1));
+      counts = Arrays.copyOf(counts, i + (2 << SUB_BITS)); // room for four times as long
     }
     counts[i] += times;
+    total += times;
   }
 
   /** Adds the counts of another histogram. */
@@ -38,13 +40,15 @@ public final class LatencyHistogram {
       counts = Arrays.copyOf(counts, more.length);
     }
     for (int i = 0; i < more.length; i++) {
-      counts[i] += more[i];
+      long count = more[i];
+      counts[i] += count;
+      total += count;
     }
   }
 
   /** The number of recorded durations. */
   public long total() {
-    return Arrays.stream(counts).sum();
+    return total;
   }
 
   /**
@@ -68,8 +72,9 @@ public final class LatencyHistogram {
   /** The number of durations in the bucket of {@code nanos} and all lower ones. */
   public long upTo(long nanos) {
     long sum = 0;
-    for (int i = Math.min(index(nanos), counts.length - 1); i >= 0; i--) {
-      sum += counts[i];
+    long[] all = counts;
+    for (int i = 0, end = Math.min(index(nanos) + 1, all.length); i < end; i++) {
+      sum += all[i];
     }
     return sum;
   }

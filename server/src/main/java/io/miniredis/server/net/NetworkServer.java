@@ -137,8 +137,7 @@ public final class NetworkServer implements AutoCloseable {
               }
             })
         .channel(transport.serverChannel())
-        .option(ChannelOption.SO_REUSEADDR, true)
-        .childOption(ChannelOption.TCP_NODELAY, true);
+        .option(ChannelOption.SO_REUSEADDR, true); // Netty sets TCP_NODELAY by itself
   }
 
   private static void executeIfOpen(EventExecutor loop, Runnable task) {

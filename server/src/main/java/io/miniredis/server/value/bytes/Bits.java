@@ -28,9 +28,12 @@ public final class Bits {
     for (; i < end && (i & 7) != 0; i++) {
       n += get(bytes, i) ? 1 : 0;
     }
-    for (; i + Long.SIZE <= end; i += Long.SIZE) {
-      n += Long.bitCount((long) LONG_BE.get(a, offset + (int) (i >>> 3)));
+    int words = (int) ((end - i) / Long.SIZE);
+    for (int word = 0, from = offset + (int) (i >>> 3); word < words; word++) {
+      n += Long.bitCount((long) LONG_LE.get(a, from + word * Long.BYTES)); // the JIT vectorizes it
     }
+    i += (long) words * Long.SIZE;
+
     for (; i + 8 <= end; i += 8) {
       n += Integer.bitCount(a[offset + (int) (i >>> 3)] & 0xff);
     }
