@@ -7,6 +7,7 @@ import io.miniredis.server.value.table.Arena;
 import io.miniredis.server.value.table.RecordTable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
@@ -29,7 +30,11 @@ public final class KeyTable {
   private static final int GROUPS_A_SEGMENT = Arena.REGION_BYTES / GROUP_BYTES;
   private static final int MAX_GROUPS = 1 << 27;
   private static final int MOVED_A_STEP = 2;
-  private static final int WAITING_SHARE = 8; // groups for each key inserted during an allocation
+  private static final int WAITING_SHARE = 8; // waits for new slots after groups / 8 insertions
+
+  /** Not the common pool: an application may fill that with tasks that wait for this server. */
+  private static final Executor OWN_THREAD =
+      task -> Thread.ofPlatform().daemon().name("mini-redis-resize").start(task);
 
   private final KeyRecords records;
   private Slots main = new Slots(0);
@@ -131,7 +136,7 @@ public final class KeyTable {
     next =
         Slots.groupsFor(keys) <= GROUPS_A_SEGMENT
             ? CompletableFuture.completedFuture(new Slots(keys))
-            : CompletableFuture.supplyAsync(() -> new Slots(keys));
+            : CompletableFuture.supplyAsync(() -> new Slots(keys), OWN_THREAD);
     resizeSome();
   }
 

@@ -39,11 +39,11 @@ final class ListpackBuilder {
   }
 
   /** Adds so many elements that are encoded already. */
-  void addEncoded(Slice elements, int number) {
+  void addEncoded(Slice elements, int elementCount) {
     makeRoom(elements.length());
     elements.copyTo(bytes, at);
     at += elements.length();
-    count += number;
+    count += elementCount;
   }
 
   /** Completes the listpack and writes it as a string. */

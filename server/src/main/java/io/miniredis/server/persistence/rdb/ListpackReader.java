@@ -95,7 +95,7 @@ final class ListpackReader extends PackedArrayReader {
     at += n;
   }
 
-  /** The encoded elements from an index up to the next one. */
+  /** The encoded elements from an index up to the current position. */
   Slice since(int index) {
     return new Slice().wrap(bytes, index, at - index);
   }

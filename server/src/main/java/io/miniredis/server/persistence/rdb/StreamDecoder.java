@@ -91,7 +91,7 @@ final class StreamDecoder {
     int entries = 0;
     int marked = 0;
     for (; elements.hasNext(); entries++) {
-      int flags = elements.bytes[elements.skip()];
+      int flags = elements.bytes[elements.skip()]; // one byte, as XDEL changes it in place
       long ms = base.ms() + elements.needLong();
       long seq = base.seq() + elements.needLong();
       skipFields(elements, flags, fields);
@@ -107,14 +107,7 @@ final class StreamDecoder {
     if (marked != deleted || entries - marked != live) {
       throw elements.corrupt("has a wrong number of entries");
     }
-    if (stream.size() > 0 && !base.isAfter(stream.lastId())) {
-      throw elements.corrupt("begins before the end of the previous one");
-    }
-    if (live > 0) {
-      StreamNode node =
-          new StreamNode(base, live, deleted, elements.since(first), elements.seen - 2);
-      stream.append(node, new StreamId(lastMs, lastSeq));
-    }
+    stream.append(new StreamNode(base, live, deleted, elements.since(first), elements.seen - 2));
   }
 
   /** Validates an entry behind its id. */

@@ -57,7 +57,7 @@ final class StreamEncoder {
   // ---- entries
 
   private void writeEntries(StreamValue stream, RdbOutput out) {
-    List<StreamNode> nodes = stream.nodes();
+    List<StreamNode> nodes = stream.liveNodes();
     out.writeLength(nodes.size());
     for (StreamNode node : nodes) {
       out.writeLength(ID_BYTES);

@@ -32,14 +32,10 @@ public final class ByteArrayViews {
   }
 
   /**
-   * Copies bytes to the end of a buffer's content, and may overwrite up to 16 bytes behind them.
-   * For short ranges this is faster than {@link System#arraycopy}. The ranges must not overlap.
+   * Copies bytes to the end of a buffer's content, and may overwrite up to 16 bytes behind them,
+   * but none from the index {@code limit} on. For short ranges this is faster than {@link
+   * System#arraycopy}. The ranges must not overlap.
    */
-  public static void wildCopy(byte[] a, int from, byte[] buffer, int to, int length) {
-    wildCopy(a, from, buffer, to, length, buffer.length);
-  }
-
-  /** The same, without a change of the buffer from the index {@code limit} on. */
   public static void wildCopy(byte[] a, int from, byte[] buffer, int to, int length, int limit) {
     int words = 2 * Long.BYTES;
     if (length <= words && from <= a.length - words && to <= limit - words) {

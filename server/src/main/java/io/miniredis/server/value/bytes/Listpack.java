@@ -173,7 +173,7 @@ public final class Listpack {
    * index behind the element.
    */
   public static int read(byte[] a, int at, Slice into) {
-    int length = a[at] - (byte) SHORT_TEXT;
+    int length = (a[at] & 0xff) ^ SHORT_TEXT; // below 64 for a short text only
     if (length >= 1 << 6) {
       return readOther(a, at, into);
     }

@@ -225,7 +225,7 @@ public final class ListValue extends Quicklist {
     int replaced = node.next(position) - position;
     int after = node.listpackBytes() - replaced + Listpack.sizeOf(element);
     int limit = sizeLimit(limits.listMaxListpackSize);
-    boolean wasLarge = replaced > limit;
+    boolean wasLarge = replaced > limit && node.at(position, new Slice()).length() > limit;
 
     size--;
     node.remove(position);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The linked {@linkplain QuicklistNode nodes} of a list. There is always at least one node. They
  * are filled as in Redis's quicklist, according to {@link ValueLimits#listMaxListpackSize}; an
- * element that exceeds the limit has a node of its own.
+ * element that exceeds the limit has a node of its own. Loaded nodes keep the sizes of their file.
  */
 abstract class Quicklist extends Value {
   static final int HEAP_BYTES = 56;

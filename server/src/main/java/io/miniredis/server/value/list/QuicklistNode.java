@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QuicklistNode {
   /** This object and its array's header. */
-  static final int HEAP_BYTES = 48 + 16;
+  static final int HEAP_BYTES = 40 + 16;
 
   private static final byte[] NOTHING = {};
   private static final int WORTH_SHRINKING = 128;
@@ -204,11 +204,11 @@ final class QuicklistNode {
   }
 
   /** Copies a known number of elements into this new node. */
-  void fill(byte[] elements, int offset, int length, int number) {
+  void fill(byte[] elements, int offset, int length, int elementCount) {
     reserve(length);
     System.arraycopy(elements, offset, bytes, 0, length);
     to = length;
-    count = number;
+    count = elementCount;
   }
 
   /** Returns an unlinked copy without free space. */

@@ -16,6 +16,12 @@ final class SortedRuns<R extends SortedRun> {
   private int from;
   private int size;
 
+  SortedRuns() {}
+
+  SortedRuns(R only) {
+    append(only);
+  }
+
   int size() {
     return size;
   }

@@ -56,6 +56,11 @@ public final class StreamCursor {
     flagsAt = block.used;
   }
 
+  /** Iterates over all entries of one block. */
+  StreamCursor(StreamBlock block) {
+    this(new SortedRuns<>(block), StreamId.MIN, StreamId.MAX, false);
+  }
+
   /** Advances to the next entry. Returns false at the end. */
   public boolean next() {
     while (!done) {

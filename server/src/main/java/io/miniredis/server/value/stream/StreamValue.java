@@ -7,6 +7,7 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.CopyOnWriteMark;
 import io.miniredis.server.value.table.HeapCounter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -114,7 +115,7 @@ public final class StreamValue extends Value {
   }
 
   /** Views of the blocks with entries: XTRIM can leave empty ones. */
-  public List<StreamNode> nodes() {
+  public List<StreamNode> liveNodes() {
     List<StreamNode> nodes = new ArrayList<>(blocks.size());
     for (int i = 0; i < blocks.size(); i++) {
       if (blocks.get(i).live > 0) {
@@ -218,19 +219,32 @@ public final class StreamValue extends Value {
   }
 
   /**
-   * Adds a valid node with entries behind {@link #lastId}.
-   *
-   * @param last the id of its last entry that is not deleted
+   * Adds the entries of a valid node, which are in order and behind {@link #lastId}. A node with
+   * deleted entries is rebuilt: after XSETID, their ids may be out of order.
    */
-  public void append(StreamNode node, StreamId last) {
+  public void append(StreamNode node) {
     StreamBlock block = StreamBlock.of(node);
+    StreamCursor c = new StreamCursor(block);
+    if (block.deleted > 0 || !c.next() || !c.id().equals(node.id())) {
+      addAll(new StreamCursor(block));
+      return;
+    }
     blocks.append(block);
     account.bytes += block.heapBytes();
+    firstId = size == 0 ? node.id() : firstId;
+    lastId = block.lastId();
     size += block.live;
     entriesAdded += block.live;
-    lastId = last;
-    if (blocks.size() == 1) {
-      findFirst();
+  }
+
+  private void addAll(StreamCursor c) {
+    while (c.next()) {
+      Slice[] elements = new Slice[2 * c.fields()];
+      Arrays.setAll(elements, i -> new Slice());
+      for (int i = 0; i < elements.length; i += 2) {
+        c.nextField(elements[i], elements[i + 1]);
+      }
+      add(c.id(), StreamEntry.of(elements));
     }
   }
 

@@ -145,15 +145,6 @@ class DamagedEncodingsTest {
     refuse(
         RdbBytes.file(12)
             .key(15, "s")
-            .length(2)
-            .string(id)
-            .string(listpack("1", "0", "1", "f", "0", "2", "0", "0", "v", "4"))
-            .string(id)
-            .string(listpack("1", "0", "1", "f", "0", "2", "0", "1", "v", "4")),
-        "begins before the end of the previous one");
-    refuse(
-        RdbBytes.file(12)
-            .key(15, "s")
             .length(1)
             .string(id)
             .string(listpack("1", "0", "1", "f", "0", "2", "0", "0", "v", "4"))

@@ -113,28 +113,11 @@ final class SampleValues {
     return array;
   }
 
-  private static final class TextEntry implements StreamEntry {
-    private final String[] texts;
-
-    TextEntry(String... texts) {
-      this.texts = texts;
-    }
-
-    @Override
-    public int elements() {
-      return texts.length;
-    }
-
-    @Override
-    public Slice element(int index) {
-      return Slice.of(texts[index]);
-    }
-  }
-
   private static StreamValue stream() {
     StreamValue stream = new StreamValue(USUAL);
     for (int i = 1; i < 6; i++) {
-      StreamEntry entry = new TextEntry("f", "v" + i, i == 3 ? "other" : "g", "12");
+      Slice field = Slice.of(i == 3 ? "other" : "g");
+      StreamEntry entry = StreamEntry.of(Slice.of("f"), Slice.of("v" + i), field, Slice.of("12"));
 
       stream.add(new StreamId(1000 + i, i), entry);
     }

@@ -30,7 +30,7 @@ class ByteArrayViewsTest {
         byte[] buffer = new byte[40];
         byte[] expected = new byte[to + length];
         System.arraycopy(source, from, expected, to, length);
-        ByteArrayViews.wildCopy(source, from, buffer, to, length);
+        ByteArrayViews.wildCopy(source, from, buffer, to, length, buffer.length);
         assertThat(Arrays.copyOf(buffer, to + length)).isEqualTo(expected);
       }
     }
