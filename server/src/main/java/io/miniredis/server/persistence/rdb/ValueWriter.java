@@ -51,9 +51,11 @@ public final class ValueWriter {
 
   /** The type number that {@link #write} uses; null is a string. */
   public static int type(@Nullable Value value) {
+    if (value == null) { // before the switch, whose first use generates a class for milliseconds
+      return RdbType.STRING;
+    }
     return switch (value) {
-      case null -> RdbType.STRING;
-      case StringValue string -> RdbType.STRING;
+case StringValue string -> RdbType.STRING;
       case ListValue list -> RdbType.LIST_QUICKLIST_2;
       case SetValue set -> type(set);
       case SortedSetValue sortedSet -> sortedSet.isPacked() ? RdbType.ZSET_LISTPACK : RdbType.ZSET;
@@ -84,9 +86,12 @@ public final class ValueWriter {
 
   /** Writes a value without its type. Null stands for the string {@code text}. */
   public void write(@Nullable Value value, Slice text, RdbOutput out) {
+    if (value == null) {
+      out.writeString(text);
+      return;
+    }
     switch (value) {
-      case null -> out.writeString(text);
-      case StringValue string -> out.writeString(string.view(a));
+case StringValue string -> out.writeString(string.view(a));
       case ListValue list -> lists.write(list, out);
       case SetValue set -> writeSet(set, out);
       case SortedSetValue sortedSet -> writeSortedSet(sortedSet, out);
