@@ -96,6 +96,13 @@ public final class Numbers {
     // Computes the negative value, because the smallest long has no positive counterpart.
     long value = -digit;
     int safe = Math.min(end, at + 18);
+    for (; at + 4 < safe; at += 4) {
+      int four = fourDigits(LittleEndian.getInt(a, at + 1));
+      if (four < 0) {
+        return otherwise;
+      }
+      value = value * 10_000 - four;
+    }
     while (++at < safe) {
       digit = a[at] - '0';
       if (digit < 0 || digit > 9) {
@@ -137,6 +144,16 @@ public final class Numbers {
    */
   public static int formatShortest(double value, byte[] dst, int at) {
     return DoubleFormatter.writeShortest(value, dst, at);
+  }
+
+  /** The number that four characters spell, the first one lowest; -1 unless all are digits. */
+  private static int fourDigits(int characters) {
+    int digits = characters - 0x30303030;
+    if (((digits | characters + 0x46464646) & 0x80808080) != 0) {
+      return -1;
+    }
+    int pairs = digits * 10 + (digits >>> 8);
+    return (pairs & 0xff) * 100 + (pairs >>> 16 & 0xff);
   }
 
   private static short[] pairs() {

@@ -38,6 +38,17 @@ class NumbersTest {
     }
   }
 
+  @Test
+  void noOtherByteCountsAsADigitInAnyPlace() {
+    for (int at = 1; at < 18; at++) {
+      for (int b = 0; b < 256; b++) {
+        byte[] text = "109090909090909090".getBytes(StandardCharsets.US_ASCII);
+        text[at] = (byte) b;
+        assertThat(Numbers.isLong(text, 0, text.length)).isEqualTo(b >= '0' && b <= '9');
+      }
+    }
+  }
+
   private static void writes(long v) {
     byte[] dst = new byte[24];
     dst[1] = '<';
