@@ -19,6 +19,7 @@ import java.util.List;
  */
 public final class QueueWorkers {
   private static final int BATCH = 1000;
+  private static final int PREFETCH = 8000; // fetching, handling and acknowledging overlap
 
   private QueueWorkers() {}
 
@@ -61,10 +62,7 @@ public final class QueueWorkers {
 
   private static void process(Queue<byte[]> queue, int concurrency) throws InterruptedException {
     Worker worker =
-        Worker.builder(queue, job -> {})
-            .concurrency(concurrency)
-            .prefetch(Math.max(concurrency, BATCH))
-            .start();
+        Worker.builder(queue, job -> {}).concurrency(concurrency).prefetch(PREFETCH).start();
     queue.join();
     worker.stop(Duration.ofSeconds(10));
   }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * little.
  */
 final class AckBatcher {
-  private static final int MAX_BATCH = 1000;
+  private static final int MAX_BATCH = 2000;
 
   private final SharedConnection link;
   private final BiConsumer<LeasedJob, Throwable> lost;

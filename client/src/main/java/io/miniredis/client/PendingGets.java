@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * cancelled caller goes to the next one, or back to the head of the queue if there is none.
  */
 final class PendingGets {
-  private static final int MAX_COUNT = 1000;
+  private static final int MAX_COUNT = 2000;
 
   private final ClientContext context;
   private final List<byte[]> keys;
