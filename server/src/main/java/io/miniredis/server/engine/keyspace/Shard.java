@@ -95,12 +95,17 @@ public final class Shard {
     return true;
   }
 
+  /** Whether a thread waits for the lock. */
+  boolean isContended() {
+    return lock.hasQueuedThreads();
+  }
+
   /**
    * Lets waiting threads lock the shard first, for a while. For a thread that locks it again and
    * again: the lock is not fair, and a thread that must wake up comes late.
    */
   public void yieldLock() {
-    for (int i = 0; i < MOST_TURNS && lock.hasQueuedThreads() && !isMine(); i++) {
+    for (int i = 0; i < MOST_TURNS && isContended() && !isMine(); i++) {
       LockSupport.parkNanos(TURN_NANOS);
     }
   }

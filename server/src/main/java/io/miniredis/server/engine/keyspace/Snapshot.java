@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -243,10 +244,13 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
       while (!complete) {
         checkNotCancelled();
         Images some;
+        long pause;
         part.shard().yieldLock();
         long locked = lock(part, large);
         try {
+          long begin = System.nanoTime();
           complete = large.advance(STEP_BYTES);
+          pause = part.shard().isContended() ? System.nanoTime() - begin : 0;
           held = large.size();
           peak = Math.max(peak, held);
           some = large.take();
@@ -254,6 +258,7 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
           shards.unlock(locked);
         }
         write(sink, part, some);
+        LockSupport.parkNanos(pause); // all clients may need this value: they get half of the time
       }
     } finally {
       if (!complete) {

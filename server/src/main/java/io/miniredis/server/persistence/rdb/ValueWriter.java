@@ -55,7 +55,7 @@ public final class ValueWriter {
       return RdbType.STRING;
     }
     return switch (value) {
-case StringValue string -> RdbType.STRING;
+      case StringValue string -> RdbType.STRING;
       case ListValue list -> RdbType.LIST_QUICKLIST_2;
       case SetValue set -> type(set);
       case SortedSetValue sortedSet -> sortedSet.isPacked() ? RdbType.ZSET_LISTPACK : RdbType.ZSET;
@@ -91,7 +91,7 @@ case StringValue string -> RdbType.STRING;
       return;
     }
     switch (value) {
-case StringValue string -> out.writeString(string.view(a));
+      case StringValue string -> out.writeString(string.view(a));
       case ListValue list -> lists.write(list, out);
       case SetValue set -> writeSet(set, out);
       case SortedSetValue sortedSet -> writeSortedSet(sortedSet, out);

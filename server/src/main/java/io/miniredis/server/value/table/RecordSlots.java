@@ -118,6 +118,7 @@ final class RecordSlots {
     int group = home;
     for (int probes = 0; probes <= groupMask; probes++) {
       boolean stop = false;
+      prefetch(group * GROUP, (group + 1) * GROUP);
       for (int i = group * GROUP; i < (group + 1) * GROUP; i++) {
         stop |= tags[i] == EMPTY;
         Object o = slots[i];
