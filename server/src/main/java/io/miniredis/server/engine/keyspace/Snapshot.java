@@ -258,7 +258,9 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
           shards.unlock(locked);
         }
         write(sink, part, some);
-        LockSupport.parkNanos(pause); // all clients may need this value: they get half of the time
+        if (!part.shard().isMine()) { // a caller that keeps the lock would only delay the others
+          LockSupport.parkNanos(pause); // the clients of this value get half of the time
+        }
       }
     } finally {
       if (!complete) {
