@@ -6,7 +6,6 @@ import io.miniredis.server.value.bytes.Listpack;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.CopyOnWriteMark;
 import java.util.function.ObjIntConsumer;
-import java.util.function.UnaryOperator;
 
 /**
  * A list, with constant-time access to both ends and little overhead per element: see {@link
@@ -76,22 +75,18 @@ public final class ListValue extends Quicklist {
 
   @Override
   public ListValue copy() {
-    return copy(QuicklistNode::copy);
+    return share(CopyOnWriteMark.PERMANENT);
   }
 
   @Override
   public ListValue share(CopyOnWriteMark with) {
-    return copy(node -> node.share(with));
-  }
-
-  private ListValue copy(UnaryOperator<QuicklistNode> copier) {
     ListValue c = new ListValue(limits);
     c.packed = packed;
     c.size = size;
     c.heapBytes = HEAP_BYTES;
     QuicklistNode last = null;
     for (QuicklistNode node = head; node != null; node = node.next) {
-      QuicklistNode n = copier.apply(node);
+      QuicklistNode n = node.share(with);
       c.heapBytes += heapBytes(n);
       n.prev = last;
       if (last == null) {

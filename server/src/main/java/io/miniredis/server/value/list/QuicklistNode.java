@@ -28,7 +28,7 @@ final class QuicklistNode {
   int to;
   int count;
 
-  /** Set while {@link #bytes} is shared with a snapshot: the array is copied before a write. */
+  /** Set while {@link #bytes} is shared: the array is copied before a write. */
   private @Nullable CopyOnWriteMark copyOnWriteMark;
 
   @Nullable QuicklistNode prev;
@@ -211,13 +211,6 @@ final class QuicklistNode {
     count = elementCount;
   }
 
-  /** Returns an unlinked copy without free space. */
-  QuicklistNode copy() {
-    QuicklistNode c = new QuicklistNode();
-    c.fill(bytes, from, used(), count);
-    return c;
-  }
-
   /** Returns an unlinked node that shares the bytes until one of both changes them. */
   QuicklistNode share(CopyOnWriteMark with) {
     QuicklistNode c = new QuicklistNode();
@@ -226,7 +219,9 @@ final class QuicklistNode {
     c.to = to;
     c.count = count;
     c.copyOnWriteMark = with;
-    copyOnWriteMark = with;
+    if (copyOnWriteMark != CopyOnWriteMark.PERMANENT) {
+      copyOnWriteMark = with;
+    }
     return c;
   }
 

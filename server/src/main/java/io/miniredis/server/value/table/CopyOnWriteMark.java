@@ -5,6 +5,9 @@ package io.miniredis.server.value.table;
  * writes to it. A null field of this type is the same as an ended mark.
  */
 public final class CopyOnWriteMark {
+  /** The mark of arrays that two keys share. It never ends. */
+  public static final CopyOnWriteMark PERMANENT = new CopyOnWriteMark();
+
   private volatile boolean over;
 
   /** Ends the sharing: the other value is not read any more. */

@@ -48,6 +48,20 @@ class ListValueTest {
   }
 
   @Test
+  void aCopyKeepsItsElementsWhenTheOriginalChangesAfterASnapshot() {
+    push(RIGHT, "a", "b");
+    ListValue copy = list.copy();
+    CopyOnWriteMark snapshot = new CopyOnWriteMark();
+    list.share(snapshot);
+    snapshot.end();
+
+    list.set(0, Slice.of("c"));
+
+    assertThat(contents(list)).containsExactly("c", "b");
+    assertThat(contents(copy)).containsExactly("a", "b");
+  }
+
+  @Test
   void keepsElementsOfAnyLength() {
     for (int length : new int[] {0, 1, 127, 128, 16_383, 16_384, 2_097_151, 2_097_152}) {
       push(RIGHT, "x".repeat(length));
