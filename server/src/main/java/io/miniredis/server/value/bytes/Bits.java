@@ -1,6 +1,5 @@
 package io.miniredis.server.value.bytes;
 
-import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_BE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
 
 import java.util.Arrays;
@@ -49,19 +48,20 @@ public final class Bits {
   public static long find(Slice bytes, boolean set, long first, long end) {
     byte[] a = bytes.array();
     int offset = bytes.offset();
-    long flip = set ? 0 : -1;
     long i = first;
     for (; i < end && (i & 7) != 0; i++) {
       if (get(bytes, i) == set) {
         return i;
       }
     }
-    for (; i + Long.SIZE <= end; i += Long.SIZE) {
-      long word = (long) LONG_BE.get(a, offset + (int) (i >>> 3)) ^ flip;
-      if (word != 0) {
-        return i + Long.numberOfLeadingZeros(word);
-      }
+    int from = offset + (int) (i >>> 3);
+    int to = from + (int) ((end - i) / Byte.SIZE);
+    if (from < to && a[from] == (set ? 0 : -1)) {
+      // a run of equal bytes ends where the array differs from itself, shifted by one byte
+      int change = Arrays.mismatch(a, from, to - 1, a, from + 1, to);
+      i += (long) Byte.SIZE * (change < 0 ? to - from : change + 1);
     }
+
     for (; i < end; i++) {
       if (get(bytes, i) == set) {
         return i;

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class IndexedSortedSet extends SortedSetEncoding {
 
+  private static final int PREFETCHED = 64;
+
   private final RecordTable table;
   final SortedSetTree tree = new SortedSetTree();
   private long recordBytes;
@@ -152,7 +154,10 @@ final class IndexedSortedSet extends SortedSetEncoding {
       recordBytes = 0;
     } else {
       SortedSetTree.TreeCursor c = range(from, to, false);
-      while (c.next()) {
+      for (int rank = from; c.next(); rank++) {
+        if ((rank - from) % PREFETCHED == 0 && to - rank >= PREFETCHED) {
+          prefetchGroups(rank);
+        }
         byte[] r = c.record();
         int at = PackedRecord.keyOffset(r);
         int length = PackedRecord.keyLength(r);
@@ -161,6 +166,16 @@ final class IndexedSortedSet extends SortedSetEncoding {
       }
     }
     tree.removeRange(from, to);
+  }
+
+  /** Prefetches the table's groups of the next ranks, which overlaps the cache misses. */
+  private void prefetchGroups(int from) {
+    long[] hashes = new long[PREFETCHED];
+    SortedSetTree.TreeCursor c = range(from, from + PREFETCHED, false);
+    for (int i = 0; c.next(); i++) {
+      hashes[i] = RecordTable.hashOf(c.record());
+    }
+    table.prefetch(hashes);
   }
 
   @Override

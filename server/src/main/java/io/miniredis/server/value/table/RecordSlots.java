@@ -29,8 +29,7 @@ final class RecordSlots {
   int filled; // full and removed slots, where a probe cannot stop
 
   // write-only: prevents the JIT compiler from removing the prefetches
-  @SuppressWarnings("UnusedVariable")
-  private int touched;
+  int touched;
 
   RecordSlots(int groups) {
     tags = new byte[groups * GROUP];

@@ -101,6 +101,13 @@ public sealed class RecordTable permits ExpiringRecordTable {
     return main.touchRecord(hash) + (o == null ? 0 : o.touchRecord(hash));
   }
 
+  /** Prefetches the groups of these hashes. */
+  public void prefetch(long[] hashes) {
+    for (long hash : hashes) {
+      main.touched += touchGroup(hash);
+    }
+  }
+
   /** Continues a resize. Returns true while there is more to do. */
   public boolean growSome() {
     step();
@@ -332,7 +339,8 @@ public sealed class RecordTable permits ExpiringRecordTable {
     return Long.reverse(v);
   }
 
-  static long hashOf(Object element) {
+  /** The hash of an element's key. */
+  public static long hashOf(Object element) {
     byte[] r = recordOf(element);
     return Hashing.hash(r, PackedRecord.keyOffset(r), PackedRecord.keyLength(r));
   }
