@@ -87,6 +87,23 @@ final class StreamBlock extends SortedRun {
     return of(node());
   }
 
+  /** Returns a block of the entries that a cursor of this one visits, from its current one on. */
+  StreamBlock withoutDeleted(StreamCursor c) {
+    Slice head = new Slice().wrap(bytes, 0, firstEntry);
+    StreamBlock kept = of(new StreamNode(c.id(), 0, 0, head, fields + 2));
+    do {
+      int from = skip(c.flagsAt(), ENTRY_HEAD);
+      int end = c.entryEnd();
+      int length = end - from;
+      kept.appendHead(bytes[c.flagsAt()], c.ms(), c.seq(), length);
+      System.arraycopy(bytes, from, kept.bytes, kept.used, length);
+      kept.used += length;
+      kept.count += (int) Listpack.number(bytes, Listpack.previous(bytes, end)) + 1;
+    } while (c.next());
+    kept.shrink();
+    return kept;
+  }
+
   /** Returns a block that shares the bytes until one of both changes an entry. */
   StreamBlock share(CopyOnWriteMark with) {
     copyOnWriteMark = with;
@@ -150,19 +167,14 @@ final class StreamBlock extends SortedRun {
   /** Appends an entry, whose id must be greater than all others. */
   void append(long entryMs, long entrySeq, StreamEntry entry) {
     boolean same = hasSameFields(entry);
-    int flags = same ? StreamNode.SAME_FIELDS : 0;
     int step = same ? 2 : 1;
     int elements = ENTRY_HEAD + (same ? fields : 1 + entry.elements());
-    int size = Listpack.sizeOf(flags) + Listpack.sizeOf(entryMs - ms);
-    size += Listpack.sizeOf(entrySeq - seq) + Listpack.sizeOf(elements);
-    size += same ? 0 : Listpack.sizeOf(entry.elements() / 2);
+    int size = Listpack.sizeOf(elements) + (same ? 0 : Listpack.sizeOf(entry.elements() / 2));
     for (int i = step - 1; i < entry.elements(); i += step) {
       size = Math.addExact(size, Listpack.sizeOf(entry.element(i)));
     }
-    makeRoom(size);
-    int at = Listpack.write(flags, bytes, used);
-    at = Listpack.write(entryMs - ms, bytes, at);
-    at = Listpack.write(entrySeq - seq, bytes, at);
+    appendHead(same ? StreamNode.SAME_FIELDS : 0, entryMs, entrySeq, size);
+    int at = used;
     if (!same) {
       at = Listpack.write(entry.elements() / 2, bytes, at);
     }
@@ -171,6 +183,15 @@ final class StreamBlock extends SortedRun {
     }
     used = Listpack.write(elements, bytes, at);
     count += elements + 1;
+  }
+
+  /** Appends the flags and id of an entry, with room for so many further bytes. */
+  private void appendHead(int flags, long entryMs, long entrySeq, int more) {
+    int size = Listpack.sizeOf(flags) + Listpack.sizeOf(entryMs - ms);
+    makeRoom(Math.addExact(size + Listpack.sizeOf(entrySeq - seq), more));
+    used = Listpack.write(flags, bytes, used);
+    used = Listpack.write(entryMs - ms, bytes, used);
+    used = Listpack.write(entrySeq - seq, bytes, used);
     live++;
   }
 

@@ -156,6 +156,16 @@ public final class StreamCursor {
     unread--;
   }
 
+  /** The index of the current entry in its block. */
+  int flagsAt() {
+    return flagsAt;
+  }
+
+  /** The index behind the current entry. */
+  int entryEnd() {
+    return block.skip(position, unread);
+  }
+
   StreamBlock block() {
     return block;
   }

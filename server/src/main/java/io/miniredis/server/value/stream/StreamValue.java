@@ -7,7 +7,6 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.CopyOnWriteMark;
 import io.miniredis.server.value.table.HeapCounter;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -225,27 +224,18 @@ public final class StreamValue extends Value {
   public void append(StreamNode node) {
     StreamBlock block = StreamBlock.of(node);
     StreamCursor c = new StreamCursor(block);
-    if (block.deleted > 0 || !c.next() || !c.id().equals(node.id())) {
-      addAll(new StreamCursor(block));
+    if (!c.next()) {
       return;
+    }
+    if (block.deleted > 0 || !c.id().equals(node.id())) {
+      block = block.withoutDeleted(c);
     }
     blocks.append(block);
     account.bytes += block.heapBytes();
-    firstId = size == 0 ? node.id() : firstId;
+    firstId = size == 0 ? block.node().id() : firstId;
     lastId = block.lastId();
     size += block.live;
     entriesAdded += block.live;
-  }
-
-  private void addAll(StreamCursor c) {
-    while (c.next()) {
-      Slice[] elements = new Slice[2 * c.fields()];
-      Arrays.setAll(elements, i -> new Slice());
-      for (int i = 0; i < elements.length; i += 2) {
-        c.nextField(elements[i], elements[i + 1]);
-      }
-      add(c.id(), StreamEntry.of(elements));
-    }
   }
 
   private boolean isFull(StreamBlock block, StreamEntry entry) {

@@ -10,7 +10,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class StreamNodeTest {
-  private final StreamValue saved = new StreamValue(new ValueLimits());
+  private StreamValue saved = new StreamValue(new ValueLimits());
 
   @Test
   void aStreamIsLoadedNodeByNode() {
@@ -44,6 +44,25 @@ class StreamNodeTest {
     saved.delete(id(100));
 
     assertThat(load().cursor(StreamId.MIN, id(50), true)).matches(StreamCursor::next);
+  }
+
+  @Test
+  void aRebuiltNodeStillHoldsALongFieldNameOnce() {
+    ValueLimits unlimited = new ValueLimits();
+    unlimited.streamNodeMaxBytes = 0;
+    saved = new StreamValue(unlimited);
+    Slice name = Slice.of("n".repeat(100_000));
+    saved.add(id(1), StreamEntry.of(name, Slice.of("first")));
+    saved.add(id(2), StreamEntry.of(Slice.of("other"), Slice.of("second")));
+    for (long ms = 3; ms <= 100; ms++) {
+      saved.add(id(ms), StreamEntry.of(name, Slice.of("v")));
+    }
+    saved.delete(id(1));
+
+    StreamValue loaded = load();
+
+    assertThat(contents(loaded, true)).isEqualTo(contents(saved, true));
+    assertThat(loaded.bytes()).isLessThan(2 * name.length());
   }
 
   private StreamValue load() {
