@@ -102,9 +102,20 @@ public final class Scripting {
     return libraries;
   }
 
-  /** The approximate heap size of all Lua values. The caller holds the locks of all shards. */
-  public long valueBytes() {
-    return rt.memoryInUse();
+  /** The memory of a server's scripts. The caller holds the locks of all shards. */
+  public static ScriptingUsage usage(Engine engine) {
+    Scripting scripting = engine.partIfAny(Scripting.class);
+    return scripting == null ? ScriptingUsage.NONE : scripting.usage();
+  }
+
+  private ScriptingUsage usage() {
+    return new ScriptingUsage(
+        rt.memoryEstimate(),
+        cache.bytes(),
+        libraries.heapBytes(),
+        cache.size(),
+        libraries.functionCount(),
+        libraries.count());
   }
 
   // ---- the cache
@@ -135,15 +146,6 @@ public final class Scripting {
   /** Removes all scripts. */
   public void flush() {
     cache.clear();
-  }
-
-  public int scripts() {
-    return cache.size();
-  }
-
-  /** The approximate heap size of all cached scripts. */
-  public long scriptBytes() {
-    return cache.bytes();
   }
 
   /**

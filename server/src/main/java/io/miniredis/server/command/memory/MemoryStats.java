@@ -7,6 +7,7 @@ import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.keyspace.Databases;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.scripting.Scripting;
+import io.miniredis.server.scripting.ScriptingUsage;
 
 /**
  * Replies with what memory is used for: a map of names to bytes or shares, in the order of Redis.
@@ -25,7 +26,7 @@ final class MemoryStats implements Command {
   public void execute(Call call) {
     MemoryBreakdown memory = MemoryBreakdown.of(call);
     Databases databases = call.databases();
-    Scripting scripts = Scripting.of(call.engine());
+    ScriptingUsage scripts = Scripting.usage(call.engine());
     ReplyMap stats = new ReplyMap(call.reply());
     long net = Math.max(0, memory.used() - memory.startup());
     stats.put("peak.allocated", memory.peak());
@@ -40,7 +41,7 @@ final class MemoryStats implements Command {
     stats.put("cluster.links", 0);
     stats.put("aof.buffer", 0);
     stats.put("lua.caches", scripts.scriptBytes());
-    stats.put("functions.caches", scripts.libraries().heapBytes());
+    stats.put("functions.caches", scripts.functionBytes());
     stats.put("script.VMs", scripts.valueBytes());
     long keys = 0;
     for (int i = 0; i < databases.count(); i++) {

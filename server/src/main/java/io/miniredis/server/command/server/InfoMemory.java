@@ -6,8 +6,8 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.memory.MemoryBudget;
-import io.miniredis.server.scripting.FunctionLibraries;
 import io.miniredis.server.scripting.Scripting;
+import io.miniredis.server.scripting.ScriptingUsage;
 
 /**
  * INFO memory. Used memory is that of the {@link MemoryBudget}, which {@code maxmemory} limits. The
@@ -22,8 +22,7 @@ final class InfoMemory {
   static void write(InfoText text, Call call) {
     Engine engine = call.engine();
     MemoryBreakdown memory = MemoryBreakdown.of(call);
-    Scripting scripts = Scripting.of(engine);
-    FunctionLibraries functions = scripts.libraries();
+    ScriptingUsage scripts = Scripting.usage(engine);
     long values = scripts.valueBytes();
     long startup = memory.startup();
     long used = memory.used();
@@ -51,12 +50,12 @@ final class InfoMemory {
         .put("used_memory_lua_human", InfoText.human(values))
         .put("used_memory_scripts_eval", scripts.scriptBytes())
         .put("number_of_cached_scripts", scripts.scripts())
-        .put("number_of_functions", functions.functionCount())
-        .put("number_of_libraries", functions.count())
-        .put("used_memory_vm_functions", functions.heapBytes())
-        .putBytes("used_memory_vm_total", values + functions.heapBytes())
-        .put("used_memory_functions", functions.heapBytes())
-        .putBytes("used_memory_scripts", scripts.scriptBytes() + functions.heapBytes());
+        .put("number_of_functions", scripts.functions())
+        .put("number_of_libraries", scripts.libraries())
+        .put("used_memory_vm_functions", scripts.functionBytes())
+        .putBytes("used_memory_vm_total", values + scripts.functionBytes())
+        .put("used_memory_functions", scripts.functionBytes())
+        .putBytes("used_memory_scripts", scripts.scriptBytes() + scripts.functionBytes());
     writeLimits(text, engine.config());
     text.put("allocator_frag_ratio", ratio(heap, used), 2)
         .put("allocator_frag_bytes", heap - used)

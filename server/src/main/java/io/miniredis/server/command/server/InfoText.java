@@ -1,12 +1,10 @@
 package io.miniredis.server.command.server;
 
-import java.math.BigDecimal;
-
 /** The text of INFO: sections of lines, each with a name and a value. */
 final class InfoText {
   private static final String[] UNITS = {"B", "K", "M", "G", "T", "P"};
   private static final int KILO = 1024;
-  private static final double[] POWERS_OF_TEN = {1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6};
+  private static final long[] POWERS_OF_TEN = {1, 10, 100, 1000, 10_000, 100_000, 1_000_000};
 
   private final StringBuilder text = new StringBuilder(8 * KILO);
 
@@ -47,10 +45,15 @@ final class InfoText {
     return this;
   }
 
-  /** Formats as {@code %.Nf} does, up to six decimals, in a fraction of its time. */
+  /** Formats as {@code %.Nf} does, with one to six decimals, in a fraction of its time. */
   static String fixed(double value, int digits) {
     long scaled = Math.round(value * POWERS_OF_TEN[digits]);
-    return BigDecimal.valueOf(scaled, digits).toPlainString();
+    long one = POWERS_OF_TEN[digits];
+    // not by BigDecimal, whose first use takes 13 ms on JDK 25
+    StringBuilder text = new StringBuilder(scaled < 0 ? "-" : "").append(Math.abs(scaled / one));
+    int point = text.length();
+    text.append(one + Math.abs(scaled % one)).setCharAt(point, '.');
+    return text.toString();
   }
 
   static String human(long bytes) {

@@ -49,7 +49,7 @@ class EvalShaTest {
     assertThat(client.send("SCRIPT", "EXISTS", SHA)).isEqualTo("[:1]");
     client.send("EVAL", "return 'one more'", "0");
     assertThat(client.send("SCRIPT", "EXISTS", SHA)).isEqualTo("[:0]");
-    assertThat(Scripting.of(server.engine()).scripts()).isEqualTo(501);
+    assertThat(Scripting.usage(server.engine()).scripts()).isEqualTo(501);
     assertThat(client.send("INFO", "stats")).contains("evicted_scripts:1\r");
     client.send("CONFIG", "RESETSTAT");
     assertThat(client.send("INFO", "stats")).contains("evicted_scripts:0\r");

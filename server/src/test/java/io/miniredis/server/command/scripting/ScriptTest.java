@@ -32,7 +32,9 @@ class ScriptTest {
   @Test
   void infoReportsTheMemoryOfScripts() {
     assertThat(client.send("INFO", "memory"))
-        .contains("number_of_cached_scripts:0\r\n", "used_memory_scripts_eval:0\r\n");
+        .contains("number_of_cached_scripts:0\r\n", "used_memory_scripts_eval:0\r\n")
+        .as("INFO creates no interpreter")
+        .contains("used_memory_vm_eval:0\r\n");
     client.send("SCRIPT", "LOAD", "return 1");
     client.send("EVAL", "return 2", "0");
     assertThat(client.send("INFO", "memory"))
