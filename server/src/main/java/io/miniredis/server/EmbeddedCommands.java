@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
@@ -51,6 +52,11 @@ final class EmbeddedCommands {
           }
           return seeds;
         });
+  }
+
+  /** Runs other work. */
+  void run(Runnable work) {
+    await(Executors.callable(work));
   }
 
   /** Runs a command in a database. The reply is empty if the command ended the server. */

@@ -90,7 +90,7 @@ public final class MiniRedis implements AutoCloseable {
         open(builder);
       }
       serverReset =
-          new ServerReset(engine, clockAdvancer, network::awaitQuiescence, embeddedCommands::seed);
+          new ServerReset(engine, clockAdvancer, network::awaitQuiescence, embeddedCommands);
       ready = true;
     } catch (IOException e) {
       shutdownSequence.close();

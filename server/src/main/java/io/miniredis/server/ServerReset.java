@@ -13,19 +13,19 @@ final class ServerReset {
   private final Engine engine;
   private final ClockAdvancer time;
   private final Runnable awaitQuiescence;
-  private final Runnable seed;
+  private final EmbeddedCommands commands;
   private final Runnable settings;
   private final Supplier<List<User>> users;
 
   /**
    * @param awaitQuiescence returns when the event loops are idle
-   * @param seed loads the initial data
    */
-  ServerReset(Engine engine, ClockAdvancer time, Runnable awaitQuiescence, Runnable seed) {
+  ServerReset(
+      Engine engine, ClockAdvancer time, Runnable awaitQuiescence, EmbeddedCommands commands) {
     this.engine = engine;
     this.time = time;
     this.awaitQuiescence = awaitQuiescence;
-    this.seed = seed;
+    this.commands = commands;
     settings = engine.config().restorer();
     users = engine.users().restorer();
   }
@@ -41,7 +41,7 @@ final class ServerReset {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while the server was reset", e);
     }
-    seed.run();
+    commands.seed();
     engineReset.forgetFigures();
     awaitQuiescence.run();
   }
@@ -55,12 +55,15 @@ final class ServerReset {
     } else {
       engineReset.closeThoseBehind();
     }
-    engineReset.clear(
-        () -> {
-          Scripting.clear(engine);
-          settings.run();
-          users.get().forEach(user -> engine.access().endClientsOf(user, null));
-        });
+    // on the loop, as CONFIG SET is: restoring the port may need the loop while the shards are
+    // locked
+    commands.run(() -> engineReset.clear(this::restore));
     awaitQuiescence.run();
+  }
+
+  private void restore() {
+    Scripting.clear(engine);
+    settings.run();
+    users.get().forEach(user -> engine.access().endClientsOf(user, null));
   }
 }

@@ -10,11 +10,16 @@ import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.uring.IoUringChannelOption;
 import io.netty.channel.uring.IoUringSocketChannel;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import jdk.net.ExtendedSocketOptions;
 
 /** TCP keepalive: detects peers that have disappeared. */
 final class KeepAlive {
   private static final int PROBES = 3;
+
+  /** Connections for a single request end before this, and save four system calls. */
+  static final long DELAY_MILLIS = 250;
 
   private KeepAlive() {}
 
@@ -23,6 +28,14 @@ final class KeepAlive {
     if (seconds == 0 || !(channel instanceof SocketChannel)) {
       return;
     }
+    Future<?> task =
+        channel
+            .eventLoop()
+            .schedule(() -> enable(channel, seconds), DELAY_MILLIS, TimeUnit.MILLISECONDS);
+    channel.closeFuture().addListener(closed -> task.cancel(false));
+  }
+
+  private static void enable(Channel channel, int seconds) {
     int between = Math.max(1, seconds / PROBES);
     ChannelConfig config = channel.config();
     config.setOption(ChannelOption.SO_KEEPALIVE, true);

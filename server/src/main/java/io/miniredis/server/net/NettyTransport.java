@@ -47,6 +47,11 @@ record NettyTransport(
     }
   }
 
+  /** Whether an event loop can close a socket and reuse its address within one task. */
+  boolean closesAtOnce() {
+    return name.equals("epoll");
+  }
+
   private static NettyTransport find(Transport wanted) {
     return switch (wanted) {
       case NIO -> nio();

@@ -44,7 +44,9 @@ import org.slf4j.LoggerFactory;
 public final class NetworkServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NetworkServer.class);
   private static final int SECOND_MILLIS = 1000;
-  private static final int STUCK_SECONDS = 2;
+
+  /** The longest wait for an event loop, which may be stuck in a command. */
+  static final int STUCK_MILLIS = 2000;
 
   private final Engine engine;
   private final EventLoopGroup loops;
@@ -80,7 +82,11 @@ public final class NetworkServer implements AutoCloseable {
     faults =
         new FaultInjector(
             engine, session -> ((AbstractConnection) session.clientConnection()).channel);
-    acceptors = loops(1, new DefaultThreadFactory("mini-redis-accept", true));
+    // A single loop accepts by itself, which saves two wake-ups for each connection.
+    acceptors =
+        dispatchers.size() == 1 && transport.closesAtOnce()
+            ? loops
+            : loops(1, new DefaultThreadFactory("mini-redis-accept", true));
     tls = new TlsContextHolder(engine.config());
     handshakes = new TlsHandshakes(new Secured());
     listeners =
@@ -233,14 +239,14 @@ public final class NetworkServer implements AutoCloseable {
   public void close() {
     listeners.close();
     acceptors.shutdownGracefully(0, 2, TimeUnit.SECONDS);
-    if (!loops
-        .shutdownGracefully(0, 2, TimeUnit.SECONDS)
-        .awaitUninterruptibly(STUCK_SECONDS, TimeUnit.SECONDS)) {
+    if (!loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(STUCK_MILLIS)) {
       LOG.warn("An event loop is stuck in a command: it is not waited for any longer");
     } else {
       engine.timerQueue().runDue(engine.clock().nanos()); // the remaining work of a killed script
     }
-    acceptors.terminationFuture().awaitUninterruptibly();
+    if (acceptors != loops) {
+      acceptors.terminationFuture().awaitUninterruptibly();
+    }
     handshakes.close();
   }
 

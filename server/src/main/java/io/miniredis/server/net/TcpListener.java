@@ -3,6 +3,7 @@ package io.miniredis.server.net;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -19,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The listening TCP sockets of a server, which can change while it runs. Blocks on the accepting
- * event loop, so no task of that loop may call it.
+ * The listening TCP sockets of a server, which can change while it runs. Waits for the accepting
+ * event loop. A task of that loop may call it only if {@link NettyTransport#closesAtOnce}.
  */
 final class TcpListener {
   private static final Logger LOG = LoggerFactory.getLogger(TcpListener.class);
@@ -145,7 +146,9 @@ final class TcpListener {
   }
 
   private int bind(InetSocketAddress address) throws IOException {
-    ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
+    boolean inLoop = bootstrap.config().group().next().inEventLoop();
+    ChannelFuture bound =
+        inLoop ? bindInLoop(address) : bootstrap.bind(address).awaitUninterruptibly();
     Throwable cause = bound.cause();
     if (cause != null) {
       throw cause instanceof IOException e ? e : new IOException(cause);
@@ -153,6 +156,14 @@ final class TcpListener {
     int port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
     sockets.put(new InetSocketAddress(address.getAddress(), port), bound.channel());
     return port;
+  }
+
+  /** Binds at once. Accepting begins after the task in which Netty adds its acceptor. */
+  private ChannelFuture bindInLoop(InetSocketAddress address) {
+    Channel socket = bootstrap.register().channel();
+    socket.config().setAutoRead(false);
+    socket.eventLoop().execute(() -> socket.config().setAutoRead(true));
+    return socket.bind(address).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
   }
 
   private void restore(List<InetSocketAddress> before) {
@@ -171,7 +182,7 @@ final class TcpListener {
     for (InetSocketAddress address : addresses) {
       Channel socket = sockets.remove(address);
       if (socket != null) {
-        socket.close().awaitUninterruptibly();
+        socket.close().awaitUninterruptibly(NetworkServer.STUCK_MILLIS);
       }
     }
   }

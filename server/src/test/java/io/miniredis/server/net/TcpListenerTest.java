@@ -30,6 +30,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** CONFIG SET port and bind of a running server. */
 class TcpListenerTest {
@@ -45,6 +47,17 @@ class TcpListenerTest {
     assertThat(server.port()).isEqualTo(free);
     assertThat(server.client().send("INFO", "server")).contains("tcp_port:" + free + "\r\n");
     assertIsClosed(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"io-threads 1", "io-threads 2", "transport nio"})
+  void movesToAnOverlappingAddressOnAnyAcceptingThread(String setting) {
+    try (TestServer moving = new TestServer("bind 127.0.0.1", setting).start()) {
+      assertThat(moving.client().send("CONFIG", "SET", "bind", "*")).isEqualTo("+OK");
+      try (TestClient other = new TestClient("127.0.0.2", moving.port())) {
+        assertThat(other.send("PING")).isEqualTo("+PONG");
+      }
+    }
   }
 
   @Test

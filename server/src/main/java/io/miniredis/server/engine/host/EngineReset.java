@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * Resets an engine to its initial state, step by step. Connections may stay open, but their
  * transactions, watches and blocked commands end. A connection with commands that have not run yet
  * (behind a blocking one, or paused) is closed, as these belong to the old state. For one thread at
- * a time, and no event loop.
+ * a time. Only {@link #clear} may run on an event loop.
  */
 public final class EngineReset {
   private static final long PATIENCE_SECONDS = 10; // an event loop may be at a very slow command
