@@ -22,11 +22,21 @@ public final class Main {
       Map.of(
           "io.netty.jfr.enabled", "false", // their classes cost a tenth of a second
           "io.netty.leakDetection.level", "disabled", // its samples cost 2 % of the CPU time
+          "io.netty.allocator.lowMemory", Boolean.toString(isLowOnMemory()),
           "jdk.httpserver.maxConnections", "16", // to the endpoint of metrics-port
           "sun.net.httpserver.idleInterval", "10",
           "sun.net.httpserver.maxReqHeaderSize", "8192");
 
   private Main() {}
+
+  /**
+   * Whether the heap is too small for a pool of buffers in each event loop. Netty's own bound is
+   * 512 MiB; below it, each large read or reply allocates and clears native memory.
+   */
+  private static boolean isLowOnMemory() {
+    Runtime jvm = Runtime.getRuntime();
+    return jvm.maxMemory() < Math.min(512, 128L * jvm.availableProcessors()) << 20;
+  }
 
   /** Starts the server that the arguments describe, and runs until it is shut down. */
   public static void main(String[] args) {

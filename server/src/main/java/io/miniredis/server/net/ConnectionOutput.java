@@ -7,6 +7,7 @@ import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.stats.ServerStats;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelPromise;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConnectionOutput {
   private static final long LARGE = 1 << 20;
+  private static final int SMALL_FRAME = 1024;
 
   /**
    * The limit for the unread output of all clients. The rest of the direct memory is for buffers
@@ -134,7 +136,9 @@ final class ConnectionOutput {
 
   /** Writes bytes that other connections of the loop send too. */
   void writeShared(byte[] frame) {
-    send(loop.shared(frame, channel.alloc()));
+    // A pool rounds sizes up, to nearly twice as much: too much for a long backlog of messages.
+    boolean exact = frame.length > SMALL_FRAME && pending() > LARGE;
+    send(loop.shared(frame, exact ? UnpooledByteBufAllocator.DEFAULT : channel.alloc()));
     count(frame.length);
   }
 
