@@ -14,6 +14,7 @@ import io.miniredis.server.tls.TlsContextHolder;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufAllocatorMetricProvider;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
@@ -44,6 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class NetworkServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NetworkServer.class);
   private static final int SECOND_MILLIS = 1000;
+  private static final int INPUT_HOLD_MILLIS = 500;
 
   /** The longest wait for an event loop, which may be stuck in a command. */
   static final int STUCK_MILLIS = 2000;
@@ -60,6 +63,7 @@ public final class NetworkServer implements AutoCloseable {
   private final FaultInjector faults;
   private final IncrementalTask cronSlices;
   private final StandstillDetector standstillDetector;
+  private volatile CompletableFuture<Boolean> inputHold = CompletableFuture.completedFuture(true);
 
   /**
    * Starts an event loop for each of the engine's dispatchers, without listening sockets.
@@ -194,9 +198,11 @@ public final class NetworkServer implements AutoCloseable {
 
   /** The direct memory of the network buffers in the whole JVM, in bytes. */
   public static long directMemory() {
-    return ByteBufAllocator.DEFAULT instanceof ByteBufAllocatorMetricProvider provider
-        ? provider.metric().usedDirectMemory()
-        : 0;
+    long pooled =
+        ByteBufAllocator.DEFAULT instanceof ByteBufAllocatorMetricProvider provider
+            ? provider.metric().usedDirectMemory()
+            : 0;
+    return pooled + UnpooledByteBufAllocator.DEFAULT.metric().usedDirectMemory();
   }
 
   /** The faults that tests inject. */
@@ -219,6 +225,18 @@ public final class NetworkServer implements AutoCloseable {
    */
   public void listen(boolean freePort, boolean freeTlsPort) throws IOException {
     listeners.open(freePort, freeTlsPort);
+  }
+
+  /**
+   * Delays the input of new clients until the returned action runs, for half a second at most. So a
+   * short load at the start causes no LOADING error, as in Redis.
+   */
+  public Runnable holdInput() {
+    CompletableFuture<Boolean> hold = new CompletableFuture<>();
+    inputHold = hold;
+    Runnable release = () -> hold.complete(true);
+    loops.iterator().next().schedule(release, INPUT_HOLD_MILLIS, TimeUnit.MILLISECONDS);
+    return release;
   }
 
   /** The TCP port; 0 if disabled. */
@@ -288,6 +306,10 @@ public final class NetworkServer implements AutoCloseable {
     }
     engine.stats().connectionsReceived.increment();
     Connection connection = Connection.begin(channel, engine, state(channel));
+    if (!inputHold.isDone()) {
+      channel.config().setAutoRead(false);
+      inputHold.thenRun(() -> channel.config().setAutoRead(true));
+    }
     faults.update(connection.session);
     return connection;
   }
