@@ -62,7 +62,7 @@ class StreamNodeTest {
     StreamValue loaded = load();
 
     assertThat(contents(loaded, true)).isEqualTo(contents(saved, true));
-    assertThat(loaded.bytes()).isLessThan(2 * name.length());
+    assertThat(loaded.bytes()).isLessThan(2L * name.length());
   }
 
   private StreamValue load() {
