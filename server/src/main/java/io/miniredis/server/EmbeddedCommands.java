@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
@@ -54,11 +53,6 @@ final class EmbeddedCommands {
         });
   }
 
-  /** Runs other work. */
-  void run(Runnable work) {
-    await(Executors.callable(work));
-  }
-
   /** Runs a command in a database. The reply is empty if the command ended the server. */
   Reply execute(int database, List<byte[]> words) {
     InternalClient client = new InternalClient(engine);
@@ -90,7 +84,8 @@ final class EmbeddedCommands {
     }
   }
 
-  private <T extends @Nullable Object> T await(Callable<T> work) {
+  /** Runs a task on the event loop, and waits for its result. */
+  <T extends @Nullable Object> T await(Callable<T> work) {
     FutureTask<T> task = new FutureTask<>(work);
     try {
       eventLoop.execute(task);

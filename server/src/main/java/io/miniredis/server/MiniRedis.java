@@ -109,13 +109,13 @@ public final class MiniRedis implements AutoCloseable {
     } else {
       persistence.stayInMemory();
     }
-    Runnable releaseInput = network.holdInput();
+    Runnable accept = network.delayAccepting();
     network.listen(builder.freePort, builder.freeTlsPort);
     builder.onListening.accept(this);
     if (keepsData) {
       persistence.start();
     }
-    releaseInput.run();
+    accept.run();
   }
 
   /** Starts the HTTP endpoint if it is on. No class of it is loaded otherwise. */

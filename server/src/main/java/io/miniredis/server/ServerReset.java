@@ -57,8 +57,21 @@ final class ServerReset {
     }
     // on the loop, as CONFIG SET is: restoring the port may need the loop while the shards are
     // locked
-    commands.run(() -> engineReset.clear(this::restore));
+    while (!commands.await(() -> clearUnlessBusy(engineReset))) {
+      engineReset.endScript();
+    }
     awaitQuiescence.run();
+  }
+
+  /**
+   * The loop also runs tasks in the middle of a slow script, which a client may have begun since.
+   */
+  private boolean clearUnlessBusy(EngineReset engineReset) {
+    if (engine.busy().isOn()) {
+      return false;
+    }
+    engineReset.clear(this::restore);
+    return true;
   }
 
   private void restore() {

@@ -35,7 +35,7 @@ public final class Main {
    */
   private static boolean isLowOnMemory() {
     Runtime jvm = Runtime.getRuntime();
-    return jvm.maxMemory() < Math.min(512, 128L * jvm.availableProcessors()) << 20;
+    return jvm.maxMemory() < (Math.min(512, 128L * jvm.availableProcessors()) << 20);
   }
 
   /** Starts the server that the arguments describe, and runs until it is shut down. */

@@ -145,7 +145,7 @@ public final class TrainingRun {
     try (TrainingClient subscriber = new TrainingClient(port)) {
       subscriber.run("SUBSCRIBE large");
       List<String> messages = Collections.nCopies(PIPELINE, "PUBLISH large " + VALUE.repeat(100));
-      for (int i = 0; i < rounds / PIPELINE; i++) {
+      for (int i = 0; i < 50; i++) { // megabytes, more than client-output-buffer-limit
         client.pipeline(messages);
       }
     }

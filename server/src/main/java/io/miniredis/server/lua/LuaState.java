@@ -231,11 +231,6 @@ public final class LuaState {
     return memory.inUse();
   }
 
-  /** As {@link #memoryInUse}, but much faster, and up to 1 MiB of it may be garbage. */
-  public long memoryEstimate() {
-    return memory.estimate();
-  }
-
   /** The heap size of a function's code, including inner functions. */
   public static long codeBytes(LuaFunction function) {
     return function instanceof Closure c ? c.proto.heapBytes() : 0;

@@ -29,8 +29,6 @@ final class MemoryQuota {
   private final LongSupplier room;
   private long left; // bytes until the next measurement
   private long charged; // bytes in total
-  private long lastInUse;
-  private long chargedThen; // value of charged at that measurement
   private long window = CLOSED; // value of charged when the running builtin function began
 
   MemoryQuota(LuaState rt, long limit, LongSupplier room) {
@@ -78,15 +76,7 @@ final class MemoryQuota {
   }
 
   long inUse() {
-    lastInUse = measured();
-    chargedThen = charged;
-    return lastInUse;
-  }
-
-  /** The last measurement and the allocations since. Measures again if those are large. */
-  long estimate() {
-    long since = charged - chargedThen;
-    return lastInUse > 0 && since < SMALLEST_STEP ? lastInUse + since : inUse();
+    return measured();
   }
 
   private void measure(long wanted) {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConnectionOutput {
   private static final long LARGE = 1 << 20;
+  private static final long LONG_BACKLOG = 1 << 20;
   private static final int SMALL_FRAME = 1024;
 
   /**
@@ -137,7 +138,7 @@ final class ConnectionOutput {
   /** Writes bytes that other connections of the loop send too. */
   void writeShared(byte[] frame) {
     // A pool rounds sizes up, to nearly twice as much: too much for a long backlog of messages.
-    boolean exact = frame.length > SMALL_FRAME && pending() > LARGE;
+    boolean exact = frame.length > SMALL_FRAME && pending() > LONG_BACKLOG;
     send(loop.shared(frame, exact ? UnpooledByteBufAllocator.DEFAULT : channel.alloc()));
     count(frame.length);
   }

@@ -23,7 +23,7 @@ final class KeepAlive {
 
   private KeepAlive() {}
 
-  /** Sets the seconds of silence before the first probe; 0: no probes. */
+  /** Sets the seconds of silence before the first probe, after a short delay; 0: no probes. */
   static void set(Channel channel, int seconds) {
     if (seconds == 0 || !(channel instanceof SocketChannel)) {
       return;

@@ -47,8 +47,11 @@ record NettyTransport(
     }
   }
 
-  /** Whether an event loop can close a socket and reuse its address within one task. */
-  boolean closesAtOnce() {
+  /**
+   * Whether a task of an event loop can close a listening socket and bind its address again, as
+   * CONFIG SET does. With NIO and io_uring, a close completes in a later turn.
+   */
+  boolean isSynchronous() {
     return name.equals("epoll");
   }
 

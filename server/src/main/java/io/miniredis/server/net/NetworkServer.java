@@ -36,6 +36,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -46,10 +47,8 @@ import org.slf4j.LoggerFactory;
 public final class NetworkServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NetworkServer.class);
   private static final int SECOND_MILLIS = 1000;
-  private static final int INPUT_HOLD_MILLIS = 500;
-
-  /** The longest wait for an event loop, which may be stuck in a command. */
-  static final int STUCK_MILLIS = 2000;
+  private static final int ACCEPT_DELAY_MILLIS = 500;
+  private static final int STUCK_SECONDS = 2;
 
   private final Engine engine;
   private final EventLoopGroup loops;
@@ -63,7 +62,8 @@ public final class NetworkServer implements AutoCloseable {
   private final FaultInjector faults;
   private final IncrementalTask cronSlices;
   private final StandstillDetector standstillDetector;
-  private volatile CompletableFuture<Boolean> inputHold = CompletableFuture.completedFuture(true);
+  private volatile CompletableFuture<@Nullable Void> acceptDelay =
+      CompletableFuture.completedFuture(null);
 
   /**
    * Starts an event loop for each of the engine's dispatchers, without listening sockets.
@@ -88,7 +88,7 @@ public final class NetworkServer implements AutoCloseable {
             engine, session -> ((AbstractConnection) session.clientConnection()).channel);
     // A single loop accepts by itself, which saves two wake-ups for each connection.
     acceptors =
-        dispatchers.size() == 1 && transport.closesAtOnce()
+        dispatchers.size() == 1 && transport.isSynchronous()
             ? loops
             : loops(1, new DefaultThreadFactory("mini-redis-accept", true));
     tls = new TlsContextHolder(engine.config());
@@ -100,7 +100,7 @@ public final class NetworkServer implements AutoCloseable {
             new TcpListener(tcp(new Accepted(), Settings.MAX_NEW_CONNECTIONS_PER_CYCLE)),
             new TcpListener(tcp(new AcceptedTls(), Settings.MAX_NEW_TLS_CONNECTIONS_PER_CYCLE)),
             new UnixListener(
-                accepting(new Accepted()).channel(transport.unixServerChannel()),
+                accepting(new Accepted(), listener -> {}).channel(transport.unixServerChannel()),
                 transport.unixAddress()));
     engine.clientEviction().setOffHeapLimit(ConnectionOutput.MOST_UNREAD);
     EventExecutor first = loops.next();
@@ -119,9 +119,17 @@ public final class NetworkServer implements AutoCloseable {
     };
   }
 
-  private ServerBootstrap accepting(ChannelHandler accepted) {
+  private ServerBootstrap accepting(ChannelHandler accepted, Consumer<Channel> setUpListener) {
     return new ServerBootstrap()
         .group(acceptors, loops)
+        .handler(
+            new ChannelInitializer<>() {
+              @Override
+              protected void initChannel(Channel listener) {
+                setUpListener.accept(listener);
+                pauseWhileDelayed(listener);
+              }
+            })
         .option(ChannelOption.SO_BACKLOG, engine.config().integer(Settings.TCP_BACKLOG))
         .childOption(ChannelOption.RECVBUF_ALLOCATOR, EventLoopContext.oneReadPerTurn())
         .childHandler(accepted);
@@ -133,19 +141,15 @@ public final class NetworkServer implements AutoCloseable {
   private ServerBootstrap tcp(ChannelHandler accepted, Setting<Integer> batch) {
     var acceptor = new ServerChannelRecvByteBufAllocator();
     engine.config().follow(batch, acceptor::maxMessagesPerRead);
-    return accepting(accepted)
-        .option(ChannelOption.RECVBUF_ALLOCATOR, acceptor)
-        .handler(
-            new ChannelInitializer<>() {
-              @Override
-              protected void initChannel(Channel listener) {
+    return accepting(
+            accepted,
+            listener ->
                 listener
                     .pipeline()
                     .addLast(
                         new AcceptBackpressure(
-                            acceptor::maxMessagesPerRead, handshakes::hasPaused));
-              }
-            })
+                            acceptor::maxMessagesPerRead, handshakes::hasPaused)))
+        .option(ChannelOption.RECVBUF_ALLOCATOR, acceptor)
         .channel(transport.serverChannel())
         .option(ChannelOption.SO_REUSEADDR, true); // Netty sets TCP_NODELAY by itself
   }
@@ -228,15 +232,23 @@ public final class NetworkServer implements AutoCloseable {
   }
 
   /**
-   * Delays the input of new clients until the returned action runs, for half a second at most. So a
-   * short load at the start causes no LOADING error, as in Redis.
+   * Leaves new connections in the kernel's backlog until the returned action runs, for half a
+   * second at most. So a short load at the start causes no LOADING error, as in Redis. Call it
+   * before {@link #listen}.
    */
-  public Runnable holdInput() {
-    CompletableFuture<Boolean> hold = new CompletableFuture<>();
-    inputHold = hold;
-    Runnable release = () -> hold.complete(true);
-    loops.iterator().next().schedule(release, INPUT_HOLD_MILLIS, TimeUnit.MILLISECONDS);
-    return release;
+  public Runnable delayAccepting() {
+    CompletableFuture<@Nullable Void> delay = new CompletableFuture<>();
+    acceptDelay = delay;
+    Runnable end = () -> delay.complete(null);
+    loops.iterator().next().schedule(end, ACCEPT_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+    return end;
+  }
+
+  private void pauseWhileDelayed(Channel listener) {
+    if (!acceptDelay.isDone()) {
+      listener.config().setAutoRead(false);
+      acceptDelay.thenRun(() -> listener.config().setAutoRead(true));
+    }
   }
 
   /** The TCP port; 0 if disabled. */
@@ -255,15 +267,16 @@ public final class NetworkServer implements AutoCloseable {
    */
   @Override
   public void close() {
-    listeners.close();
-    acceptors.shutdownGracefully(0, 2, TimeUnit.SECONDS);
-    if (!loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(STUCK_MILLIS)) {
+    if (acceptors != loops) { // an event loop closes its own sockets when it ends
+      listeners.close();
+      acceptors.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+    if (!loops
+        .shutdownGracefully(0, 2, TimeUnit.SECONDS)
+        .awaitUninterruptibly(STUCK_SECONDS, TimeUnit.SECONDS)) {
       LOG.warn("An event loop is stuck in a command: it is not waited for any longer");
     } else {
       engine.timerQueue().runDue(engine.clock().nanos()); // the remaining work of a killed script
-    }
-    if (acceptors != loops) {
-      acceptors.terminationFuture().awaitUninterruptibly();
     }
     handshakes.close();
   }
@@ -306,10 +319,6 @@ public final class NetworkServer implements AutoCloseable {
     }
     engine.stats().connectionsReceived.increment();
     Connection connection = Connection.begin(channel, engine, state(channel));
-    if (!inputHold.isDone()) {
-      channel.config().setAutoRead(false);
-      inputHold.thenRun(() -> channel.config().setAutoRead(true));
-    }
     faults.update(connection.session);
     return connection;
   }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The listening TCP sockets of a server, which can change while it runs. Waits for the accepting
- * event loop. A task of that loop may call it only if {@link NettyTransport#closesAtOnce}.
+ * event loop. A task of that loop may call it only if {@link NettyTransport#isSynchronous}.
  */
 final class TcpListener {
   private static final Logger LOG = LoggerFactory.getLogger(TcpListener.class);
@@ -160,7 +160,11 @@ final class TcpListener {
 
   /** Binds at once. Accepting begins after the task in which Netty adds its acceptor. */
   private ChannelFuture bindInLoop(InetSocketAddress address) {
-    Channel socket = bootstrap.register().channel();
+    ChannelFuture registered = bootstrap.register();
+    if (!registered.isSuccess()) {
+      return registered;
+    }
+    Channel socket = registered.channel();
     socket.config().setAutoRead(false);
     socket.eventLoop().execute(() -> socket.config().setAutoRead(true));
     return socket.bind(address).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
@@ -182,7 +186,7 @@ final class TcpListener {
     for (InetSocketAddress address : addresses) {
       Channel socket = sockets.remove(address);
       if (socket != null) {
-        socket.close().awaitUninterruptibly(NetworkServer.STUCK_MILLIS);
+        socket.close().awaitUninterruptibly();
       }
     }
   }

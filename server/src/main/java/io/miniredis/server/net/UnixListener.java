@@ -114,7 +114,7 @@ final class UnixListener {
   void close() {
     Channel s = socket;
     if (s != null) {
-      s.close().awaitUninterruptibly(NetworkServer.STUCK_MILLIS);
+      s.close().awaitUninterruptibly();
       socket = null;
     }
   }

@@ -110,7 +110,7 @@ public final class Scripting {
 
   private ScriptingUsage usage() {
     return new ScriptingUsage(
-        rt.memoryEstimate(),
+        rt.memoryInUse(),
         cache.bytes(),
         libraries.heapBytes(),
         cache.size(),

@@ -3,7 +3,7 @@ package io.miniredis.server.scripting;
 /**
  * The memory of scripts and functions, for INFO and MEMORY STATS. Sizes are approximate.
  *
- * @param valueBytes of all Lua values, with some garbage
+ * @param valueBytes of all Lua values
  * @param scriptBytes of the cached scripts
  * @param functionBytes of the libraries' source and compiled code
  */

@@ -94,7 +94,7 @@ public abstract class Value {
 
   /**
    * Returns a copy-on-write view of the current contents, which any thread may read until the mark
-   * ends. Much faster than {@link #copy}. Null if the value does not support it.
+   * ends. It copies no elements. Null if the value does not support it.
    */
   public @Nullable Value share(CopyOnWriteMark with) {
     return null;

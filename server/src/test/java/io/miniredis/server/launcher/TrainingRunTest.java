@@ -3,6 +3,7 @@ package io.miniredis.server.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.testing.TestClient;
+import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.testing.TestServer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,9 +16,12 @@ class TrainingRunTest {
     try (TestServer server = new TestServer("dir " + folder).start()) {
       new TrainingRun(server.port(), 100).run();
 
+      assertThat(TestLogs.takeWarnings())
+          .singleElement()
+          .asString()
+          .contains("output buffer limit");
       TestClient client = server.client();
       assertThat(client.send("INFO", "commandstats").lines())
-          .anyMatch(line -> line.startsWith("cmdstat_publish:calls=300,"))
           .filteredOn(line -> line.startsWith("cmdstat_"))
           // the last rewrite may still be running
           .filteredOn(line -> !line.startsWith("cmdstat_bgrewriteaof:"))

@@ -219,7 +219,7 @@ final class QuicklistNode {
     c.to = to;
     c.count = count;
     c.copyOnWriteMark = with;
-    if (copyOnWriteMark != CopyOnWriteMark.PERMANENT) {
+    if (copyOnWriteMark != CopyOnWriteMark.PERMANENT) { // a copy outlives a snapshot
       copyOnWriteMark = with;
     }
     return c;

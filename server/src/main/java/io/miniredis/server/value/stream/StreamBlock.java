@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node of a stream: entries in one array, sorted by id, as the elements of a {@link Listpack}.
  *
- * <p>A block begins with the field names of its first entry; entries with the same fields contain
- * values only. Ids are differences from the block's first id. Deleted entries are only marked.
+ * <p>A block begins with field names, normally those of its first entry; entries with the same
+ * fields contain values only. Ids are differences from the block's first id. Deleted entries are
+ * only marked.
  *
  * <pre>
  * block = number of names, names, 0, entries
@@ -33,7 +34,7 @@ final class StreamBlock extends SortedRun {
   /** The index of the first entry. */
   final int firstEntry;
 
-  /** The number of the first entry's fields, and the index of their names. */
+  /** The number of the block's fields, and the index of their names. */
   final int fields;
 
   final int names;
@@ -87,8 +88,10 @@ final class StreamBlock extends SortedRun {
     return of(node());
   }
 
-  /** Returns a block of the entries that a cursor of this one visits, from its current one on. */
-  StreamBlock withoutDeleted(StreamCursor c) {
+  /** Returns a block of the live entries, with the id of the first one. There must be one. */
+  StreamBlock rebuilt() {
+    StreamCursor c = new StreamCursor(this);
+    c.next();
     Slice head = new Slice().wrap(bytes, 0, firstEntry);
     StreamBlock kept = of(new StreamNode(c.id(), 0, 0, head, fields + 2));
     do {

@@ -228,7 +228,7 @@ public final class StreamValue extends Value {
       return;
     }
     if (block.deleted > 0 || !c.id().equals(node.id())) {
-      block = block.withoutDeleted(c);
+      block = block.rebuilt();
     }
     blocks.append(block);
     account.bytes += block.heapBytes();
