@@ -59,18 +59,19 @@ public final class TrainingRun {
         subscriber.receive();
         subscriber.receive();
         client.pipeline(List.of("PING", "GET key:" + i));
-        List<String> mixed = mixed(i);
-        client.pipeline(mixed);
-        client.run(mixed.get(i % mixed.size()));
+        List<String> strings = strings(i);
+        client.pipeline(strings);
+        client.run(strings.get(i % strings.size()));
         if (i % 10 == 0) {
           client.run("INFO");
           client.pipeline(writes(i));
-        }
-      }
-    }
-  }
+ client.pipeline(collections(i));
+}
+}
+}
+}
 
-  /** Sends a command or none, reads the reply or not, and closes or resets. */
+/** Sends a command or none, reads the reply or not, and closes or resets. */
   private void shortConnection(int i) throws IOException {
     try (TrainingClient client = new TrainingClient(port)) {
       if (i % 2 == 0) {
@@ -99,8 +100,7 @@ public final class TrainingRun {
     }
   }
 
-  private static List<String> mixed(int i) {
-    String element = " element:" + i % 1000;
+  private static List<String> strings(int i) {
     return List.of(
         "SET key:" + i + " value",
         "GET key:" + i / 2,
@@ -108,7 +108,16 @@ public final class TrainingRun {
         "SET session:" + i + " value EX 100",
         "EXPIRE session:" + i + " 200",
         "DEL session:" + i / 2,
-        "INCR counter:" + i % 100,
+        "INCR counter:" + i % 100);
+  }
+
+  /**
+   * Runs too rarely for the optimizing compiler. A profile of small collections would make large ones
+   * slower for the life of the server.
+   */
+  private static List<String> collections(int i) {
+    String element = " element:" + i % 1000;
+    return List.of(
         "HSET hash:" + i % 7 + element + " value",
         "HGET hash:" + i % 7 + element,
         "LPUSH list job",
@@ -117,7 +126,7 @@ public final class TrainingRun {
         "ZADD zset " + i + element);
   }
 
-  private static List<String> writes(int batch) {
+private static List<String> writes(int batch) {
     List<String> commands = new ArrayList<>();
     for (int i = 0; i < PIPELINE; i++) {
       commands.add("SET many:" + (batch * PIPELINE + i) % 100_000 + " " + VALUE);
