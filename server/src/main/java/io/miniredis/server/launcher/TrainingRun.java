@@ -65,13 +65,13 @@ public final class TrainingRun {
         if (i % 10 == 0) {
           client.run("INFO");
           client.pipeline(writes(i));
- client.pipeline(collections(i));
-}
-}
-}
-}
+          client.pipeline(collections(i));
+        }
+      }
+    }
+  }
 
-/** Sends a command or none, reads the reply or not, and closes or resets. */
+  /** Sends a command or none, reads the reply or not, and closes or resets. */
   private void shortConnection(int i) throws IOException {
     try (TrainingClient client = new TrainingClient(port)) {
       if (i % 2 == 0) {
@@ -112,8 +112,8 @@ public final class TrainingRun {
   }
 
   /**
-   * Runs too rarely for the optimizing compiler. A profile of small collections would make large ones
-   * slower for the life of the server.
+   * Runs too rarely for the optimizing compiler. A profile of small collections would make large
+   * ones slower for the life of the server.
    */
   private static List<String> collections(int i) {
     String element = " element:" + i % 1000;
@@ -126,7 +126,7 @@ public final class TrainingRun {
         "ZADD zset " + i + element);
   }
 
-private static List<String> writes(int batch) {
+  private static List<String> writes(int batch) {
     List<String> commands = new ArrayList<>();
     for (int i = 0; i < PIPELINE; i++) {
       commands.add("SET many:" + (batch * PIPELINE + i) % 100_000 + " " + VALUE);
