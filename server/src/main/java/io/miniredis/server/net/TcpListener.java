@@ -4,6 +4,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -15,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -187,7 +189,18 @@ final class TcpListener {
       Channel socket = sockets.remove(address);
       if (socket != null) {
         socket.close().awaitUninterruptibly();
+        awaitNextTurn(socket.eventLoop());
       }
+    }
+  }
+
+  /** NIO frees the address of a closed socket in the next turn of its loop. */
+  private static void awaitNextTurn(EventLoop loop) {
+    if (!loop.inEventLoop()) { // a timer that the loop sets itself fires after the next select
+      loop.submit(() -> loop.schedule(() -> {}, 0, TimeUnit.NANOSECONDS))
+          .syncUninterruptibly()
+          .getNow()
+          .awaitUninterruptibly();
     }
   }
 

@@ -53,7 +53,11 @@ class TcpListenerTest {
   @ValueSource(strings = {"io-threads 1", "io-threads 2", "transport nio"})
   void movesToAnOverlappingAddressOnAnyAcceptingThread(String setting) {
     try (TestServer moving = new TestServer("bind 127.0.0.1", setting).start()) {
-      assertThat(moving.client().send("CONFIG", "SET", "bind", "*")).isEqualTo("+OK");
+      TestClient client = moving.client();
+      for (int i = 0; i < 100; i++) { // a race with the close of the old socket
+        assertThat(client.pipeline("CONFIG SET bind 127.0.0.1", "CONFIG SET bind *"))
+            .containsOnly("+OK");
+      }
       try (TestClient other = new TestClient("127.0.0.2", moving.port())) {
         assertThat(other.send("PING")).isEqualTo("+PONG");
       }
