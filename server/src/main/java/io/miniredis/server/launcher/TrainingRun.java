@@ -112,7 +112,7 @@ public final class TrainingRun {
   }
 
   /**
-   * Runs too rarely for the optimizing compiler. A profile of small collections would make large
+   * Runs too rarely for the optimizing compiler. A profile of small collections could make large
    * ones slower for the life of the server.
    */
   private static List<String> collections(int i) {

@@ -232,7 +232,7 @@ public final class StreamValue extends Value {
     }
     blocks.append(block);
     account.bytes += block.heapBytes();
-    firstId = size == 0 ? block.node().id() : firstId;
+    firstId = size == 0 ? c.id() : firstId;
     lastId = block.lastId();
     size += block.live;
     entriesAdded += block.live;
