@@ -35,6 +35,7 @@ final class Connection extends AbstractConnection {
   final Session session;
   private final ConnectionInput input;
   private final AutoReadControl autoReadControl;
+  private final ReceiveLowWatermark lowWatermark;
   private final DurableReplies held;
   private final ClientBufferUsage account;
 
@@ -53,6 +54,7 @@ final class Connection extends AbstractConnection {
     this.session = engine.sessionRegistry().make(this, engine.users(), engine.clock().millis());
     this.input = new ConnectionInput(engine, loop, session);
     this.autoReadControl = new AutoReadControl(channel, engine);
+    this.lowWatermark = new ReceiveLowWatermark(channel);
     this.held = new DurableReplies(channel, engine, session, output, this::repliesDurable);
     this.account = new ClientBufferUsage(channel, loop.dispatcher, session, input, output, held);
   }
@@ -99,6 +101,9 @@ final class Connection extends AbstractConnection {
         runFrom(buffer, kept + n);
       } else {
         bufferInput(in);
+      }
+      if (kept > 0) {
+        lowWatermark.update(n, mayRun() ? input.missing() : 0);
       }
     } finally {
       in.release();

@@ -57,6 +57,12 @@ final class ConnectionInput {
     return b == null ? 0 : b.capacity();
   }
 
+  /** The bytes that the current argument lacked when it was last decoded; 0 if unknown. */
+  long missing() {
+    CommandDecoder d = decoder;
+    return d == null ? 0 : d.wanted();
+  }
+
   /** Whether this exceeds the limit of bytes that are neither executed nor rejected. */
   boolean isTooMuch(long bytes) {
     return bytes > engine.config().number(Settings.CLIENT_QUERY_BUFFER_LIMIT);
@@ -94,8 +100,7 @@ final class ConnectionInput {
     if (bytes > MAX_BACKLOG || isTooMuch(bytes)) {
       return false;
     }
-    CommandDecoder d = decoder;
-    long announced = d == null ? 0 : d.wanted();
+    long announced = missing();
     if (!engine.memory().hasRoom(b.growth(in.readableBytes(), announced))) {
       return false;
     }

@@ -1,0 +1,51 @@
+package io.miniredis.server.net;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.unix.IntegerUnixChannelOption;
+import io.netty.channel.unix.UnixChannel;
+import io.netty.handler.ssl.SslHandler;
+
+/**
+ * Lets the kernel collect an argument that arrives in tiny pieces, so that its client does not cost
+ * a read for each byte. No command is delayed: the watermark is never above the missing bytes.
+ */
+final class ReceiveLowWatermark {
+  private static final int TINY_READ = 64;
+  private static final int NORMAL = 1;
+  private static final int HIGHEST = 16 * 1024;
+  private static final int SOL_SOCKET = 1;
+
+  /** With the numbers of Linux, the only system with a native transport here. */
+  static final ChannelOption<Integer> SO_RCVLOWAT =
+      new IntegerUnixChannelOption("SO_RCVLOWAT", SOL_SOCKET, 18);
+
+  private final Channel channel;
+  private int bytes = NORMAL;
+
+  ReceiveLowWatermark(Channel channel) {
+    this.channel = channel;
+  }
+
+  /**
+   * Must be called after each read that continues a command.
+   *
+   * @param missing the bytes that the current argument lacks; 0 if unknown
+   */
+  void update(int read, long missing) {
+    boolean collects = bytes > NORMAL || (read <= TINY_READ && missing > read && isSupported());
+    int wanted = collects ? Math.clamp(missing, NORMAL, HIGHEST) : NORMAL;
+    if (wanted != bytes && channel.isActive()) {
+      bytes = wanted;
+      channel.config().setOption(SO_RCVLOWAT, wanted);
+    }
+  }
+
+  /** NIO lacks the option. With TLS, missing bytes may have been read already, in a record. */
+  private boolean isSupported() {
+    return channel instanceof SocketChannel
+        && channel instanceof UnixChannel
+        && channel.pipeline().get(SslHandler.class) == null;
+  }
+}
