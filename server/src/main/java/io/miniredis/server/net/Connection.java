@@ -345,8 +345,17 @@ final class Connection extends AbstractConnection {
       autoReadControl.end();
       last = hasPendingWork() || autoReadControl.isStalled();
       if (!last) {
-        channel.close();
+        disconnected();
       }
+    }
+  }
+
+  /** A blocked client is closed at once, so that no element is popped for it. */
+  private void disconnected() {
+    if (session.held()) {
+      channel.close();
+    } else {
+      loop.closeQueue.close(channel);
     }
   }
 
@@ -382,7 +391,7 @@ final class Connection extends AbstractConnection {
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     if (cause instanceof IOException) {
-      channel.close(); // the peer has disconnected
+      disconnected();
     } else {
       fail(cause);
     }

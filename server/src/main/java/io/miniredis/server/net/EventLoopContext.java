@@ -21,6 +21,7 @@ final class EventLoopContext {
   private static final int READ_BUFFER = MOST_READ + 16 * 1024; // and an incomplete command
 
   final CommandDispatcher dispatcher;
+  final CloseQueue closeQueue;
   private final Executor loop;
   private final Runnable goOn;
   private @Nullable CommandDispatcher
@@ -43,6 +44,7 @@ final class EventLoopContext {
   EventLoopContext(CommandDispatcher dispatcher, Executor loop, Runnable goOn) {
     this.dispatcher = dispatcher;
     this.loop = loop;
+    this.closeQueue = new CloseQueue(loop);
     this.goOn = goOn;
     dispatcher.longScriptScheduler().serveOthersWith(this::serveOtherClients);
   }
@@ -165,6 +167,7 @@ final class EventLoopContext {
 
   private void flush() {
     flushScheduled = false;
+    closeQueue.endTurn();
     dropShared();
     while (!unflushed.isEmpty()) {
       unflushed.remove().flush();

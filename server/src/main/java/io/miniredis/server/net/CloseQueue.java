@@ -1,0 +1,49 @@
+package io.miniredis.server.net;
+
+import io.netty.channel.Channel;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.Executor;
+
+/**
+ * Closes the channels of disconnected clients, a few in each turn of an event loop. Thousands may
+ * disconnect at once. Used by the loop's thread only.
+ */
+final class CloseQueue {
+  static final int BATCH = 16;
+
+  private final Executor loop;
+  private final Deque<Channel> waiting = new ArrayDeque<>();
+  private int closed; // in this turn
+
+  CloseQueue(Executor loop) {
+    this.loop = loop;
+  }
+
+  /** Closes a channel at once, or later if this turn has closed enough. */
+  void close(Channel channel) {
+    if (closed < BATCH) {
+      closed++;
+      channel.close();
+      return;
+    }
+    if (waiting.isEmpty()) {
+      loop.execute(this::closeBatch);
+    }
+    waiting.push(channel);
+  }
+
+  void endTurn() {
+    closed = 0;
+  }
+
+  /** Begins with the newest: Netty takes quadratic time to remove ascending file descriptors. */
+  private void closeBatch() {
+    for (int i = 0; i < BATCH && !waiting.isEmpty(); i++) {
+      waiting.pop().close();
+    }
+    if (!waiting.isEmpty()) {
+      loop.execute(this::closeBatch);
+    }
+  }
+}
