@@ -10,10 +10,10 @@ import io.miniredis.server.persistence.disk.DebugSwitches;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.rdb.Crc64;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +45,7 @@ final class AofWriter implements ChangeLog.Follower {
   private static final Logger LOG = LoggerFactory.getLogger(AofWriter.class);
   private static final int FIRST_CAPACITY = 64 * 1024;
   private static final int KEPT_CAPACITY = 4 << 20;
+  private static final int LARGE_BACKLOG = 256 * 1024;
   private static final long MAX_PENDING_BYTES = 64L << 20;
   private static final long SECOND = 1_000_000_000;
   private static final int MILLIS = 1000;
@@ -79,7 +80,11 @@ final class AofWriter implements ChangeLog.Follower {
   private volatile long safeSince; // everything appended before this time is durable
   private volatile boolean late; // safeSince is too long ago
   private volatile long timesLate;
-  private volatile boolean forcing;
+  private volatile boolean forcing; // also while the backlog of an fsync is written
+
+  /** An unused buffer that is too large to keep, but that the next fsync's backlog may need. */
+  private volatile WeakReference<byte[]> largeBuffer = new WeakReference<>(null);
+
   private volatile @Nullable IOException failure;
 
   private final AofWriteLock writing = new AofWriteLock();
@@ -170,9 +175,19 @@ final class AofWriter implements ChangeLog.Follower {
       filling = next;
       filled = 0;
     } else {
-      filling =
-          Arrays.copyOf(filling, (int) Math.min(MAX_BATCH, Math.max(needed, 2L * filling.length)));
+      byte[] larger = newBuffer((int) Math.min(MAX_BATCH, Math.max(needed, 2L * filling.length)));
+      System.arraycopy(filling, 0, larger, 0, filled);
+      filling = larger;
     }
+  }
+
+  private byte[] newBuffer(int capacity) {
+    byte[] large = capacity > LARGE_BACKLOG ? largeBuffer.get() : null;
+    if (large == null || large.length < capacity) {
+      return new byte[capacity];
+    }
+    largeBuffer = new WeakReference<>(null);
+    return large;
   }
 
   private void appended(int bytes) {
@@ -329,6 +344,10 @@ final class AofWriter implements ChangeLog.Follower {
           late = false;
         }
         owner.progressed();
+        if (forcing) { // an event loop would stall its clients for this write
+          writeOrFail();
+          forcing = false;
+        }
         if (!last && policy() != AppendFsync.ALWAYS) {
           pause(PAUSE_NANOS);
         }
@@ -446,7 +465,11 @@ final class AofWriter implements ChangeLog.Follower {
       fileSize = file.size();
     }
     if (spare.length == 0) {
-      spare = part.bytes.length > KEPT_CAPACITY ? new byte[FIRST_CAPACITY] : part.bytes;
+      spare = part.bytes;
+      if (spare.length > KEPT_CAPACITY) {
+        spare = new byte[FIRST_CAPACITY];
+        largeBuffer = new WeakReference<>(part.bytes);
+      }
     }
   }
 
@@ -466,7 +489,7 @@ final class AofWriter implements ChangeLog.Follower {
   private void fsync() throws IOException {
     forcing = true;
     file.force();
-    forcing = false;
+    forcing = pending() > LARGE_BACKLOG;
   }
 
   /**

@@ -1,0 +1,139 @@
+package io.miniredis.server.persistence.aof;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.testing.TestServer;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The changes that collect during an fsync stall no event loop. */
+@Timeout(30)
+class AofBacklogTest {
+  private static final int MEGABYTE = 1 << 20;
+
+  private final LocalEngine local = new LocalEngine();
+  private final Semaphore fsyncs = new Semaphore(0);
+  private final Semaphore afterFsync = new Semaphore(0);
+  private final List<ByteBuffer> backlogs = new CopyOnWriteArrayList<>();
+  private boolean hasForced; // confined to the writer's thread
+  private AofWriter writer;
+
+  @BeforeEach
+  void start() throws IOException {
+    writer = new AofWriter(local.engine, new Owner(), new SlowFile(), 0);
+    writer.start();
+  }
+
+  @AfterEach
+  void close() {
+    fsyncs.release();
+    afterFsync.release(2);
+    writer.close();
+  }
+
+  /** Appends during an fsync. The writer's thread then waits for {@link #afterFsync}. */
+  private void collect(String backlog) {
+    local.clock.advance(Duration.ofSeconds(1));
+    append("x");
+    TestServer.await("an fsync runs", fsyncs::hasQueuedThreads);
+    append(backlog);
+    fsyncs.release();
+    TestServer.await("it has ended", afterFsync::hasQueuedThreads);
+  }
+
+  private void append(String text) {
+    byte[] bytes = text.getBytes(US_ASCII);
+    local.engine.changeLog().betweenUnits(() -> writer.append(bytes, 0, bytes.length));
+  }
+
+  private void letTheThreadWrite() {
+    afterFsync.release();
+    TestServer.await("it is written", () -> writer.pending() == 0 && !writer.isForcing());
+  }
+
+  @Test
+  void aSmallBacklogIsWrittenBeforeTheNextReply() {
+    collect("small");
+
+    writer.writeBeforeReplies();
+
+    assertThat(writer.pending()).isZero();
+  }
+
+  @Test
+  void aLargeBacklogIsLeftToTheThread() {
+    collect("a".repeat(MEGABYTE));
+
+    writer.writeBeforeReplies();
+
+    assertThat(writer.pending()).isEqualTo(MEGABYTE);
+    letTheThreadWrite();
+  }
+
+  @Test
+  void theBufferOfAHugeBacklogServesTheNextOne() {
+    collect("a".repeat(6 * MEGABYTE));
+    letTheThreadWrite();
+    collect("b".repeat(5 * MEGABYTE));
+    letTheThreadWrite();
+
+    assertThat(backlogs.getLast().array() == backlogs.getFirst().array()).isTrue();
+    assertThat(backlogs.getLast().limit()).isEqualTo(5 * MEGABYTE + AofReader.CHECKSUM_LINE);
+  }
+
+  private final class SlowFile implements Disk.Appender {
+    @Override
+    public void write(ByteBuffer bytes) {
+      if (bytes.remaining() >= MEGABYTE) {
+        backlogs.add(bytes);
+      }
+      bytes.position(bytes.limit());
+    }
+
+    @Override
+    public void force() {
+      fsyncs.acquireUninterruptibly();
+      hasForced = true;
+    }
+
+    @Override
+    public void truncate(long length) {}
+
+    @Override
+    public long size() {
+      return 0;
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  private final class Owner implements AofWriter.Owner {
+    @Override
+    public boolean isSaving() {
+      return false;
+    }
+
+    @Override
+    public void progressed() {
+      if (hasForced) {
+        hasForced = false;
+        afterFsync.acquireUninterruptibly();
+      }
+    }
+
+    @Override
+    public void failed(IOException e) {}
+  }
+}
