@@ -103,6 +103,7 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
   private final long[] expiring;
   private @Nullable Images spare; // written and empty
   private boolean closed;
+  private long nextYieldNanos = System.nanoTime();
   private volatile boolean cancelled;
   private volatile long held;
   private volatile long peak;
@@ -185,9 +186,23 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
         sink.write(part.database(), walked);
         write(sink, part, early);
         relieve(sink);
+        yieldCore();
       }
     }
     checkNotCancelled();
+  }
+
+  /**
+   * Lets an event loop that waits for this core run now, while no shard is locked. On a machine
+   * that is always busy, the snapshot still gets a share of the time.
+   */
+  private void yieldCore() {
+    long begin = System.nanoTime();
+    if (begin - nextYieldNanos >= 0) {
+      Thread.yield();
+      long end = System.nanoTime();
+      nextYieldNanos = end + (end - begin) / 2;
+    }
   }
 
   private void checkNotCancelled() throws IOException {
