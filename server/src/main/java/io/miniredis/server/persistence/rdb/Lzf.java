@@ -114,27 +114,28 @@ public final class Lzf {
     int end = offset + length;
     int lastHashable = end - Integer.BYTES;
     int literals = offset; // start of pending literals
+    int distance = 0; // of the last match, tried first: records of one size repeat it
     int to = 0;
     int at = offset;
     while (at <= lastHashable) {
       int next = (int) INT_LE.get(in, at);
-      int slot = slotOf(next);
-      int from = places[slot] - first + offset;
-      places[slot] = at - offset + first;
-      if (from < offset || at - from > MAX_DISTANCE || (int) INT_LE.get(in, from) != next) {
-        at += 1 + Math.min(at - literals >> SKIP_SHIFT, MAX_SKIP);
-        continue;
+      if (distance == 0 || (int) INT_LE.get(in, at - distance) != next) {
+        int slot = slotOf(next);
+        int from = places[slot] - first + offset;
+        places[slot] = at - offset + first;
+        if (from < offset || at - from > MAX_DISTANCE || (int) INT_LE.get(in, from) != next) {
+          at += 1 + Math.min(at - literals >> SKIP_SHIFT, MAX_SKIP);
+          continue;
+        }
+        distance = at - from;
       }
-      int n = matchLength(in, from, at, end);
+      int n = matchLength(in, at - distance, at, end);
       to = writeLiterals(in, literals, at, out, to, room);
       if (to < 0 || room - to < LONGEST_TOKEN) {
         return 0;
       }
-      to = writeMatch(out, to, at - from - 1, n);
+      to = writeMatch(out, to, distance - 1, n);
       at += n;
-      if (at <= lastHashable) { // the earlier copy stands for the rest of the match
-        places[slotOf((int) INT_LE.get(in, at - 2))] = at - 2 - offset + first;
-      }
       literals = at;
     }
     to = writeLiterals(in, literals, end, out, to, room);
