@@ -9,6 +9,7 @@ import java.util.Arrays;
  * ranges are processed in 64-bit words.
  */
 public final class Bits {
+  private static final int WORDS_A_STEP = 8192;
 
   private Bits() {}
 
@@ -27,17 +28,25 @@ public final class Bits {
     for (; i < end && (i & 7) != 0; i++) {
       n += get(bytes, i) ? 1 : 0;
     }
-    int words = (int) ((end - i) / Long.SIZE);
-    for (int word = 0, from = offset + (int) (i >>> 3); word < words; word++) {
-      n += Long.bitCount((long) LONG_LE.get(a, from + word * Long.BYTES)); // the JIT vectorizes it
+    while (end - i >= Long.SIZE) {
+      int words = (int) Math.min((end - i) / Long.SIZE, WORDS_A_STEP);
+      n += countWords(a, offset + (int) (i >>> 3), words);
+      i += (long) words * Long.SIZE;
     }
-    i += (long) words * Long.SIZE;
-
     for (; i + 8 <= end; i += 8) {
       n += Integer.bitCount(a[offset + (int) (i >>> 3)] & 0xff);
     }
     for (; i < end; i++) {
       n += get(bytes, i) ? 1 : 0;
+    }
+    return n;
+  }
+
+  /** The JIT vectorizes this loop, and best with a sum of 32 bits. */
+  private static int countWords(byte[] a, int from, int words) {
+    int n = 0;
+    for (int word = 0; word < words; word++) {
+      n += Long.bitCount((long) LONG_LE.get(a, from + word * Long.BYTES));
     }
     return n;
   }

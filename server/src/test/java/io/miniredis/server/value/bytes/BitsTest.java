@@ -59,6 +59,15 @@ class BitsTest {
   }
 
   @Test
+  void countsLongStrings() {
+    byte[] a = new byte[300_003];
+    random.nextBytes(a);
+
+    assertThat(Bits.count(Slice.of(a), 0, 8L * a.length))
+        .isEqualTo(BitSet.valueOf(a).cardinality());
+  }
+
+  @Test
   void readsAndWritesFields() {
     for (int round = 0; round < ROUNDS; round++) {
       byte[] a = new byte[20];
