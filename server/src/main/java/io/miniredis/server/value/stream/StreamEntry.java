@@ -9,19 +9,4 @@ public interface StreamEntry {
 
   /** Returns an element. The slice stays valid during later calls. */
   Slice element(int index);
-
-  /** An entry of these fields and values, alternating. */
-  static StreamEntry of(Slice... elements) {
-    return new StreamEntry() {
-      @Override
-      public int elements() {
-        return elements.length;
-      }
-
-      @Override
-      public Slice element(int index) {
-        return elements[index];
-      }
-    };
-  }
 }

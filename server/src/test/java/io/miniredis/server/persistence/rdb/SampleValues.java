@@ -11,6 +11,7 @@ import io.miniredis.server.value.queue.QueueSamples;
 import io.miniredis.server.value.set.SetValue;
 import io.miniredis.server.value.sortedset.SortedSetValue;
 import io.miniredis.server.value.stream.StreamConsumer;
+import io.miniredis.server.value.stream.StreamEntries;
 import io.miniredis.server.value.stream.StreamEntry;
 import io.miniredis.server.value.stream.StreamGroup;
 import io.miniredis.server.value.stream.StreamId;
@@ -117,7 +118,7 @@ final class SampleValues {
     StreamValue stream = new StreamValue(USUAL);
     for (int i = 1; i < 6; i++) {
       Slice field = Slice.of(i == 3 ? "other" : "g");
-      StreamEntry entry = StreamEntry.of(Slice.of("f"), Slice.of("v" + i), field, Slice.of("12"));
+      StreamEntry entry = StreamEntries.of(Slice.of("f"), Slice.of("v" + i), field, Slice.of("12"));
 
       stream.add(new StreamId(1000 + i, i), entry);
     }

@@ -118,18 +118,7 @@ class StreamModelTest {
   }
 
   static StreamEntry entry(List<String> elements) {
-    List<Slice> slices = elements.stream().map(Slice::of).toList();
-    return new StreamEntry() {
-      @Override
-      public int elements() {
-        return slices.size();
-      }
-
-      @Override
-      public Slice element(int index) {
-        return slices.get(index);
-      }
-    };
+    return StreamEntries.of(elements.stream().map(Slice::of).toArray(Slice[]::new));
   }
 
   private void removeFirst(long n) {

@@ -52,10 +52,10 @@ class StreamNodeTest {
     unlimited.streamNodeMaxBytes = 0;
     saved = new StreamValue(unlimited);
     Slice name = Slice.of("n".repeat(100_000));
-    saved.add(id(1), StreamEntry.of(name, Slice.of("first")));
-    saved.add(id(2), StreamEntry.of(Slice.of("other"), Slice.of("second")));
+    saved.add(id(1), StreamEntries.of(name, Slice.of("first")));
+    saved.add(id(2), StreamEntries.of(Slice.of("other"), Slice.of("second")));
     for (long ms = 3; ms <= 100; ms++) {
-      saved.add(id(ms), StreamEntry.of(name, Slice.of("v")));
+      saved.add(id(ms), StreamEntries.of(name, Slice.of("v")));
     }
     saved.delete(id(1));
 
@@ -74,7 +74,7 @@ class StreamNodeTest {
 
   private void add(long... times) {
     for (long ms : times) {
-      saved.add(id(ms), StreamEntry.of(Slice.of(Long.toString(ms % 3)), Slice.of("-" + ms)));
+      saved.add(id(ms), StreamEntries.of(Slice.of(Long.toString(ms % 3)), Slice.of("-" + ms)));
     }
   }
 
