@@ -39,7 +39,7 @@ final class StreamBlock extends SortedRun {
 
   final int names;
 
-  // set while the bytes up to used are shared with a snapshot
+  // set while the bytes up to used are shared with a snapshot or a copy
   private @Nullable CopyOnWriteMark copyOnWriteMark;
 
   private int count; // of elements
@@ -84,10 +84,6 @@ final class StreamBlock extends SortedRun {
     return new StreamNode(new StreamId(ms, seq), live, deleted, elements, count);
   }
 
-  StreamBlock copy() {
-    return of(node());
-  }
-
   /** Returns a block of the live entries, with the id of the first one. There must be one. */
   StreamBlock rebuilt() {
     StreamCursor c = new StreamCursor(this);
@@ -109,8 +105,12 @@ final class StreamBlock extends SortedRun {
 
   /** Returns a block that shares the bytes until one of both changes an entry. */
   StreamBlock share(CopyOnWriteMark with) {
-    copyOnWriteMark = with;
-    return new StreamBlock(node(), bytes);
+    StreamBlock c = new StreamBlock(node(), bytes);
+    c.copyOnWriteMark = with;
+    if (copyOnWriteMark != CopyOnWriteMark.PERMANENT) { // a copy outlives a snapshot
+      copyOnWriteMark = with;
+    }
+    return c;
   }
 
   /** Marks an entry as deleted, by the index of its flags. */
@@ -213,8 +213,10 @@ final class StreamBlock extends SortedRun {
 
   private void makeRoom(int more) {
     int needed = Math.addExact(used, more);
-    if (needed > bytes.length) {
+    // A snapshot does not use the room behind the entries, but a copy does.
+    if (needed > bytes.length || copyOnWriteMark == CopyOnWriteMark.PERMANENT) {
       bytes = Arrays.copyOf(bytes, Math.max(needed, used + (used >> 1)));
+      copyOnWriteMark = null;
     }
   }
 }

@@ -8,7 +8,6 @@ import io.miniredis.server.value.table.CopyOnWriteMark;
 import io.miniredis.server.value.table.HeapCounter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +69,7 @@ public final class StreamValue extends Value {
 
   @Override
   public StreamValue copy() {
-    return copy(StreamBlock::copy);
+    return share(CopyOnWriteMark.PERMANENT);
   }
 
   /**
@@ -80,13 +79,9 @@ public final class StreamValue extends Value {
    */
   @Override
   public StreamValue share(CopyOnWriteMark with) {
-    return copy(block -> block.share(with));
-  }
-
-  private StreamValue copy(UnaryOperator<StreamBlock> copier) {
     StreamValue c = new StreamValue(limits);
     for (int i = 0; i < blocks.size(); i++) {
-      StreamBlock block = copier.apply(blocks.get(i));
+      StreamBlock block = blocks.get(i).share(with);
       c.blocks.append(block);
       c.account.bytes += block.heapBytes();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.table.CopyOnWriteMark;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -128,6 +129,35 @@ class StreamValueTest {
     assertThat(p.consumer().seenAt()).isEqualTo(5);
     StreamInvariants.check(copy);
     StreamInvariants.check(stream);
+  }
+
+  @Test
+  void copiesAppendToTheirOwnBlocks() {
+    for (int i = 1; i <= 20; i++) {
+      add(i);
+      StreamValue copy = stream.copy();
+      StreamValue second = stream.copy();
+
+      copy.add(id(100), StreamEntries.of(Slice.of("f"), Slice.of("v")));
+      second.add(id(101), StreamEntries.of(Slice.of("f"), Slice.of("v")));
+
+      assertThat(copy.contains(100, 1)).isTrue();
+      StreamInvariants.check(copy);
+    }
+  }
+
+  @Test
+  void aCopyKeepsItsEntriesWhenTheOriginalChangesAfterASnapshot() {
+    add(1);
+    add(2);
+    StreamValue copy = stream.copy();
+    CopyOnWriteMark snapshot = new CopyOnWriteMark();
+    stream.share(snapshot);
+    snapshot.end();
+
+    stream.delete(id(1));
+
+    assertThat(copy.contains(1, 1)).isTrue();
   }
 
   @Test
