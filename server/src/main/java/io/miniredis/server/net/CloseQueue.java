@@ -6,8 +6,8 @@ import java.util.Deque;
 import java.util.concurrent.Executor;
 
 /**
- * Closes the channels of disconnected clients, a few in each turn of an event loop. Thousands may
- * disconnect at once. Used by the loop's thread only.
+ * Closes the channels of disconnected clients, in batches between the other work of an event loop.
+ * Thousands may disconnect at once. Used by the loop's thread only.
  */
 final class CloseQueue {
   static final int BATCH = 16;
@@ -22,15 +22,18 @@ final class CloseQueue {
 
   /** Closes a channel at once, or later if this turn has closed enough. */
   void close(Channel channel) {
+    if (!channel.isOpen() || channel == waiting.peek()) {
+      return; // Netty reports a reset twice
+    }
     if (closed < BATCH) {
       closed++;
       channel.close();
       return;
     }
-    if (waiting.isEmpty()) {
+    waiting.push(channel);
+    if (waiting.size() == 1) {
       loop.execute(this::closeBatch);
     }
-    waiting.push(channel);
   }
 
   void endTurn() {
@@ -39,11 +42,14 @@ final class CloseQueue {
 
   /** Begins with the newest: Netty takes quadratic time to remove ascending file descriptors. */
   private void closeBatch() {
-    for (int i = 0; i < BATCH && !waiting.isEmpty(); i++) {
-      waiting.pop().close();
-    }
-    if (!waiting.isEmpty()) {
-      loop.execute(this::closeBatch);
+    try {
+      for (int i = 0; i < BATCH && !waiting.isEmpty(); i++) {
+        waiting.pop().close();
+      }
+    } finally {
+      if (!waiting.isEmpty()) {
+        loop.execute(this::closeBatch);
+      }
     }
   }
 }

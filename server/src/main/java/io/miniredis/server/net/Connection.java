@@ -54,7 +54,7 @@ final class Connection extends AbstractConnection {
     this.session = engine.sessionRegistry().make(this, engine.users(), engine.clock().millis());
     this.input = new ConnectionInput(engine, loop, session);
     this.autoReadControl = new AutoReadControl(channel, engine);
-    this.lowWatermark = new ReceiveLowWatermark(channel);
+    this.lowWatermark = new ReceiveLowWatermark(channel, engine.config());
     this.held = new DurableReplies(channel, engine, session, output, this::repliesDurable);
     this.account = new ClientBufferUsage(channel, loop.dispatcher, session, input, output, held);
   }
@@ -350,12 +350,12 @@ final class Connection extends AbstractConnection {
     }
   }
 
-  /** A blocked client is closed at once, so that no element is popped for it. */
+  /** A client whose commands wait is closed at once, so that no element is popped for it. */
   private void disconnected() {
-    if (session.held()) {
-      channel.close();
-    } else {
+    if (mayRun()) {
       loop.closeQueue.close(channel);
+    } else {
+      channel.close();
     }
   }
 

@@ -1,5 +1,7 @@
 package io.miniredis.server.net;
 
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
@@ -15,17 +17,19 @@ final class ReceiveLowWatermark {
   private static final int TINY_READ = 64;
   private static final int NORMAL = 1;
   private static final int HIGHEST = 16 * 1024;
-  private static final int SOL_SOCKET = 1;
+  private static final int LINUX_SOL_SOCKET = 1;
+  private static final int LINUX_SO_RCVLOWAT = 18;
 
-  /** With the numbers of Linux, the only system with a native transport here. */
   static final ChannelOption<Integer> SO_RCVLOWAT =
-      new IntegerUnixChannelOption("SO_RCVLOWAT", SOL_SOCKET, 18);
+      new IntegerUnixChannelOption("SO_RCVLOWAT", LINUX_SOL_SOCKET, LINUX_SO_RCVLOWAT);
 
   private final Channel channel;
+  private final Config config;
   private int bytes = NORMAL;
 
-  ReceiveLowWatermark(Channel channel) {
+  ReceiveLowWatermark(Channel channel, Config config) {
     this.channel = channel;
+    this.config = config;
   }
 
   /**
@@ -34,7 +38,7 @@ final class ReceiveLowWatermark {
    * @param missing the bytes that the current argument lacks; 0 if unknown
    */
   void update(int read, long missing) {
-    boolean collects = bytes > NORMAL || (read <= TINY_READ && missing > read && isSupported());
+    boolean collects = bytes > NORMAL || (read <= TINY_READ && missing > read && isAllowed());
     int wanted = collects ? Math.clamp(missing, NORMAL, HIGHEST) : NORMAL;
     if (wanted != bytes && channel.isActive()) {
       bytes = wanted;
@@ -42,10 +46,14 @@ final class ReceiveLowWatermark {
     }
   }
 
-  /** NIO lacks the option. With TLS, missing bytes may have been read already, in a record. */
-  private boolean isSupported() {
+  /**
+   * NIO lacks the option. With TLS, missing bytes may have been read already, in a record. And
+   * {@code timeout} would take a client that is not read for an idle one.
+   */
+  private boolean isAllowed() {
     return channel instanceof SocketChannel
         && channel instanceof UnixChannel
-        && channel.pipeline().get(SslHandler.class) == null;
+        && channel.pipeline().get(SslHandler.class) == null
+        && config.integer(Settings.TIMEOUT) == 0;
   }
 }

@@ -2,11 +2,14 @@ package io.miniredis.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.testing.TestClient;
+import io.miniredis.server.testing.TestServer;
 import io.netty.channel.Channel;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +31,34 @@ class CloseQueueTest {
     }
 
     assertThat(tasks).isEmpty();
+  }
+
+  /** The event loop finds all these disconnections, and then the push, in one turn. */
+  @Test
+  void noElementIsPoppedForBlockedClientsThatDisconnectTogether() {
+    try (TestServer server = new TestServer("io-threads 1").start()) {
+      TestClient producer = server.client();
+      producer.send("PING");
+      List<TestClient> workers = Stream.generate(server::client).limit(100).toList();
+      workers.forEach(worker -> worker.write("BLPOP", "jobs", "0"));
+      TestServer.await("all wait", () -> server.engine().blockedClients().waiting() == 100);
+      Semaphore busy = new Semaphore(0);
+      server
+          .engine()
+          .sessionRegistry()
+          .find(1)
+          .clientConnection()
+          .execute(busy::acquireUninterruptibly);
+      TestServer.await("the loop is busy", busy::hasQueuedThreads);
+
+      workers.forEach(TestClient::close);
+      producer.write(("RPUSH jobs" + " job".repeat(100)).split(" "));
+      busy.release();
+
+      assertThat(producer.read()).isEqualTo(":100");
+      TestServer.await("all are gone", () -> server.engine().sessionRegistry().count() == 1);
+      TestServer.await("all jobs are kept", () -> producer.send("LLEN", "jobs").equals(":100"));
+    }
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.miniredis.server.testing.TestCertificates.Issued;
 import io.miniredis.server.testing.TestClient;
 import io.miniredis.server.testing.TestServer;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.uring.IoUring;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,8 +41,18 @@ class ReceiveLowWatermarkTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"auto, 2", "auto, 100", "auto, 16383", "auto, 16384", "auto, 100000", "nio, 100"})
+  @CsvSource({
+    "auto, 2",
+    "auto, 100",
+    "auto, 16383",
+    "auto, 16384",
+    "auto, 100000",
+    "nio, 100",
+    "io_uring, 100",
+    "io_uring, 100000"
+  })
   void theCommandAndTheNextOneRunWithTheirLastByte(String transport, int length) {
+    assumeTrue(!transport.equals("io_uring") || IoUring.isAvailable());
     try (TestServer server = new TestServer("transport " + transport).start()) {
       TestClient client = server.client();
       beginValue(server, client, length);
@@ -62,6 +73,16 @@ class ReceiveLowWatermarkTest {
       beginValue(server, server.client(), 1000);
 
       assertThat(watermark(server)).isEqualTo(999 + "\r\n".length());
+    }
+  }
+
+  @Test
+  void aSlowSenderIsNotIdle() {
+    assumeTrue(Epoll.isAvailable());
+    try (TestServer server = new TestServer("timeout 10").start()) {
+      beginValue(server, server.client(), 1000);
+
+      assertThat(watermark(server)).isEqualTo(1);
     }
   }
 

@@ -186,7 +186,9 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
         sink.write(part.database(), walked);
         write(sink, part, early);
         relieve(sink);
-        yieldCore();
+        if (!part.shard().isMine()) {
+          yieldCore();
+        }
       }
     }
     checkNotCancelled();
@@ -194,7 +196,7 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
 
   /**
    * Lets an event loop that waits for this core run now, while no shard is locked. On a machine
-   * that is always busy, the snapshot still gets a share of the time.
+   * that is always busy, the snapshot still gets a third of the time.
    */
   private void yieldCore() {
     long begin = System.nanoTime();

@@ -80,7 +80,8 @@ final class AofWriter implements ChangeLog.Follower {
   private volatile long safeSince; // everything appended before this time is durable
   private volatile boolean late; // safeSince is too long ago
   private volatile long timesLate;
-  private volatile boolean forcing; // also while the backlog of an fsync is written
+  private volatile boolean forcing;
+  private volatile boolean writingBacklog; // the many changes that collected during an fsync
 
   /** An unused buffer that is too large to keep, but that the next fsync's backlog may need. */
   private volatile WeakReference<byte[]> largeBuffer = new WeakReference<>(null);
@@ -204,11 +205,12 @@ final class AofWriter implements ChangeLog.Follower {
 
   /**
    * Writes the changes so far on the caller's thread, so that they survive the end of the process.
-   * As in Redis, they are postponed during an fsync, which would block the write.
+   * As in Redis, they are postponed during an fsync, which would block the write. A large backlog
+   * of that time is left to the writer's thread.
    */
   void writeBeforeReplies() {
     long wanted = appended;
-    while (written < wanted && !forcing && !closing && failure == null) {
+    while (written < wanted && !forcing && !writingBacklog && !closing && failure == null) {
       if (writing.lockOrPause()) {
         try {
           writeOrRecordError(false);
@@ -344,9 +346,9 @@ final class AofWriter implements ChangeLog.Follower {
           late = false;
         }
         owner.progressed();
-        if (forcing) { // an event loop would stall its clients for this write
+        if (writingBacklog) {
           writeOrFail();
-          forcing = false;
+          writingBacklog = false;
         }
         if (!last && policy() != AppendFsync.ALWAYS) {
           pause(PAUSE_NANOS);
@@ -489,7 +491,8 @@ final class AofWriter implements ChangeLog.Follower {
   private void fsync() throws IOException {
     forcing = true;
     file.force();
-    forcing = pending() > LARGE_BACKLOG;
+    writingBacklog = pending() > LARGE_BACKLOG;
+    forcing = false;
   }
 
   /**

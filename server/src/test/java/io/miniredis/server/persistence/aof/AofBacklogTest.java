@@ -59,7 +59,7 @@ class AofBacklogTest {
 
   private void letTheThreadWrite() {
     afterFsync.release();
-    TestServer.await("it is written", () -> writer.pending() == 0 && !writer.isForcing());
+    TestServer.await("it is written", () -> writer.pending() == 0);
   }
 
   @Test
@@ -89,7 +89,7 @@ class AofBacklogTest {
     letTheThreadWrite();
 
     assertThat(backlogs.getLast().array() == backlogs.getFirst().array()).isTrue();
-    assertThat(backlogs.getLast().limit()).isEqualTo(5 * MEGABYTE + AofReader.CHECKSUM_LINE);
+    assertThat(backlogs.getLast().get(5 * MEGABYTE - 1)).isEqualTo((byte) 'b');
   }
 
   private final class SlowFile implements Disk.Appender {
