@@ -14,7 +14,7 @@ final class CloseQueue {
 
   private final Executor loop;
   private final Deque<Channel> waiting = new ArrayDeque<>();
-  private int closed; // in this turn
+  private int disconnections; // since the queue was last found empty
 
   CloseQueue(Executor loop) {
     this.loop = loop;
@@ -25,19 +25,14 @@ final class CloseQueue {
     if (!channel.isOpen() || channel == waiting.peek()) {
       return; // Netty reports a reset twice
     }
-    if (closed < BATCH) {
-      closed++;
-      channel.close();
-      return;
-    }
-    waiting.push(channel);
-    if (waiting.size() == 1) {
+    if (disconnections++ == 0) {
       loop.execute(this::closeBatch);
     }
-  }
-
-  void endTurn() {
-    closed = 0;
+    if (disconnections <= BATCH) {
+      channel.close();
+    } else {
+      waiting.push(channel);
+    }
   }
 
   /** Begins with the newest: Netty takes quadratic time to remove ascending file descriptors. */
@@ -47,7 +42,9 @@ final class CloseQueue {
         waiting.pop().close();
       }
     } finally {
-      if (!waiting.isEmpty()) {
+      if (waiting.isEmpty()) {
+        disconnections = 0;
+      } else {
         loop.execute(this::closeBatch);
       }
     }

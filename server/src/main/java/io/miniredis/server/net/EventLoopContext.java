@@ -167,7 +167,6 @@ final class EventLoopContext {
 
   private void flush() {
     flushScheduled = false;
-    closeQueue.endTurn();
     dropShared();
     while (!unflushed.isEmpty()) {
       unflushed.remove().flush();

@@ -27,7 +27,7 @@ class CloseQueueTest {
   void aFewClientsInEachTurnAreClosedAtOnce() {
     for (int turn = 0; turn < 3; turn++) {
       assertThat(disconnect(CloseQueue.BATCH)).noneMatch(Channel::isOpen);
-      queue.endTurn();
+      tasks.remove().run();
     }
 
     assertThat(tasks).isEmpty();
