@@ -3,7 +3,7 @@ package io.miniredis.server.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
-import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.disk.DiscardingAppender;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -41,7 +41,7 @@ class SnapshotProgressTest {
     try (SnapshotFile snapshot =
         SnapshotFile.begin(local.engine, FunctionStore.NONE, false, () -> {})) {
       snapshot.write(
-          new Appender() {
+          new DiscardingAppender() {
             @Override
             public void write(ByteBuffer bytes) {
               bytes.position(bytes.limit());
@@ -63,22 +63,5 @@ class SnapshotProgressTest {
     assertThat(info("rdb_last_cow_size")).as("bytes that were kept aside").isPositive();
     assertThat(info("aof_last_cow_size")).isZero();
     assertThat(info("total_forks")).isEqualTo(1);
-  }
-
-  /** Discards everything. */
-  private abstract static class Appender implements Disk.Appender {
-    @Override
-    public void force() {}
-
-    @Override
-    public void truncate(long length) {}
-
-    @Override
-    public long size() {
-      return 0;
-    }
-
-    @Override
-    public void close() {}
   }
 }

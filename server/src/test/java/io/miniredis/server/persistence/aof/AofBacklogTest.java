@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
-import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.disk.DiscardingAppender;
 import io.miniredis.server.testing.TestServer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -92,7 +92,7 @@ class AofBacklogTest {
     assertThat(backlogs.getLast().get(5 * MEGABYTE - 1)).isEqualTo((byte) 'b');
   }
 
-  private final class SlowFile implements Disk.Appender {
+  private final class SlowFile extends DiscardingAppender {
     @Override
     public void write(ByteBuffer bytes) {
       if (bytes.remaining() >= MEGABYTE) {
@@ -106,17 +106,6 @@ class AofBacklogTest {
       fsyncs.acquireUninterruptibly();
       hasForced = true;
     }
-
-    @Override
-    public void truncate(long length) {}
-
-    @Override
-    public long size() {
-      return 0;
-    }
-
-    @Override
-    public void close() {}
   }
 
   private final class Owner implements AofWriter.Owner {

@@ -5,11 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.AppendFsync;
 import io.miniredis.server.engine.LocalEngine;
-import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.disk.DiscardingAppender;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.testing.TestServer;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,12 +32,7 @@ class AofWriterTest {
   }
 
   /** A file whose fsync blocks until it is released, and then fails. */
-  private final class BusyFile implements Disk.Appender {
-    @Override
-    public void write(ByteBuffer bytes) {
-      bytes.position(bytes.limit());
-    }
-
+  private final class BusyFile extends DiscardingAppender {
     @Override
     public void force() throws IOException {
       try {
@@ -48,17 +42,6 @@ class AofWriterTest {
       }
       throw new IOException("Input/output error");
     }
-
-    @Override
-    public void truncate(long length) {}
-
-    @Override
-    public long size() {
-      return 0;
-    }
-
-    @Override
-    public void close() {}
   }
 
   private final class Around implements AofWriter.Owner {
