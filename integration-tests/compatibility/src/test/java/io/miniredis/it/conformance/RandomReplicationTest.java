@@ -8,10 +8,12 @@ import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,15 +44,23 @@ class RandomReplicationTest {
   private static final int PIPELINE = 30;
   private static final int DATABASES = 4;
   private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration LASTING = Duration.ofSeconds(3);
 
   /** Scores of -0 become 0 in a snapshot, and distances differ from Redis's in their last bits. */
   private static final Pattern INEXACT = Pattern.compile("WEIGHTS.* 0( |$)|STOREDIST");
 
-  /** A corrupted Q.GET may have lost its NOWAIT, and would block for ever. */
-  private static final Pattern BLOCKS = Pattern.compile("^Q\\.GET (?!.* LEASE \\d+ NOWAIT$)");
+  /** A corrupted command may have lost its NOWAIT or its timeout, and would block for ever. */
+  private static final Pattern BLOCKS =
+      Pattern.compile("^Q\\.GET (?!.* LEASE \\d+ NOWAIT$)|^BL(POP|MOVE) (?!.* 0\\.001$)");
 
   /** Redis does not replicate a BITFIELD whose only effect is a longer key. */
   private static final Pattern LOST_BY_REDIS = Pattern.compile("^BITFIELD .*FAIL");
+
+  /**
+   * If the scores of a skip list differ, chance decides a range of members, on each server anew.
+   */
+  private static final Pattern CHANCE_IN_REDIS =
+      Pattern.compile("^(?!.* ranked )(ZREMRANGEBYLEX|ZRANGESTORE .* BYLEX)");
 
   enum Pair {
     REDIS_TO_OURS,
@@ -196,6 +206,7 @@ class RandomReplicationTest {
           if (!INEXACT.matcher(line).find()
               && !BLOCKS.matcher(line).find()
               && !(pair == Pair.REDIS_TO_OURS && LOST_BY_REDIS.matcher(line).find())
+              && !(pair == Pair.REDIS_TO_OURS && CHANCE_IN_REDIS.matcher(line).find())
               && (!line.startsWith("FLUSH") || own.nextInt(200) == 0)) {
             requests.add(CaseFile.command(line).words());
           }
@@ -204,8 +215,12 @@ class RandomReplicationTest {
         requests.add(Math.min(PIPELINE, multi + own.nextInt(6)), List.of("EXEC"));
         requests.add(multi, List.of("MULTI"));
         connection.sendAll(requests);
-        for (int i = 0; i < requests.size(); i++) {
-          connection.read();
+        for (List<String> request : requests) {
+          try {
+            connection.read();
+          } catch (SocketTimeoutException e) {
+            throw new AssertionError("no reply to " + request, e);
+          }
         }
         commands.addAndGet(requests.size());
         LockSupport.parkNanos(1_000_000); // so that the backlog outlasts a second without the link
@@ -215,9 +230,11 @@ class RandomReplicationTest {
   }
 
   /**
-   * Keys still expire and leases still end, so a comparison counts only if the offset stood still.
+   * Keys and fields still expire, leases still end, and a master removes what has expired a little
+   * later. So a difference counts only if it lasts while the offset stands still.
    */
   private static void awaitEqualData(TestClient master, TestClient replica, String description) {
+    Map<String, Long> firstSeen = new HashMap<>();
     Await.patiently(
         "the replica is in step, " + description,
         () -> {
@@ -226,17 +243,18 @@ class RandomReplicationTest {
               || !field(replica, "master_link_status").equals("up")) {
             return false;
           }
+          long now = System.nanoTime();
           Map<String, String> expected = contents(master);
           Map<String, String> actual = contents(replica);
-          boolean isEqual = actual.equals(expected);
-          if (!isEqual && contents(master).equals(expected) && position(master).equals(position)) {
-            Map<String, String> common = new TreeMap<>(actual);
-            common.entrySet().retainAll(expected.entrySet());
-            actual.keySet().removeAll(common.keySet());
-            expected.keySet().removeAll(common.keySet());
+          Map<String, String> common = new TreeMap<>(actual);
+          common.entrySet().retainAll(expected.entrySet());
+          actual.keySet().removeAll(common.keySet());
+          expected.keySet().removeAll(common.keySet());
+          long since = firstSeen.computeIfAbsent(position + expected + actual, difference -> now);
+          if (now - since > LASTING.toNanos()) {
             assertThat(actual).as(description).isEqualTo(expected);
           }
-          return isEqual;
+          return actual.equals(expected);
         });
   }
 

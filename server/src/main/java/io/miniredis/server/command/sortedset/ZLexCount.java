@@ -23,6 +23,6 @@ final class ZLexCount implements Command {
     LexBound min = ZRangeBounds.member(call, 2);
     LexBound max = ZRangeBounds.member(call, 3);
     SortedSetValue set = call.find(1, SortedSetValue.TYPE);
-    call.reply().integer(set == null ? 0 : set.countMembers(min, max));
+    call.reply().integer(set == null ? 0 : set.members(min, max, false, 0).remaining());
   }
 }

@@ -126,6 +126,11 @@ final class ZRangeQuery {
     }
   }
 
+  /** Whether another server with the same elements could select others. */
+  boolean isAmbiguous(SortedSetValue set) {
+    return by == By.MEMBER && !set.hasOneScore();
+  }
+
   /** Selects the elements of the range. */
   SortedSetCursor select(SortedSetValue set) {
     ScoreRange range = scores;
@@ -134,13 +139,12 @@ final class ZRangeQuery {
     SortedSetCursor cursor;
     if (range != null) {
       cursor = set.scores(range, reverse);
+      cursor.limit(offset, limit);
     } else if (low != null && high != null) {
-      cursor = set.members(low, high, reverse);
+      cursor = set.members(low, high, reverse, offset);
+      cursor.limit(0, limit);
     } else {
       return selectRanks(set);
-    }
-    if (offset != 0 || limit >= 0) {
-      cursor.limit(offset, limit);
     }
     return cursor;
   }

@@ -8,6 +8,7 @@ import static io.miniredis.server.engine.spec.KeySpec.readOnly;
 import io.miniredis.server.command.shared.StoredResult;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
@@ -38,12 +39,25 @@ final class ZRangeStore implements Command {
     ZRangeQuery query = ZRangeQuery.toStore(call);
     SortedSetValue source = call.find(2, SortedSetValue.TYPE);
     SortedSetCursor c = source == null ? null : query.select(source);
+    int from = c == null ? 0 : c.lowestRank();
     SortedSetBuilder result = new SortedSetBuilder(c == null ? 0 : c.remaining());
     while (c != null && c.next()) {
       result.add(c.member(), c.score());
     }
 
     SortedSetValue stored = result.build(call.limits());
+    if (source != null && call.propagation().isPropagated() && query.isAmbiguous(source)) {
+      propagateRanks(call, from, stored.size());
+    }
     StoredResult.store(call, stored, stored.size(), EVENT);
+  }
+
+  private static void propagateRanks(Call call, int from, int count) {
+    if (count == 0) {
+      call.propagation().effect("DEL").add(call.arg(1)).end();
+    } else {
+      Effects effect = call.propagation().effect("ZRANGESTORE").add(call.arg(1)).add(call.arg(2));
+      effect.add(from).add(from + count - 1).end();
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.value.sortedset.LexBound;
 import io.miniredis.server.value.sortedset.ScoreRange;
+import io.miniredis.server.value.sortedset.SortedSetCursor;
 import io.miniredis.server.value.sortedset.SortedSetValue;
 
 /**
@@ -96,6 +97,17 @@ final class ZRemRange {
     LexBound min = ZRangeBounds.member(call, 2);
     LexBound max = ZRangeBounds.member(call, 3);
     SortedSetValue set = call.find(1, SortedSetValue.TYPE);
-    return set == null ? 0 : set.removeMembers(min, max);
+    if (set == null) {
+      return 0;
+    }
+    SortedSetCursor range = set.members(min, max, false, 0);
+    int from = range.lowestRank();
+    int to = from + range.remaining();
+    if (from < to && call.propagation().isPropagated() && !set.hasOneScore()) {
+      // A replay could find other members, since they are not in order.
+      call.propagation().effect("ZREMRANGEBYRANK").add(call.arg(1)).add(from).add(to - 1).end();
+    }
+    set.removeRanks(from, to);
+    return to - from;
   }
 }

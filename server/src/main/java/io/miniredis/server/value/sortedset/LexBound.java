@@ -22,4 +22,18 @@ public record LexBound(Kind kind, Slice member, boolean exclusive) {
 
   /** After all members: {@code +}. */
   public static final LexBound LAST = new LexBound(Kind.LAST, new Slice(), false);
+
+  /** Whether a range that begins at this bound can have a member. */
+  boolean admitsAsMin(Slice other) {
+    return kind == Kind.MEMBER ? admits(other.compare(member)) : kind == Kind.FIRST;
+  }
+
+  /** Whether a range that ends at this bound can have a member. */
+  boolean admitsAsMax(Slice other) {
+    return kind == Kind.MEMBER ? admits(member.compare(other)) : kind == Kind.LAST;
+  }
+
+  private boolean admits(int comparison) {
+    return comparison > 0 || (comparison == 0 && !exclusive);
+  }
 }

@@ -33,6 +33,11 @@ public abstract class SortedSetCursor {
     return remaining;
   }
 
+  /** The lowest rank of the remaining elements. Valid before the first {@link #next}. */
+  public final int lowestRank() {
+    return reverse ? rank - remaining + 1 : rank;
+  }
+
   /**
    * Applies LIMIT: skips {@code offset} elements, and ends after {@code count} more. A negative
    * count is no limit; with a negative offset, nothing remains.

@@ -8,6 +8,7 @@ import io.miniredis.server.value.table.PackedArray;
 import io.miniredis.server.value.table.PositionalAccess;
 import io.miniredis.server.value.table.RecordTable;
 import io.miniredis.server.value.table.TableSnapshotIterator;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -207,14 +208,6 @@ public final class SortedSetValue extends Value {
     return count;
   }
 
-  /** Removes the elements in a range of members. Returns their number. */
-  public int removeMembers(LexBound min, LexBound max) {
-    int first = form.lexFirst(min);
-    int count = form.lexEnd(first, max) - first;
-    removeRanks(first, first + count);
-    return count;
-  }
-
   /** The number of elements in a range of scores. */
   public int countScores(ScoreRange range) {
     return count(range, rankOfFirst(range));
@@ -227,12 +220,6 @@ public final class SortedSetValue extends Value {
 
   private int count(ScoreRange range, int first) {
     return Math.max(0, form.below(range.max(), !range.maxExclusive()) - first);
-  }
-
-  /** The number of elements in a range of members. All scores should be equal. */
-  public int countMembers(LexBound min, LexBound max) {
-    int first = form.lexFirst(min);
-    return form.lexEnd(first, max) - first;
   }
 
   /**
@@ -254,10 +241,61 @@ public final class SortedSetValue extends Value {
     return form.range(first, first + count(range, first), reverse);
   }
 
-  /** The elements in a range of members. All scores should be equal. */
-  public SortedSetCursor members(LexBound min, LexBound max, boolean reverse) {
+  /** Whether all scores are equal. Only then are the members in order. */
+  public boolean hasOneScore() {
+    SortedSetCursor first = all();
+    return !first.next() || form.below(first.score(), true) == size();
+  }
+
+  /**
+   * The elements in a range of members. If the scores differ, a small set gives the elements that
+   * Redis gives; those of a large set depend on its history, as they do in Redis.
+   *
+   * @param offset the elements to skip; with a negative one, nothing remains
+   */
+  public SortedSetCursor members(LexBound min, LexBound max, boolean reverse, long offset) {
+    if (isPacked() && !hasOneScore()) {
+      return unorderedMembers(min, max, reverse, offset);
+    }
     int first = form.lexFirst(min);
-    return form.range(first, form.lexEnd(first, max), reverse);
+    SortedSetCursor range = form.range(first, form.lexEnd(first, max), reverse);
+    range.limit(offset, -1);
+    return range;
+  }
+
+  /** Walks to the first member in the range, skips the offset, and ends at a member past it. */
+  private SortedSetCursor unorderedMembers(
+      LexBound min, LexBound max, boolean reverse, long offset) {
+    Predicate<Slice> hasBegun = reverse ? max::admitsAsMax : min::admitsAsMin;
+    Predicate<Slice> continues = reverse ? min::admitsAsMin : max::admitsAsMax;
+    int size = size();
+    if (offset < 0 || !min.admitsAsMin(memberAt(size - 1)) || !max.admitsAsMax(memberAt(0))) {
+      return form.range(0, 0, reverse);
+    }
+    int first = countWhile(hasBegun.negate(), reverse, 0);
+    if (!continues.test(memberAt(reverse ? size - 1 - first : first))) {
+      return form.range(0, 0, reverse);
+    }
+    long skipped = first + Math.min(offset, size);
+    SortedSetCursor range = form.range(0, size, reverse);
+    range.limit(skipped, countWhile(continues, reverse, skipped));
+    return range;
+  }
+
+  private Slice memberAt(int rank) {
+    SortedSetCursor element = form.range(rank, rank + 1, false);
+    element.next();
+    return element.member();
+  }
+
+  private int countWhile(Predicate<Slice> test, boolean reverse, long skipped) {
+    SortedSetCursor elements = form.range(0, size(), reverse);
+    elements.limit(skipped, -1);
+    int count = 0;
+    while (elements.next() && test.test(elements.member())) {
+      count++;
+    }
+    return count;
   }
 
   /** Returns {@code count} different random ranks in random order, or all if there are fewer. */

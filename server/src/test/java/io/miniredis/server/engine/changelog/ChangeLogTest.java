@@ -155,6 +155,25 @@ class ChangeLogTest extends ChangeLogTestBase {
     assertThat(logged.get(2)).isEqualTo("DEL s");
   }
 
+  /** With different scores the members are not in order, and a replay could find others. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ZREMRANGEBYLEX equal [b [c             | ZREMRANGEBYLEX equal [b [c
+          ZRANGESTORE old equal [b [c BYLEX      | ZRANGESTORE old equal [b [c BYLEX
+          ZREMRANGEBYLEX mixed [b [c             | ZREMRANGEBYRANK mixed 1 2
+          ZRANGESTORE old mixed [b [c BYLEX      | ZRANGESTORE old mixed 1 2
+          ZRANGESTORE old mixed [b - BYLEX REV   | ZRANGESTORE old mixed 0 2
+          ZRANGESTORE old mixed [x + BYLEX       | DEL old
+          """)
+  void aRangeOfMembersIsLoggedAsRanksIfTheScoresDiffer(String command, String logged)
+      throws Exception {
+    logged("ZADD equal 0 a 0 c 0 b 0 d", "ZADD mixed 1 a 2 c 3 b 4 d", "SET old 1");
+    assertThat(logged(command)).containsExactly(logged);
+  }
+
   @Test
   void aTransactionIsLoggedAsOneUnit() throws Exception {
     client.send("MULTI");

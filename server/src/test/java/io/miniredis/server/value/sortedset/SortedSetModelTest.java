@@ -156,11 +156,12 @@ class SortedSetModelTest {
     LexBound high = new LexBound(LexBound.Kind.MEMBER, Slice.of(max), maxOut);
     SortedSet<String> range = model.subSet(min, !minOut, max, !maxOut);
     List<String> expected = new ArrayList<>(range);
-    assertThat(set.countMembers(low, high)).isEqualTo(expected.size());
-    assertThat(names(set.members(low, high, false))).isEqualTo(expected);
-    assertThat(names(set.members(low, high, true))).isEqualTo(expected.reversed());
+    SortedSetCursor found = set.members(low, high, false, 0);
+    assertThat(found.remaining()).isEqualTo(expected.size());
+    assertThat(names(set.members(low, high, false, 0))).isEqualTo(expected);
+    assertThat(names(set.members(low, high, true, 0))).isEqualTo(expected.reversed());
     if (random.nextInt(4) == 0) {
-      assertThat(set.removeMembers(low, high)).isEqualTo(expected.size());
+      set.removeRanks(found.lowestRank(), found.lowestRank() + found.remaining());
       range.clear();
       SortedSetInvariants.check(set);
     } else if (random.nextInt(20) == 0) {

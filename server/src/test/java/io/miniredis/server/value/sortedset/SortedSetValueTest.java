@@ -173,17 +173,16 @@ class SortedSetValueTest {
     for (int i = 0; i < size; i++) {
       put(String.format("m%06d", i), 0);
     }
-    assertThat(read(set.members(at("m000003"), at("m000005"), false)))
+    assertThat(read(set.members(at("m000003"), at("m000005"), false, 0)))
         .containsExactly("m000003", "m000004", "m000005");
-    assertThat(read(set.members(past("m000003"), past("m000005"), true)))
+    assertThat(read(set.members(past("m000003"), past("m000005"), true, 0)))
         .containsExactly("m000004");
-    assertThat(read(set.members(LexBound.FIRST, at("m0000010"), false)))
+    assertThat(read(set.members(LexBound.FIRST, at("m0000010"), false, 0)))
         .containsExactly("m000000", "m000001");
-    assertThat(set.countMembers(LexBound.FIRST, LexBound.LAST)).isEqualTo(size);
-    assertThat(set.countMembers(LexBound.LAST, LexBound.FIRST)).isZero();
-    assertThat(set.countMembers(at("m000005"), at("m000003"))).isZero();
-    assertThat(set.removeMembers(past("m000003"), LexBound.LAST)).isEqualTo(size - 4);
-    assertThat(read(set.all())).containsExactly("m000000", "m000001", "m000002", "m000003");
+    assertThat(set.members(LexBound.FIRST, LexBound.LAST, false, 0).remaining()).isEqualTo(size);
+    assertThat(set.members(LexBound.LAST, LexBound.FIRST, false, 0).remaining()).isZero();
+    assertThat(set.members(at("m000005"), at("m000003"), false, 0).remaining()).isZero();
+    assertThat(set.members(past("m000003"), LexBound.LAST, true, 0).lowestRank()).isEqualTo(4);
   }
 
   @Nested
