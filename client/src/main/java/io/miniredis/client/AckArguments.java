@@ -62,6 +62,13 @@ final class AckArguments extends CommandArgs<byte[], byte[]> {
   private static int digits(byte[] resp, int end, long number) {
     int at = end;
     long rest = number;
+    for (; rest >= 10_000; rest /= 10_000) { // four digits that do not wait for each other
+      int four = (int) (rest % 10_000);
+      resp[--at] = (byte) ('0' + four % 10);
+      resp[--at] = (byte) ('0' + four / 10 % 10);
+      resp[--at] = (byte) ('0' + four / 100 % 10);
+      resp[--at] = (byte) ('0' + four / 1000);
+    }
     do {
       resp[--at] = (byte) ('0' + rest % 10);
       rest /= 10;

@@ -213,8 +213,8 @@ public final class AsyncQueue<T> {
   }
 
   private CompletableFuture<List<RawJob>> takeNowait(int most) {
-    CommandArgs<byte[], byte[]> arguments =
-        PendingGets.arguments(List.of(key), most, leaseMillis).add("NOWAIT");
+    GetArguments arguments =
+        new GetArguments(GetArguments.shared(List.of(key), leaseMillis).add("NOWAIT"), most);
     return link.send(new Request<>(Keyword.GET, arguments, true, Replies::jobs));
   }
 

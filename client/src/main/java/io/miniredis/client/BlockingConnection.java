@@ -2,8 +2,6 @@ package io.miniredis.client;
 
 import io.lettuce.core.RedisException;
 import io.lettuce.core.api.StatefulRedisConnection;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * A connection for one blocking command at a time.
@@ -19,14 +17,19 @@ record BlockingConnection(StatefulRedisConnection<byte[], byte[]> connection, No
       StatefulRedisConnection<byte[], byte[]> connection,
       Request<?> request,
       Request.Sender sender) {
-    List<Request<?>.Attempt> attempts = new ArrayList<>(2);
-    request.addAttempt(sender, attempts);
-    for (Request<?>.Attempt attempt : attempts) {
-      try {
-        connection.dispatch(attempt);
-      } catch (RedisException refused) {
-        attempt.notSent();
-      }
+    Request<?>.Attempt asking = request.takeAsking();
+    if (asking != null) {
+      dispatch(connection, asking);
+    }
+    dispatch(connection, request.attempt(sender));
+  }
+
+  private static void dispatch(
+      StatefulRedisConnection<byte[], byte[]> connection, Request<?>.Attempt attempt) {
+    try {
+      connection.dispatch(attempt);
+    } catch (RedisException refused) {
+      attempt.notSent();
     }
   }
 

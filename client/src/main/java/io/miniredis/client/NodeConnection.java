@@ -79,7 +79,11 @@ final class NodeConnection implements Request.Sender {
     }
     List<Request<?>.Attempt> attempts = new ArrayList<>(requests.size());
     for (Request<?> request : requests) {
-      request.addAttempt(this, attempts);
+      Request<?>.Attempt asking = request.takeAsking();
+      if (asking != null) {
+        attempts.add(asking);
+      }
+      attempts.add(request.attempt(this));
     }
     try {
       if (attempts.size() == 1) {

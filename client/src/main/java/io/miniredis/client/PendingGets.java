@@ -20,9 +20,7 @@ final class PendingGets {
   private static final int MAX_COUNT = 2000;
 
   private final ClientContext context;
-  private final List<byte[]> keys;
-  private final long leaseMillis;
-  private final @Nullable String worker;
+  private final CommandArgs<byte[], byte[]> sharedArguments;
   private final Function<List<RawJob>, CompletableFuture<Void>> release;
   private final Consumer<PendingGets> onIdle;
   private final ReentrantLock lock = new ReentrantLock();
@@ -44,9 +42,10 @@ final class PendingGets {
       Function<List<RawJob>, CompletableFuture<Void>> release,
       Consumer<PendingGets> onIdle) {
     this.context = clientContext;
-    this.keys = keys;
-    this.leaseMillis = leaseMillis;
-    this.worker = worker;
+    this.sharedArguments = GetArguments.shared(keys, leaseMillis);
+    if (worker != null) {
+      sharedArguments.add("CONSUMER").add(PendingCalls.key(worker)).add("WITHLEASE");
+    }
     this.release = release;
     this.onIdle = onIdle;
   }
@@ -77,17 +76,6 @@ final class PendingGets {
     }
   }
 
-  static CommandArgs<byte[], byte[]> arguments(List<byte[]> keys, int count, long leaseMillis) {
-    CommandArgs<byte[], byte[]> arguments = Request.arguments().addKeys(keys).add("WITHHEADERS");
-    if (count != 1) {
-      arguments.add("COUNT").add(count);
-    }
-    if (leaseMillis >= 0) {
-      arguments.add("LEASE").add(leaseMillis);
-    }
-    return arguments;
-  }
-
   /** Sends a Q.GET, unless one is running or there are no callers. */
   private void ask() {
     BlockingCommand<List<RawJob>> started;
@@ -97,10 +85,7 @@ final class PendingGets {
       if (wait != null || getters.isEmpty()) {
         return;
       }
-      CommandArgs<byte[], byte[]> arguments = arguments(keys, wanted(), leaseMillis);
-      if (worker != null) {
-        arguments.add("CONSUMER").add(PendingCalls.key(worker)).add("WITHLEASE");
-      }
+      GetArguments arguments = new GetArguments(sharedArguments, wanted());
       started =
           BlockingCommand.start(
               context, new Request<>(Keyword.GET, arguments, true, Replies::jobs));

@@ -3,7 +3,6 @@ package io.miniredis.client;
 import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.protocol.Command;
 import io.lettuce.core.protocol.CommandArgs;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -79,14 +78,19 @@ final class Request<R> {
     }
   }
 
-  /** Adds an attempt to send the command, after ASKING if it needs that. */
-  void addAttempt(Sender sender, List<Request<?>.Attempt> attempts) {
-    if (asking) {
-      forgetAsk();
-      new Request<>(Keyword.ASKING, arguments(), true, Replies::text)
-          .addAttempt(new BlockingConnection.FailLost(), attempts);
+  /** Returns the ASKING that must precede the next attempt, or null if it needs none. */
+  Request<?>.@Nullable Attempt takeAsking() {
+    if (!asking) {
+      return null;
     }
-    attempts.add(new Attempt(sender));
+    forgetAsk();
+    return new Request<>(Keyword.ASKING, arguments(), true, Replies::text)
+        .attempt(new BlockingConnection.FailLost());
+  }
+
+  /** Returns an attempt to send the command. */
+  Attempt attempt(Sender sender) {
+    return new Attempt(sender);
   }
 
   /** Completes the request as if the server had replied nil. */
