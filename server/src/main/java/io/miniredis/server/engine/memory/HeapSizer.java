@@ -11,6 +11,9 @@ import java.util.concurrent.CompletableFuture;
  * <p>G1 keeps 40 % of the heap free, and commits that memory during a pause. Arenas make no garbage
  * and need no such room, so the share is lowered as they grow. And G1 shrinks the heap only in a
  * marking cycle, which a server that allocates nothing never begins, so large deletions start one.
+ *
+ * <p>A small heap of objects needs a greater share. The young generation, and what it promotes
+ * during one marking cycle, would take all the free room, and G1 would never stop marking.
  */
 public final class HeapSizer {
   /** The system property that turns it on; {@code bin/mini-redis} sets it. */
@@ -19,7 +22,10 @@ public final class HeapSizer {
   private static final long SMALL_BYTES = 64 << 20;
   // With less free room than for these, G1 would begin a marking cycle at each young collection.
   private static final long MIN_OBJECT_BYTES = 128 << 20;
+  private static final long COSTLY_OBJECT_BYTES = 32 << 20; // fewer are marked quickly
   private static final int USUAL_FREE_PERCENT = 40;
+  private static final int MAX_FREE_PERCENT = 60;
+  private static final int ROOMY_UPDATES = 100; // a queue that was drained may soon fill again
 
   /** The controls of the garbage collector. They return at once. */
   interface Collector {
@@ -30,6 +36,7 @@ public final class HeapSizer {
 
   private final Collector collector;
   private int freePercent = USUAL_FREE_PERCENT;
+  private int roomyUpdates; // for so many more, the share may exceed the usual one
   private long peak; // since the last collection
 
   public HeapSizer() {
@@ -41,15 +48,17 @@ public final class HeapSizer {
   }
 
   /**
-   * Adapts the heap. To be called now and then, by one thread at a time.
+   * Adapts the heap. To be called ten times a second, by one thread at a time.
    *
    * @param used bytes of all data
    * @param flat bytes of it in arrays without references
    */
   public void update(long used, long flat) {
+    roomyUpdates =
+        used - flat >= COSTLY_OBJECT_BYTES ? ROOMY_UPDATES : Math.max(0, roomyUpdates - 1);
+    int most = roomyUpdates > 0 ? MAX_FREE_PERCENT : USUAL_FREE_PERCENT;
     long objects = Math.max(used - flat, MIN_OBJECT_BYTES);
-    int percent =
-        MoreMath.clamp(USUAL_FREE_PERCENT * objects / Math.max(used, 1), 1, USUAL_FREE_PERCENT);
+    int percent = MoreMath.clamp(USUAL_FREE_PERCENT * objects / Math.max(used, 1), 1, most);
     if (percent != freePercent) {
       freePercent = percent;
       collector.keepFree(percent);

@@ -28,6 +28,17 @@ class HeapSizerTest implements HeapSizer.Collector {
   }
 
   @Test
+  void aSmallHeapOfObjectsGetsMoreRoomUntilTheyHaveBeenGoneForTenSeconds() {
+    sizer.update(60 * MB, 0);
+    for (int i = 0; i < 99; i++) {
+      sizer.update(MB, 0);
+    }
+    assertThat(actions).containsExactly("60 % free");
+    sizer.update(MB, 0);
+    assertThat(actions).containsExactly("60 % free", "40 % free");
+  }
+
+  @Test
   void deletingAFifthStartsOneCollection() {
     sizer.update(1000 * MB, 0);
     sizer.update(801 * MB, 0);
