@@ -70,7 +70,7 @@ def measure(options, figures):
         take_turns(turns)
         *ours, redis = servers
         with contextlib.ExitStack() as drivers:
-            turns = []
+            turns, with_history = [], []
             for server in ours:
                 jar = benchmarks_jar() if server.name == OURS else builds(options)[server.name] / "benchmarks/target/benchmarks.jar"
                 if not jar.exists():
@@ -79,6 +79,7 @@ def measure(options, figures):
                 workers[worker] = server
                 turns.append((WORKER, server.name, worker, (options.jobs, CONCURRENCY, PAYLOAD_BYTES, 0)))
                 turns.append((PREFETCHING, server.name, worker, (3 * options.jobs, CONCURRENCY, PAYLOAD_BYTES, 8000)))
-                turns.append((HISTORY, server.name, worker, (3 * options.jobs, CONCURRENCY, PAYLOAD_BYTES, 8000)))
+                with_history.append((HISTORY, server.name, worker, (3 * options.jobs, CONCURRENCY, PAYLOAD_BYTES, 8000)))
             bullmq = drivers.enter_context(Driver(["node", BULLMQ / "processed.mjs", redis.port]))
             take_turns([*turns, (WORKER, "BullMQ", bullmq, (options.jobs // 10, CONCURRENCY, PAYLOAD_BYTES))])
+            take_turns(with_history)  # last, since the finished jobs stay in the heap

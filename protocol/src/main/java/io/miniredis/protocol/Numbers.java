@@ -9,26 +9,17 @@ public final class Numbers {
   public static final int MAX_DOUBLE_BYTES = 32;
 
   private static final short[] PAIRS = pairs();
+  private static final long[] POWERS_OF_TEN = powersOfTen();
 
   private Numbers() {}
 
   /** The length of {@code value} in decimal, including the sign. */
   public static int stringSize(long value) {
-    int sign = 0;
-    long negative = value;
     if (value < 0) {
-      sign = 1;
-    } else {
-      negative = -value;
+      return value == Long.MIN_VALUE ? MAX_LONG_BYTES : 1 + stringSize(-value);
     }
-    long bound = -10;
-    for (int digits = 1; digits < 19; digits++) {
-      if (negative > bound) {
-        return digits + sign;
-      }
-      bound *= 10;
-    }
-    return 19 + sign;
+    int digits = (Long.SIZE - Long.numberOfLeadingZeros(value)) * 1233 >>> 12; // times log10(2)
+    return (value | 1) >= POWERS_OF_TEN[digits] ? digits + 1 : digits;
   }
 
   /**
@@ -154,6 +145,15 @@ public final class Numbers {
     }
     int pairs = digits * 10 + (digits >>> 8);
     return (pairs & 0xff) * 100 + (pairs >>> 16 & 0xff);
+  }
+
+  private static long[] powersOfTen() {
+    long[] powers = new long[19];
+    powers[0] = 1;
+    for (int i = 1; i < powers.length; i++) {
+      powers[i] = powers[i - 1] * 10;
+    }
+    return powers;
   }
 
   private static short[] pairs() {

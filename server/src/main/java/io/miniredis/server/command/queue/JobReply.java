@@ -28,9 +28,13 @@ final class JobReply {
 
   /** As {@link #notifyResultWaiters(Call, QueueJob)}, for the queue at an argument. */
   static void notifyResultWaiters(Call call, int key, QueueJob job) {
-    if (call.block().partsAreWaitedFor(key, QueueValue.TYPE)) {
+    if (hasResultWaiters(call, key)) {
       call.block().changedPart(key, job.id(call.scratch()).toBytes());
     }
+  }
+
+  static boolean hasResultWaiters(Call call, int key) {
+    return call.block().partsAreWaitedFor(key, QueueValue.TYPE);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.miniredis.server.command.queue;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.queue.JobOutcome;
 import io.miniredis.server.value.queue.JobState;
 import io.miniredis.server.value.queue.QueueJob;
@@ -73,8 +74,12 @@ final class QDone implements Command {
     find(call, queue, end, delivery == 0 ? null : named.deliveries, jobs);
     long resultUntil = result == 0 ? 0 : call.monotonicMillis().now() + queue.options().results();
     long keptAt = keptAt(call, queue, end - FIRST);
+    boolean areAwaited = JobReply.hasResultWaiters(call, 1);
     for (int i = FIRST; i < end; i++) {
       finish(call, queue, jobs.get(i - FIRST), keptAt);
+      if (areAwaited) {
+        JobReply.notifyResultWaiters(call, jobs.get(i - FIRST));
+      }
       if (result > 0) {
         queue.result(call.arg(i), call.arg(result), resultUntil);
       }
@@ -96,6 +101,7 @@ final class QDone implements Command {
     }
     long keptAt = keptAt(call, queue, 1);
     finish(call, queue, job, keptAt);
+    JobReply.notifyResultWaiters(call, job);
     QueuePropagation.done(call, id, id + 1, keptAt, 0, 0);
     call.changed(1, QueueEvents.DONE);
   }
@@ -115,7 +121,6 @@ final class QDone implements Command {
       queue.finish(job, JobOutcome.DONE, keptAt);
     }
     queue.done(job);
-    JobReply.notifyResultWaiters(call, job);
   }
 
   /** Finds the jobs; throws NOTLEASED with the ids that are not leased or come twice. */
@@ -123,8 +128,9 @@ final class QDone implements Command {
       Call call, QueueValue queue, int end, long @Nullable [] deliveries, List<QueueJob> jobs) {
     jobs.clear();
     StringBuilder wrong = null;
+    Slice id = call.scratch();
     for (int i = FIRST; i < end; i++) {
-      QueueJob job = queue.find(call.arg(i));
+      QueueJob job = queue.find(call.arg(i, id));
       if (job != null
           && (deliveries == null
               ? job.state() == JobState.LEASED

@@ -49,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QGet implements Command {
   private static final int LEASE_BYTES = 96;
+  private static final int UNCHECKED_BYTES = 4096; // of the reply, between two checks of the memory
 
   private final Clock clock;
   private final Downtime downtime;
@@ -192,7 +193,13 @@ final class QGet implements Command {
             : QueuePropagation.leased(call, key, consumer, tick, until, queue.nextDelivery(now));
     Slice text = call.scratch();
     int n = 0;
-    for (; n == 0 || (n < max && mayTakeNext(queue, now) && mayTakeMore(call, n)); n++) {
+    for (long checked = call.reply().size(); n == 0 || (n < max && mayTakeNext(queue, now)); n++) {
+      if (call.reply().size() - checked > UNCHECKED_BYTES) {
+        if (!mayTakeMore(call, n)) {
+          break;
+        }
+        checked = call.reply().size();
+      }
       QueueJob job = queue.next();
       if (propagated != null) {
         propagated.add(job.id(text));

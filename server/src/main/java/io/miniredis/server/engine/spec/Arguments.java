@@ -4,6 +4,7 @@ import io.miniredis.protocol.Numbers;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 
 /**
@@ -102,6 +103,12 @@ public abstract class Arguments {
     return view.wrap(buffer, offsets[base + index], lengths[base + index]);
   }
 
+  /** Points {@code into} at an argument. A loop over thousands of them allocates nothing so. */
+  public final Slice arg(int index, Slice into) {
+    Objects.checkIndex(index, argc);
+    return into.wrap(buffer, offsets[base + index], lengths[base + index]);
+  }
+
   private Slice view(int index) {
     viewed = Math.max(viewed, index + 1);
     if (index >= views.length) {
@@ -128,7 +135,8 @@ public abstract class Arguments {
 
   /** Whether an argument is this word, in any case. */
   public final boolean argIs(int index, String upper) {
-    return lengths[base + index] == upper.length() && arg(index).is(upper);
+    return lengths[base + index] == upper.length()
+        && Slice.is(buffer, offsets[base + index], upper);
   }
 
   /**

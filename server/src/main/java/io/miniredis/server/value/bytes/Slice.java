@@ -158,10 +158,12 @@ public final class Slice {
 
   /** Whether the slice equals an ASCII word, ignoring case. {@code upper} must be in upper case. */
   public boolean is(String upper) {
-    if (length != upper.length()) {
-      return false;
-    }
-    for (int i = 0; i < length; i++) {
+    return length == upper.length() && is(array, offset, upper);
+  }
+
+  /** Whether the bytes at an offset begin with this word, in any case. */
+  public static boolean is(byte[] array, int offset, String upper) {
+    for (int i = 0; i < upper.length(); i++) {
       int b = array[offset + i];
       if (b >= 'a' && b <= 'z') {
         b -= 'a' - 'A';
