@@ -134,7 +134,9 @@ public final class AccessControl implements LinkPermissions.Authority {
   /** Disconnects clients whose user may no longer use the channels that they subscribe to. */
   public void endForbiddenSubscribers(User user) {
     for (Session session : sessions.all()) {
-      if (session.user() == user) { // on its loop: it may be subscribing right now
+      if (session.user() == user) {
+        endIfForbidden(session);
+        // and again on its loop, since it may be subscribing right now
         session.clientConnection().execute(() -> endIfForbidden(session));
       }
     }

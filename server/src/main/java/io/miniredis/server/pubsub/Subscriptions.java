@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subscriptions of one client. Belongs to the client's event loop; other threads may read the
- * counts, which may be slightly stale.
+ * The subscriptions of one client. Belongs to the client's event loop; other threads may call
+ * {@link #all}, and read the counts, which may be slightly stale.
  */
 public final class Subscriptions {
   private static final long ONE_BYTES = 300; // measured, for a channel with one client
@@ -53,7 +53,7 @@ public final class Subscriptions {
   }
 
   /** Subscribes. Returns false if the client was subscribed already. */
-  public boolean add(ChannelKind kind, Slice name) {
+  public synchronized boolean add(ChannelKind kind, Slice name) {
     Map<ChannelName, Subscription> some = byKind[kind.ordinal()];
     if (some == null) {
       some = new LinkedHashMap<>();
@@ -72,7 +72,7 @@ public final class Subscriptions {
   }
 
   /** Unsubscribes. Returns false if the client was not subscribed. */
-  public boolean remove(ChannelKind kind, Slice name) {
+  public synchronized boolean remove(ChannelKind kind, Slice name) {
     Map<ChannelName, Subscription> some = byKind[kind.ordinal()];
     Subscription subscription = some == null ? null : some.remove(new ChannelName().wrap(name));
     if (subscription == null) {
@@ -83,7 +83,7 @@ public final class Subscriptions {
   }
 
   /** Removes all subscriptions of a kind, and passes each to {@code ended} afterwards. */
-  public void removeAll(ChannelKind kind, Consumer<Slice> ended) {
+  public synchronized void removeAll(ChannelKind kind, Consumer<Slice> ended) {
     Map<ChannelName, Subscription> some = byKind[kind.ordinal()];
     Slice name = new Slice();
     while (some != null && !some.isEmpty()) {
@@ -103,7 +103,7 @@ public final class Subscriptions {
   }
 
   /** Whether all subscriptions satisfy a predicate. */
-  public boolean all(BiPredicate<ChannelKind, Slice> predicate) {
+  public synchronized boolean all(BiPredicate<ChannelKind, Slice> predicate) {
     for (ChannelKind kind : ChannelKind.values()) {
       Map<ChannelName, Subscription> some = byKind[kind.ordinal()];
       if (some != null

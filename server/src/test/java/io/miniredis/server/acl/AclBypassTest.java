@@ -11,6 +11,7 @@ import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.TestClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -90,6 +91,20 @@ class AclBypassTest {
     assertThat(plain).isEqualTo(5);
     assertThat(queued).isEqualTo(5);
     assertThat(scripted + notForScripts).isEqualTo(5);
+  }
+
+  @Test
+  void aSubscriberHasEndedWhenTheRevocationOfItsChannelReplies() {
+    TestClient admin = server.client();
+    admin.send("ACL", "SETUSER", "u", "on", "nopass", "&news", "+@all");
+    List<TestClient> subscribers = Stream.generate(() -> user("u")).limit(4).toList();
+    subscribers.forEach(subscriber -> subscriber.send("SUBSCRIBE", "news"));
+
+    List<String> replies =
+        admin.pipeline("ACL SETUSER u resetchannels", "CLIENT LIST", "PUBLISH news secret");
+
+    assertThat(replies.get(1)).contains("user=default").doesNotContain("user=u");
+    assertThat(subscribers).allSatisfy(subscriber -> assertThat(subscriber.readToEnd()).isEmpty());
   }
 
   /** All commands and subcommands, except those for every user and those of transactions. */

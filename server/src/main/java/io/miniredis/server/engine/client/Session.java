@@ -329,7 +329,7 @@ public final class Session implements Subscriber {
     }
   }
 
-  /** Whether its user still has permission for all its subscriptions; by its own event loop. */
+  /** Whether its user still has permission for all its subscriptions. Thread-safe. */
   public boolean mayKeepSubscriptions() {
     Subscriptions s = subscriptions;
     return s == null
