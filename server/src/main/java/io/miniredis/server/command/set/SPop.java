@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SPop implements Command {
   private static final KeyspaceEvent EVENT = KeyspaceEvent.set("spop");
+  private static final int MEMBERS_PER_COMMAND = 1024; // of the effects, as in Redis
 
   static final CommandSpec SPOP =
       CommandSpec.set("SPOP", -2, "key [count]")
@@ -89,6 +90,10 @@ final class SPop implements Command {
       for (;
           n < Math.min(count, size) && (n == 0 || call.memory().mayDeliver(0));
           n++) { // a full server pops fewer
+        if (n > 0 && n % MEMBERS_PER_COMMAND == 0) {
+          end(effect);
+          effect = beginPropagation(call);
+        }
         pop(call, set, picks.getAsInt(), effect);
       }
       call.reply().endSet(members, n);

@@ -1,11 +1,13 @@
 package io.miniredis.server.engine.changelog;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -153,6 +155,14 @@ class ChangeLogTest extends ChangeLogTestBase {
     assertThat(logged.get(0)).matches("SREM s [a-d]");
     assertThat(logged.get(1)).matches("SREM s [a-d] [a-d]");
     assertThat(logged.get(2)).isEqualTo("DEL s");
+  }
+
+  @Test
+  void aLargePopIsLoggedInCommandsOf1024Members() throws Exception {
+    logged("SADD s " + IntStream.range(0, 2000).mapToObj(i -> "m" + i).collect(joining(" ")));
+    assertThat(logged("SPOP s 1025"))
+        .extracting(command -> command.split(" ").length)
+        .containsExactly(1, 2 + 1024, 2 + 1, 1);
   }
 
   /** With different scores the members are not in order, and a replay could find others. */
