@@ -1,21 +1,17 @@
 package io.miniredis.server.replication;
 
+import static io.miniredis.testkit.FakeMaster.FULL;
+import static io.miniredis.testkit.FakeMaster.HANDSHAKE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.backport.Threads;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.FakeMaster;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -26,8 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica survives every bad master, logs the reason once, and keeps its data. */
 class BadMasterTest extends ReplicationTestBase {
-  private static final String HANDSHAKE = "+PONG\r\n+OK\r\n+OK\r\n+OK\r\n";
-  private static final String FULL = HANDSHAKE + "+FULLRESYNC " + "a".repeat(40) + " 0\r\n";
   private static final String END = "\u00ff" + "\0".repeat(8);
   private static final String RDB = "REDIS0009\0\1k\3new" + END;
   private static final String DISKLESS = "$EOF:" + "m".repeat(40) + "\r\n";
@@ -36,29 +30,8 @@ class BadMasterTest extends ReplicationTestBase {
     return "$" + rdb.length() + "\r\n" + rdb;
   }
 
-  /** Sends each connection the same bytes, whatever it asks, and then repeats others for ever. */
-  private final class FakeMaster {
-    final ServerSocket listener = closing(new ServerSocket(0, 5, InetAddress.getLoopbackAddress()));
-    final AtomicInteger connections = new AtomicInteger();
-
-    FakeMaster(String bytes, String endless) throws IOException {
-      Threads.startDaemon("fake-master", () -> serve(bytes, endless));
-    }
-
-    private void serve(String bytes, String endless) {
-      while (!listener.isClosed()) {
-        try (Socket socket = listener.accept()) {
-          connections.incrementAndGet();
-          socket.getOutputStream().write(bytes.getBytes(StandardCharsets.ISO_8859_1));
-          while (!endless.isEmpty()) {
-            socket.getOutputStream().write(endless.getBytes(StandardCharsets.ISO_8859_1));
-          }
-          socket.getInputStream().transferTo(OutputStream.nullOutputStream());
-        } catch (IOException e) {
-          // the replica has given up, or the test has ended
-        }
-      }
-    }
+  private FakeMaster fakeMaster(String bytes, String endless) throws IOException {
+    return closing(new FakeMaster(bytes, endless));
   }
 
   private MiniRedis replicaWithOldData(int port, String... settings) {
@@ -107,8 +80,7 @@ class BadMasterTest extends ReplicationTestBase {
   @ParameterizedTest
   @MethodSource("badMasters")
   void theLinkGoesDownWithItsReason(Case bad) throws IOException {
-    MiniRedis replica =
-        replicaWithOldData(new FakeMaster(bad.bytes, bad.endless).listener.getLocalPort());
+    MiniRedis replica = replicaWithOldData(fakeMaster(bad.bytes, bad.endless).port());
 
     assertThat(awaitWarnings().get(0)).contains("is down", bad.reason);
 
@@ -118,10 +90,10 @@ class BadMasterTest extends ReplicationTestBase {
 
   @Test
   void aMasterThatHangsIsTriedAgainWithoutAnotherLine() throws IOException {
-    FakeMaster master = new FakeMaster(FULL + "$100\r\nREDIS", "");
-    MiniRedis replica = replicaWithOldData(master.listener.getLocalPort(), "repl-timeout 1");
+    FakeMaster master = fakeMaster(FULL + "$100\r\nREDIS", "");
+    MiniRedis replica = replicaWithOldData(master.port(), "repl-timeout 1");
 
-    Await.patiently("the third attempt", () -> master.connections.get() == 3);
+    Await.patiently("the third attempt", () -> master.connections() == 3);
 
     assertThat(TestLogs.takeWarnings()).singleElement().asString().contains("Timeout receiving");
     assertThat(run(replica, "GET k")).isEqualTo("old");
@@ -131,16 +103,26 @@ class BadMasterTest extends ReplicationTestBase {
   @Test
   void theStreamMayHaveTheInternalNameOfACommand() throws IOException {
     String bytes = FULL + bulk(RDB) + TestClient.encode("_APPEND", "k", "er");
-    MiniRedis replica = replicaWithOldData(new FakeMaster(bytes, "").listener.getLocalPort());
+    MiniRedis replica = replicaWithOldData(fakeMaster(bytes, "").port());
 
     Await.until("the command has run", () -> run(replica, "GET k").equals("newer"));
+  }
+
+  /** Redis 6.2 propagates these. */
+  @ParameterizedTest
+  @ValueSource(strings = {"SET k new PX 900000", "EXPIRE k 900", "SETEX k 900 new"})
+  void aRelativeTimeInTheStreamCountsFromItsArrival(String command) throws IOException {
+    String bytes = FULL + bulk(RDB) + TestClient.encode(command.split(" "));
+    MiniRedis replica = replicaWithOldData(fakeMaster(bytes, "").port());
+
+    Await.patiently("the key has its TTL", () -> run(replica, "TTL k").matches(":(900|8\\d\\d)"));
   }
 
   @Test
   void theStreamMayFollowTheMarkOfADisklessSnapshotAtOnce() throws IOException {
     String bytes =
         FULL + "\n\n" + DISKLESS + RDB + "m".repeat(40) + TestClient.encode("APPEND", "k", "er");
-    MiniRedis replica = replicaWithOldData(new FakeMaster(bytes, "").listener.getLocalPort());
+    MiniRedis replica = replicaWithOldData(fakeMaster(bytes, "").port());
 
     Await.patiently("the write has arrived", () -> run(replica, "GET k").equals("newer"));
   }

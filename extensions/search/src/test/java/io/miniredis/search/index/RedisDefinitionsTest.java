@@ -10,6 +10,7 @@ import io.miniredis.server.persistence.rdb.RdbOutput;
 import io.miniredis.server.persistence.rdb.RdbWriter;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.FakeMaster;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -143,6 +144,24 @@ class RedisDefinitionsTest extends SearchTestBase {
     assertThat(send("FT.SEARCH other 'auto @SORTABLE:[3 3]' NOCONTENT")).isEqualTo("[:1 p1]");
     assertThat(send("FT.DICTDUMP fruits")).isEqualTo("[apple pear]");
     assertThat(send("FT.SUGGET suggestions ap")).isEqualTo("[apple]");
+  }
+
+  @Test
+  void aReplicaGetsTheIndexesOfRedisFromItsSnapshotAndItsStream() throws IOException {
+    aux("ft_index0", 26, "1" + index("idx"));
+    aux("scdtype00", 1, "1 fruits 1 apple 1.0");
+    new RdbWriter(out).writeEnd();
+    out.writeLongLe(0);
+    String stream =
+        TestClient.encode("HSET", "p1", "t", "car")
+            + TestClient.encode("_FT._ALIASADDIFNX", "alias", "idx");
+
+    try (FakeMaster master = FakeMaster.of(out.toBytes(), stream)) {
+      given("REPLICAOF 127.0.0.1 " + master.port());
+
+      Await.patiently("the alias", () -> send("FT.SEARCH alias car NOCONTENT").equals("[:1 p1]"));
+      assertThat(send("FT.DICTDUMP fruits")).isEqualTo("[apple]");
+    }
   }
 
   @Test

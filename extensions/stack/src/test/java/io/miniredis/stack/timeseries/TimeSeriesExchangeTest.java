@@ -5,12 +5,15 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.miniredis.server.MiniRedis;
 import io.miniredis.server.persistence.rdb.DumpPayload;
 import io.miniredis.server.persistence.rdb.ModuleEncoder;
 import io.miniredis.server.persistence.rdb.RdbOutput;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.stack.timeseries.value.Aggregator;
+import io.miniredis.testkit.Await;
+import io.miniredis.testkit.FakeMaster;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.io.InputStream;
@@ -103,6 +106,22 @@ class TimeSeriesExchangeTest {
             send(client, "TS.RANGE " + key + " - +").replaceAll("\\[:(\\d+) \\+?", "$1=");
         assertThat((key + " " + samples.replaceAll("[\\[\\]]", "")).strip())
             .isEqualTo(line.strip());
+      }
+    }
+  }
+
+  @Test
+  void aReplicaOfRedisHasTheSeriesOfItsSnapshot() throws IOException {
+    try (TestServer loaded = startOn("series-of-redis-8.8.rdb");
+        FakeMaster master = FakeMaster.of(resource("series-of-redis-8.8.rdb"), "");
+        MiniRedis replica = MiniRedis.start();
+        TestClient client = new TestClient(replica.port())) {
+      send(client, "REPLICAOF 127.0.0.1 " + master.port());
+      Await.patiently("the link", () -> send(client, "ROLE").contains("connected"));
+
+      for (String read :
+          List.of("DBSIZE", "TS.RANGE raw - +", "TS.INFO raw", "TS.GET raw:avg LATEST")) {
+        assertThat(send(client, read)).isEqualTo(send(loaded.client(), read)).doesNotStartWith("-");
       }
     }
   }
