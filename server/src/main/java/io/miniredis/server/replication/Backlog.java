@@ -86,9 +86,9 @@ final class Backlog {
     return chunk.offset + chunk.length;
   }
 
-  /** The offset before the first byte that is kept. */
+  /** The offset before the first byte from which a replica can continue. */
   long firstOffset() {
-    return first.offset;
+    return Math.max(first.offset, offset() - config.number(Settings.REPL_BACKLOG_SIZE));
   }
 
   /** Begins a history without earlier bytes. */

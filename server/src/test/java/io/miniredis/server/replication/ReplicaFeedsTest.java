@@ -315,6 +315,21 @@ class ReplicaFeedsTest extends ReplicationTestBase {
   }
 
   @ParameterizedTest
+  @CsvSource({"100, +CONTINUE", "101, +FULLRESYNC"})
+  void theBacklogHasExactlyItsSize(int missedBytes, String reply) {
+    MiniRedis master = server("repl-backlog-size 100", "repl-ping-replica-period 3600");
+    foreignReplica(master);
+    run(master, "SET k " + "v".repeat(200));
+    long next = Long.parseLong(info(master, "master_repl_offset")) - missedBytes + 1;
+    TestClient replica = client(master);
+
+    replica.write("PSYNC", info(master, "master_replid"), Long.toString(next));
+
+    assertThat(line(replica)).startsWith(reply);
+    assertThat(info(master, "repl_backlog_histlen")).isEqualTo("100");
+  }
+
+  @ParameterizedTest
   @ValueSource(longs = {Long.MIN_VALUE, 0, 2, Long.MAX_VALUE})
   void anOffsetOutsideTheBacklogGetsASnapshot(long offset) {
     MiniRedis master = server("repl-ping-replica-period 3600");
