@@ -171,7 +171,7 @@ public final class CommandRunner {
     Outcome outcome = attempt(call, row, reply, mark);
     if (call.propagation().isPropagatedVerbatim()
         && conditions.has(ServerConditions.LOGGED)
-        && !(call.isReplayed() && followsGroup())) {
+        && !(call.isReplayed() && conditions.followsGroup())) {
       changeLog.unit().repeat(call.session().database(), call);
     }
     if (row.spec.remembersKeys) {
@@ -181,11 +181,6 @@ public final class CommandRunner {
       }
     }
     return outcome;
-  }
-
-  /** Whether the replayed commands come from the log of a group, which has them already. */
-  private boolean followsGroup() {
-    return conditions.has(ServerConditions.REPLICA) && conditions.has(ServerConditions.RAFT_LOG);
   }
 
   /** Whether blocked clients must stay blocked, although their keys have changed. */

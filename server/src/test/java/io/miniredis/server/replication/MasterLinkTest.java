@@ -65,6 +65,22 @@ class MasterLinkTest extends ReplicationTestBase {
   }
 
   @Test
+  void aReplicaCachesAnEstimateAndKeepsThatOutOfTheStream() {
+    run(master, "PFADD visitors a b c");
+    MiniRedis replica = replicaOf(master);
+    MiniRedis chained = replicaOf(replica);
+
+    assertThat(run(replica, "PFCOUNT visitors")).isEqualTo(":3");
+
+    assertThat(digest(replica)).isNotEqualTo(digest(master));
+    run(master, "PFADD visitors d", "PFCOUNT visitors");
+    awaitInStep(replica, master);
+    awaitInStep(chained, master);
+    assertThat(info(master, "sync_full")).isEqualTo("1");
+    assertThat(info(replica, "sync_full")).isEqualTo("1");
+  }
+
+  @Test
   void aWriteAfterReplicaofInTheSameTransactionIsRefused() {
     assertThat(run(server(), "MULTI", "REPLICAOF 127.0.0.1 " + master.port(), "SET k v", "EXEC"))
         .isEqualTo("[+OK " + READ_ONLY + "]");

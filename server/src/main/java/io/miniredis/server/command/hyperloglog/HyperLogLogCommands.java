@@ -154,7 +154,7 @@ public final class HyperLogLogCommands {
     if (estimate < 0) {
       estimate = HyperLogLog.estimate(hll);
       check(estimate >= 0);
-      if (call.isReplayed() || !conditions.has(ServerConditions.REPLICA)) {
+      if (call.isReplayed() || !conditions.followsGroup()) {
         HyperLogLog.keepEstimate(writable(call, 1), estimate);
         call.changed(1, KeyspaceEvent.UNNAMED);
       }

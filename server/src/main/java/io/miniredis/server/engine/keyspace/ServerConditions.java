@@ -86,6 +86,12 @@ public final class ServerConditions {
     return (bits & anyOf) != 0;
   }
 
+  /** Whether the server is a member of a group that it does not lead. */
+  public boolean followsGroup() {
+    int both = REPLICA | RAFT_LOG;
+    return (bits & both) == both;
+  }
+
   /**
    * Sets or clears a bit. Threads that change the same condition must evaluate it here, one after
    * the other, or the bit could contradict the last change.
