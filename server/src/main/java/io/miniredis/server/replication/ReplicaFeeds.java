@@ -77,6 +77,7 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
     changeLog = engine.changeLog();
     backlog = new Backlog(config, engine.memory(), this::dropLagging);
     fullSync = new FullSync(engine, snapshots, backlog, feeds::get, streamDatabase);
+    config.onChange(Settings.MIN_REPLICAS_MAX_LAG, seconds -> countGoodReplicas());
   }
 
   // ---- the history. All shards are locked

@@ -125,6 +125,17 @@ class ReplicaFeedsTest extends ReplicationTestBase {
   }
 
   @Test
+  void aNewLimitOfTheLagHoldsForTheNextWrite() {
+    MiniRedis master = server("min-replicas-to-write 1", "min-replicas-max-lag 1");
+    foreignReplica(master); // it acknowledges nothing
+    Await.patiently("writes are refused", () -> run(master, "SET k v").startsWith("-NOREPLICAS"));
+
+    assertThat(run(master, "CONFIG SET min-replicas-max-lag 600", "SET k v")).isEqualTo("+OK");
+    assertThat(run(master, "CONFIG SET min-replicas-max-lag 1", "SET k v"))
+        .startsWith("-NOREPLICAS");
+  }
+
+  @Test
   void aBackupHasTheQueuesOrOnlyTheFunctionsAndNeedsNoBacklog() {
     MiniRedis master = server("rdbcompression no");
     run(master, "Q.PUT jobs payload");
