@@ -206,7 +206,7 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
   void attach(Session session, @Nullable String id, long offset) {
     ReplicaOptions options = session.replicaOptions();
     if (!options.snapshotOnly && !options.holdsQueues) {
-      refuseIfQueues(session);
+      refuseIfDataIsBeyondRedis(session);
     }
     ReplicaFeed feed = new ReplicaFeed(session, id != null, engine.stats(), this::changed);
     feed.start();
@@ -249,10 +249,10 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
     }
   }
 
-  private void refuseIfQueues(Session session) {
-    List<QueueFigures> queues = engine.queueFigures();
-    if (!queues.isEmpty()) {
-      String reason = cannotHold(queues.get(0).database(), queues.get(0).key());
+  /** A Redis deletes its own data before it finds that it cannot read a snapshot. */
+  private void refuseIfDataIsBeyondRedis(Session session) {
+    String reason = dataBeyondRedis();
+    if (reason != null) {
       String line = "Refusing replica " + ReplicaFeed.nameOf(session) + ": " + reason;
       if (!line.equals(lastRefusal)) { // it asks again every second
         lastRefusal = line;
@@ -260,6 +260,22 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
       }
       throw CommandError.of("ERR " + reason);
     }
+  }
+
+  /** Names a key that Redis 8.8 cannot hold, or returns null. A Redis does not send its version. */
+  private @Nullable String dataBeyondRedis() {
+    List<QueueFigures> queues = engine.queueFigures();
+    if (!queues.isEmpty()) {
+      return cannotHold(queues.get(0).database(), queues.get(0).key());
+    }
+    for (int database = 0; database < engine.databases().used(); database++) {
+      byte[] key = engine.databases().anySetWithExpiries(database);
+      if (key != null) {
+        return "the key %s in database %d is a set with expiring members, which Redis 8.8 cannot hold"
+            .formatted(KeyFormatter.of(Slice.of(key)), database);
+      }
+    }
+    return null;
   }
 
   private static String cannotHold(int database, byte[] key) {

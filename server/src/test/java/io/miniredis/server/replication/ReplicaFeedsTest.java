@@ -155,6 +155,21 @@ class ReplicaFeedsTest extends ReplicationTestBase {
     assertThat(info(master, "repl_backlog_active")).isEqualTo("0");
   }
 
+  /** Redis 8.8 would delete its data, fail to read the snapshot, and ask again at once. */
+  @Test
+  void aForeignReplicaIsRefusedWhileASetHasExpiringMembers() {
+    MiniRedis master = server();
+    run(master, "HSETEX h EX 10 FIELDS 1 f v", "SELECT 2", "SADD s a", "SEXPIRE s 100 MEMBERS 1 a");
+
+    assertThat(run(master, "PSYNC ? -1"))
+        .startsWith("-ERR the key \"s\" in database 2 is a set with expiring members");
+
+    assertThat(TestLogs.takeWarnings()).singleElement().asString().contains("\"s\"");
+    awaitInStep(replicaOf(master), master);
+    run(master, "SELECT 2", "SPERSIST s MEMBERS 1 a");
+    foreignReplica(master);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"Q.PUT jobs a", "Q.CREATE jobs", "RESTORE"})
   void aForeignReplicaIsDroppedBeforeTheFirstQueueAndThenRefused(String command) {

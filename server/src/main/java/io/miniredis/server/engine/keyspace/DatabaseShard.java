@@ -149,6 +149,11 @@ public final class DatabaseShard {
     return elementExpiries.sets();
   }
 
+  /** The key of one of these sets, or null. */
+  byte @Nullable [] anySetWithExpiries() {
+    return elementExpiries.anySet();
+  }
+
   /** The mean expiry of the keys that have one, about, in milliseconds since the epoch. */
   double meanExpiry() {
     return expiries.meanExpiry();

@@ -134,6 +134,18 @@ public final class Databases {
     return sum(database, DatabaseShard::membersExpiring);
   }
 
+  /** The key of one of these sets, or null. All shards are locked. */
+  public byte @Nullable [] anySetWithExpiries(int database) {
+    for (Shard shard : shards) {
+      DatabaseShard k = shard.databaseIfAny(database);
+      byte[] key = k == null ? null : k.anySetWithExpiries();
+      if (key != null) {
+        return key;
+      }
+    }
+    return null;
+  }
+
   /** The mean time to live of keys with an expiry, about, in milliseconds; 0 if there are none. */
   public long meanTimeToLive(int database, long now) {
     double sum = 0;

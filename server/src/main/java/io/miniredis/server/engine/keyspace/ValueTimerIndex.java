@@ -4,6 +4,7 @@ import io.miniredis.server.value.Value;
 import io.miniredis.server.value.set.SetValue;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The times at which values have a task to do, the earliest first: elements expire, or something
@@ -39,6 +40,18 @@ public final class ValueTimerIndex {
   /** The number of sets among them, whose files need a newer Redis. */
   int sets() {
     return sets;
+  }
+
+  /** The key of one of these sets, or null. */
+  byte @Nullable [] anySet() {
+    for (int i = 0; sets > 0 && i < index.size(); i++) {
+      KeyEntry set =
+          records.entry(find(index.hash(i), e -> e.times == this && e.value instanceof SetValue));
+      if (set != null) {
+        return set.key();
+      }
+    }
+    return null;
   }
 
   /** The earliest time, or one before it; Long.MAX_VALUE if there is none. */
