@@ -31,7 +31,7 @@ public final class CallMemory {
   /**
    * Reserves heap memory before a large allocation that the arguments do not cover, and before any
    * change: a refused write may run again. For a command that may add data, the memory counts as
-   * data. A replay is never refused.
+   * data. Only the replay of a master's stream may be refused.
    *
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
@@ -54,12 +54,16 @@ public final class CallMemory {
   private void reserve(long bytes, MemoryLimiter.Use use) {
     if (!keys.isReplayed()) {
       limiter.reserve(bytes, use);
+    } else if (limiter.limitsReplay() && use != MemoryLimiter.Use.WORKING) {
+      limiter.reserve(bytes, MemoryLimiter.Use.REPLICATED);
     }
   }
 
-  /** Begins to count working memory. A replayed change has succeeded once, so it is not refused. */
+  /** Begins to count working memory, which is reserved as by {@link #reserve}. */
   public HeapReservation newReservation() {
-    return keys.isReplayed() ? HeapReservation.unlimited() : new HeapReservation(this::reserve);
+    return keys.isReplayed() && !limiter.limitsReplay()
+        ? HeapReservation.unlimited()
+        : new HeapReservation(this::reserve);
   }
 
   /**

@@ -156,8 +156,9 @@ public final class CommandChecks {
             || row.is(CommandFlag.WRITE, call, session.transactionIfAny()))) {
       return noWrites;
     }
-    if (writeRefusal.refusesStaleReads() && !allowsStaleData(session, spec)) {
-      return WriteRefusal.MASTER_DOWN;
+    String noReads = writeRefusal.lineForReads();
+    if (noReads != null && !allowsStaleData(session, spec)) {
+      return noReads;
     }
     if (session.subscriptions() != null && session.isListening() && !spec.allowedToListeners()) {
       return "ERR Can't execute '"

@@ -305,6 +305,8 @@ public final class CommandRunner {
       if (!call.isReplayed()) {
         version.check(call.session(), call.spec(), call);
         admit(call, row.spec);
+      } else if (memory.limitsReplay() && row.spec.grows) {
+        admitReplicated(call);
       }
       row.command.execute(call);
       if (reply.hasOverflowed()) {
@@ -366,13 +368,23 @@ public final class CommandRunner {
   private void admit(Call call, CommandSpec spec) {
     memory.admit(spec, call, call.isNested());
     if (spec.gathers && budget.isTight()) {
-      long bytes = 0;
-      keys.find(spec, call);
-      for (int i = 0; i < keys.count(); i++) {
-        bytes += Math.max(0, call.metadata().heapBytes(keys.index(i)));
-      }
-      memory.reserve(bytes, MemoryLimiter.Use.of(spec, call.isNested()));
+      memory.reserve(bytesOfKeys(call), MemoryLimiter.Use.of(spec, call.isNested()));
     }
+  }
+
+  /** A key may be named several times, and a master that is not tight does not add them up. */
+  private void admitReplicated(Call call) {
+    long gathered = call.spec().gathers ? Math.min(bytesOfKeys(call), budget.stored()) : 0;
+    memory.admitReplicated(call.bytes() + gathered);
+  }
+
+  private long bytesOfKeys(Call call) {
+    long bytes = 0;
+    keys.find(call.spec(), call);
+    for (int i = 0; i < keys.count(); i++) {
+      bytes += Math.max(0, call.metadata().heapBytes(keys.index(i)));
+    }
+    return bytes;
   }
 
   /** Replaces the reply of a write that has run to its end, although its reply did not fit. */

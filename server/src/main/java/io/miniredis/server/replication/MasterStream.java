@@ -26,6 +26,7 @@ final class MasterStream implements AutoCloseable {
   private final HeapLease lease;
   private final CommandDecoder decoder = new CommandDecoder();
   private final Slice word = new Slice();
+  private final Slice second = new Slice();
   private byte[] buffer = new byte[SMALL];
   private int filled;
   private int scanned; // the end of the last whole command
@@ -108,11 +109,19 @@ final class MasterStream implements AutoCloseable {
       inTransaction = name.is("MULTI");
     } else if (name.is("REPLCONF")) {
       asksForAcknowledgement = true;
-    } else if (!CommandReplay.knows(commands, name)) {
+    } else {
+      requireKnown(name);
+    }
+  }
+
+  private void requireKnown(Slice name) throws UnusableDataException {
+    boolean hasSecond = decoder.argc() > 1;
+    second.wrap(
+        decoder.buffer(), hasSecond ? decoder.offset(1) : 0, hasSecond ? decoder.length(1) : 0);
+    String unknown = CommandReplay.unknownName(commands, name, second);
+    if (unknown != null) {
       throw new UnusableDataException(
-          "the unknown command "
-              + MasterConnection.quoted(name.toString())
-              + Extensions.hintFor(name));
+          "the unknown command " + MasterConnection.quoted(unknown) + Extensions.hintFor(name));
     }
   }
 
@@ -130,6 +139,7 @@ final class MasterStream implements AutoCloseable {
       lease.add(next.length > SMALL ? next.length : 0);
       decoder.reset();
       word.clear();
+      second.clear();
     }
     buffer = next;
     filled = rest;

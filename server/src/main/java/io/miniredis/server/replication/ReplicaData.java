@@ -6,11 +6,9 @@ import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.persistence.SyncFile;
 import io.miniredis.server.persistence.SyncSnapshots;
 import io.miniredis.server.persistence.disk.DataException;
-import io.miniredis.server.persistence.disk.LoadLimit;
 import io.miniredis.server.scripting.LazyScripting;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -41,7 +39,7 @@ final class ReplicaData {
     this.snapshots = snapshots;
     this.feeds = feeds;
     replay = new CommandReplay(engine);
-    replay.countCommands();
+    replay.followMaster();
   }
 
   SyncFile newFile() throws IOException {
@@ -147,13 +145,17 @@ final class ReplicaData {
   private @Nullable String applyLocked(ByteBuffer units) {
     MemoryBudget memory = engine.memory();
     memory.recount();
-    if (memory.stored() > memory.hardLimit()) {
-      return LoadLimit.exceeded(memory, Path.of("the master")).getMessage();
-    }
     String error = replay.runAll(units, true);
     if (error != null) {
       engine.stats().unexpectedErrors.increment();
       feeds.endHistory(); // the data has a part of the units
+      if (replay.leftHalfTransaction()) {
+        engine.role().holdsHalfTransaction();
+      }
+      if (error.startsWith("OOM ")) {
+        return "the master has more data than the %d MiB that this replica may hold; raise %s"
+            .formatted(memory.limits().replicated() >> 20, memory.setting());
+      }
       return "its command "
           + replay.lastCommand()
           + " fails here: "

@@ -75,8 +75,9 @@ final class ScriptRunner {
     if (flags.has(ScriptFlag.NO_CLUSTER) && conditions.has(ServerConditions.SLOTS)) {
       throw CommandError.of("ERR Can not run script on cluster, 'no-cluster' flag is set.");
     }
-    if (!flags.has(ScriptFlag.ALLOW_STALE) && isStale(call)) {
-      throw CommandError.of(WriteRefusal.MASTER_DOWN);
+    String noReads = refusalOfReads(call);
+    if (noReads != null && !flags.has(ScriptFlag.ALLOW_STALE)) {
+      throw CommandError.of(noReads);
     }
     if (flags.declared() && flags.mayWrite() && onlyReads) {
       throw WRITES;
@@ -185,11 +186,11 @@ final class ScriptRunner {
 
   /** Whether this replica has lost its master, and must not show its data. */
   boolean isStale() {
-    return isStale(running());
+    return refusalOfReads(running()) != null;
   }
 
-  private boolean isStale(Call script) {
-    return writeRefusal.refusesStaleReads() && !script.isReplayed();
+  private @Nullable String refusalOfReads(Call script) {
+    return script.isReplayed() ? null : writeRefusal.lineForReads();
   }
 
   Session session() {

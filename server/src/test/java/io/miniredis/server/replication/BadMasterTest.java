@@ -13,6 +13,7 @@ import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +71,11 @@ class BadMasterTest extends ReplicationTestBase {
         new Case(synced + "*1\r\n:5\r\n", "", "expected '$'", "1"),
         new Case(
             synced + half + TestClient.encode("NEW.CMD"), "", "unknown command 'NEW.CMD'", "1"),
+        new Case(
+            synced + half + TestClient.encode("XGROUP", "NEW", "k"),
+            "",
+            "unknown command 'XGROUP NEW'",
+            "1"),
         new Case(
             synced + TestClient.encode("LPUSH", "k", "a"), "", "LPUSH fails here: 'WRONGTYPE", "1"),
         new Case(synced + "*1\r\n$999999999\r\n", block, "no room for its command", "1"),
@@ -169,16 +175,54 @@ class BadMasterTest extends ReplicationTestBase {
     return reply.get();
   }
 
-  @Test
-  void aMasterThatOutgrowsTheHeapEndsTheLink() {
-    MiniRedis master = server();
-    MiniRedis replica = closing(builder().heapLimit(8 << 20).replicaOf(master).build());
-
-    for (int i = 0; i < 1200; i++) {
-      master.execute("SET", "k" + i, "x".repeat(10_000));
+  /** Each command is short, so that one batch of the stream asks for many times the heap. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SET k%d <value>",
+        "COPY big k%d",
+        "SETBIT k%d 3200000 1",
+        "SETRANGE k%d 20000000 x",
+        "BITOP NOT k%d big"
+      })
+  void aMasterThatOutgrowsTheHeapEndsTheLinkAtDataThatLoadsAgain(
+      String write, @TempDir Path directory) throws IOException {
+    StringBuilder bytes = new StringBuilder(FULL + bulk(RDB));
+    bytes.append(TestClient.encode("SETRANGE", "big", "400000", "x"));
+    for (int i = 0; i < 1000; i++) {
+      bytes.append(
+          TestClient.encode(write.formatted(i).replace("<value>", "v".repeat(10_000)).split(" ")));
     }
+    FakeMaster master = fakeMaster(bytes.toString(), "");
+    MiniRedis replica = replicaWithOldData(master.port(), "dir " + directory);
 
-    assertThat(awaitWarnings().get(0)).contains("needs more than the 8 MiB");
-    assertThat(info(replica, "master_link_status")).isEqualTo("down");
+    assertThat(awaitWarnings().get(0)).contains("is down", "more data than the 6 MiB");
+
+    Await.patiently("the promotion", () -> run(replica, "REPLICAOF NO ONE").equals("+OK"));
+    assertThat(Long.parseLong(info(replica, "used_memory"))).isLessThan(8 << 20);
+    String keys = run(replica, "SAVE", "DBSIZE");
+    replica.close();
+    MiniRedis restarted = builder("save 3600 1", "dir " + directory).heapLimit(8 << 20).build();
+    assertThat(run(closing(restarted), "DBSIZE")).isEqualTo(keys);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"LPUSH k a", "SETRANGE big 100000000 x", "SET k"})
+  void halfATransactionIsNotServedUntilTheNextSynchronization(String failing) throws IOException {
+    String transaction =
+        Stream.of("MULTI", "SET k half", failing, "EXEC")
+            .map(command -> TestClient.encode(command.split(" ")))
+            .collect(Collectors.joining());
+    MiniRedis replica = replicaWithOldData(fakeMaster(FULL + bulk(RDB) + transaction, "").port());
+
+    assertThat(awaitWarnings().get(0)).contains("is down");
+
+    assertThat(readAfterLoad(replica, "GET k")).startsWith("-MASTERDOWN").contains("transaction");
+    assertThat(readAfterLoad(replica, "EVAL return(redis.call('get','k')) 0")).startsWith("-");
+    MiniRedis good = server();
+    run(good, "SET k whole");
+    assertThat(readAfterLoad(replica, "REPLICAOF 127.0.0.1 " + good.port())).isEqualTo("+OK");
+    awaitInStep(replica, good);
+    assertThat(run(replica, "GET k")).isEqualTo("whole");
   }
 }

@@ -38,6 +38,7 @@ public final class CommandReplay {
   private final Prefetcher prefetcher;
   private final long[] nextKeys = new long[Prefetcher.MAX];
   private final long[] noElements = new long[Prefetcher.MAX];
+  private int transactionWrites; // since MULTI; negative outside a transaction
 
   public CommandReplay(Engine engine) {
     this.engine = engine;
@@ -80,9 +81,15 @@ public final class CommandReplay {
     engine.sessionRegistry().all().forEach(engine.blockedClients()::carryOver);
   }
 
-  /** Adds the replayed commands to the server's statistics. */
-  public void countCommands() {
+  /** Takes the commands as a master's: they count in the statistics, and may lack memory here. */
+  public void followMaster() {
     engine.countCommandsOf(dispatcher);
+    dispatcher.state().memory().limitReplay();
+  }
+
+  /** Whether the last {@link #runAll} has failed in a transaction, after one of its writes. */
+  public boolean leftHalfTransaction() {
+    return transactionWrites > 0;
   }
 
   /** The database that the next command works on. */
@@ -100,9 +107,21 @@ public final class CommandReplay {
     return spec == null ? "?" : spec.name();
   }
 
-  /** Whether a command of this name can be replayed. */
-  public static boolean knows(CommandTable commands, Slice name) {
-    return find(commands, name) != null || hasNoEffect(name);
+  /**
+   * Returns the name of a command or subcommand that cannot be replayed, or null.
+   *
+   * @param second the word after the name; empty if there is none
+   */
+  public static @Nullable String unknownName(CommandTable commands, Slice name, Slice second) {
+    CommandTable.Row row = find(commands, name);
+    if (row == null) {
+      return hasNoEffect(name) ? null : name.toString();
+    }
+    CommandTable subcommands = row.subcommands();
+    return subcommands == null
+            || subcommands.find(second.array(), second.offset(), second.length()) != null
+        ? null
+        : name + " " + second;
   }
 
   /**
@@ -187,6 +206,7 @@ public final class CommandReplay {
     decoder.limits(Integer.MAX_VALUE, Effects.MAX_BYTES, true);
     String error = null;
     int prefetched = from;
+    transactionWrites = -1;
     for (int at = from; at < to && error == null; at = decoder.end()) {
       if (at >= prefetched) {
         prefetched = prefetch(decoder, bytes, at, to);
@@ -199,8 +219,15 @@ public final class CommandReplay {
       Arrays.setAll(offsets, decoder::offset);
       Arrays.setAll(lengths, decoder::length);
       call.show(bytes, offsets, lengths, 0, offsets.length);
-      if (offsets.length > 0 && !call.argIs(0, "MULTI") && !call.argIs(0, "EXEC")) {
+      if (offsets.length == 0) {
+        continue;
+      }
+      if (call.argIs(0, "MULTI") || call.argIs(0, "EXEC")) {
+        transactionWrites = call.argIs(0, "MULTI") ? 0 : -1;
+      } else {
+        boolean counts = transactionWrites >= 0 && !call.argIs(0, "SELECT");
         error = run(bytes, offsets, lengths, offsets.length);
+        transactionWrites += counts && error == null ? 1 : 0;
       }
     }
     return error;

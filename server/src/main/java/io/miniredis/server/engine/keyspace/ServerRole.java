@@ -27,6 +27,7 @@ public final class ServerRole {
 
   /** From now on the server expires keys, evicts them, and runs the timers of its values. */
   public void becomeMaster() {
+    writeRefusal.holdsHalfTransaction(false);
     change(false);
     downtime.ended(); // consumers get time to extend their leases
     for (Shard shard : shards.array()) {
@@ -53,5 +54,13 @@ public final class ServerRole {
   /** Reports whether the link of a replica to its master is up. */
   public void linkIsUp(boolean isUp) {
     writeRefusal.linkIsUp(isUp);
+    if (isUp) {
+      writeRefusal.holdsHalfTransaction(false);
+    }
+  }
+
+  /** Reports that a replica has half a transaction, until its link is up or it is promoted. */
+  public void holdsHalfTransaction() {
+    writeRefusal.holdsHalfTransaction(true);
   }
 }

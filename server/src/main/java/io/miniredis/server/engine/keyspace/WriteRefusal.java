@@ -12,14 +12,17 @@ public final class WriteRefusal {
   public static final String NO_REPLICAS = "NOREPLICAS Not enough good replicas to write.";
 
   public static final String READ_ONLY = "READONLY You can't write against a read only replica.";
-  public static final String MASTER_DOWN =
+  private static final String MASTER_DOWN =
       "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.";
+  private static final String HALF_TRANSACTION =
+      "MASTERDOWN Link with MASTER is down, and only a part of its last transaction was applied.";
 
   private final Config config;
   private final ServerConditions conditions;
   private volatile @Nullable String diskFailure;
   private volatile int goodReplicas;
   private volatile boolean linkIsUp;
+  private volatile boolean holdsHalfTransaction;
 
   public WriteRefusal(Config config, ServerConditions conditions) {
     this.config = config;
@@ -46,6 +49,10 @@ public final class WriteRefusal {
     linkIsUp = isUp;
   }
 
+  void holdsHalfTransaction(boolean holds) {
+    holdsHalfTransaction = holds;
+  }
+
   /** The error line for writes, or null if they are allowed. */
   public @Nullable String line() {
     String line = diskFailure;
@@ -68,9 +75,14 @@ public final class WriteRefusal {
     return conditions.has(ServerConditions.REPLICA) && !conditions.has(ServerConditions.RAFT_LOG);
   }
 
-  /** Whether this replica refuses reads too, since it has lost its master. */
-  public boolean refusesStaleReads() {
-    return followsMaster() && !linkIsUp && !config.isOn(Settings.REPLICA_SERVE_STALE_DATA);
+  /** The error line for reads of a replica that has lost its master; null if they are allowed. */
+  public @Nullable String lineForReads() {
+    if (holdsHalfTransaction) {
+      return HALF_TRANSACTION;
+    }
+    return followsMaster() && !linkIsUp && !config.isOn(Settings.REPLICA_SERVE_STALE_DATA)
+        ? MASTER_DOWN
+        : null;
   }
 
   /** In a group, the majority decides instead. */

@@ -48,6 +48,14 @@ public record HeapLimits(long data, long growth, long hard, String setting) {
   }
 
   /**
+   * The data up to which a replica follows its master. It is more than a master with the same heap
+   * accepts, and leaves the room to load that data again.
+   */
+  public long replicated() {
+    return growth + (hard - growth) / 4;
+  }
+
+  /**
    * The largest element of a collection, and the largest reply that is copied: about a quarter of a
    * standalone server's heap. A full heap has room for one copy of that size while it loads.
    */

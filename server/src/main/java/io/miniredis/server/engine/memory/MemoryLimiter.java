@@ -37,6 +37,8 @@ public final class MemoryLimiter {
     DATA,
     /** Other data: up to {@link HeapLimits#growth}. */
     GROWTH,
+    /** Data of a master's command: up to {@link HeapLimits#replicated}. It cannot wait for room. */
+    REPLICATED,
     /** Memory that is garbage when the command has ended. */
     WORKING;
 
@@ -85,6 +87,7 @@ public final class MemoryLimiter {
   private long hardShortfall; // and beyond the hard limit
   private volatile byte[] probe = {}; // a field, so that the compiler keeps the allocation
   private boolean retries; // the refused command is to run again
+  private boolean limitsReplay;
 
   public MemoryLimiter(
       MemoryBudget budget,
@@ -181,6 +184,26 @@ public final class MemoryLimiter {
     } else if (nested && spec.writes && conditions.has(ServerConditions.LOGGED)) {
       reserveEffects(args.bytes(), nested);
     }
+  }
+
+  /** Makes replayed commands need admission: they are a master's, which may have more heap. */
+  public void limitReplay() {
+    limitsReplay = true;
+  }
+
+  /** Whether replayed commands need admission. Those of the server's own logs fitted once. */
+  public boolean limitsReplay() {
+    return limitsReplay;
+  }
+
+  /**
+   * Admits a master's command that may add so many bytes of data.
+   *
+   * @throws CommandError {@link CommandError#OUT_OF_HEAP}
+   */
+  public void admitReplicated(long bytes) {
+    require(bytes, Use.REPLICATED);
+    reserve(bytes, Use.REPLICATED);
   }
 
   /**
@@ -416,12 +439,18 @@ public final class MemoryLimiter {
   private void require(long bytes, Use use) {
     long data = 0;
     if (use != Use.WORKING) {
-      long limit = use == Use.DATA ? budget.limits().data() : budget.limits().growth();
-      data = budget.stored() + budget.takenForData.get() + bytes - limit;
+      data = budget.stored() + budget.takenForData.get() + bytes - limitOf(use);
     }
-    if (data > 0 || !budget.makeRoom(bytes)) {
+    if (data > 0 || (use != Use.REPLICATED && !budget.makeRoom(bytes))) {
       throw refusal(data, bytes - budget.room());
     }
+  }
+
+  private long limitOf(Use use) {
+    if (use == Use.REPLICATED) {
+      return budget.limits().replicated();
+    }
+    return use == Use.DATA ? budget.limits().data() : budget.limits().growth();
   }
 
   private CommandError refusal(long data, long hard) {
