@@ -3,6 +3,7 @@ package io.miniredis.server.replication;
 import io.miniredis.backport.Threads;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.AppendFsync;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.ServerControl;
 import io.miniredis.server.engine.client.NoConnection;
@@ -331,12 +332,22 @@ public final class MasterLink {
         while (isHeld() && !current.closed.isDone()) {
           pause(WAIT_MILLIS);
         }
-        return data.load(file, start, current.closed, current::mayChangeData);
+        boolean isLoaded = data.load(file, start, current.closed, current::mayChangeData);
+        while (isLoaded && lacksPromisedDurability() && !current.closed.isDone()) {
+          pause(WAIT_MILLIS);
+        }
+        return isLoaded;
       } finally {
         loaded.complete(true);
         LockSupport.unpark(keeper);
       }
     }
+  }
+
+  /** Whether a crash after a promotion would lose writes, in spite of {@code appendfsync}. */
+  private boolean lacksPromisedDurability() {
+    return engine.config().get(Settings.APPENDFSYNC) == AppendFsync.ALWAYS
+        && persistence.isWritingFirstAppendOnlyFile();
   }
 
   private static void keepAlive(MasterConnection master, CompletableFuture<Boolean> loaded) {
