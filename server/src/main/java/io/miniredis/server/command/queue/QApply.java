@@ -87,7 +87,11 @@ final class QApply implements Command {
       throw CommandError.SYNTAX;
     }
     call.reply().simple("OK");
-    call.changed(1, QueueEvents.APPLY);
+    boolean dies = call.argIs(2, "DIE") || call.argIs(2, "MOVE");
+    call.changed(1, QueueEvents.ofEffect(call.arg(dies ? 4 : 2)));
+    if (dies) {
+      call.changed(1, QueueEvents.DEAD);
+    }
   }
 
   private static boolean applyMany(Call call, QueueValue queue) {
@@ -367,12 +371,14 @@ final class QApply implements Command {
     return next == null ? job : next;
   }
 
+  /** The job that an operation changes. The clients that wait for it look at it again. */
   private static QueueJob job(Call call, QueueValue queue, int arg, @Nullable JobState state) {
     Slice id = call.arg(arg);
     QueueJob job = queue.find(id);
     if (job == null || (state != null && job.state() != state)) {
       throw NO_JOB;
     }
+    JobReply.notifyResultWaiters(call, job);
     return job;
   }
 

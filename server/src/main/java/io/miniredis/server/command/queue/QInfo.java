@@ -47,7 +47,7 @@ final class QInfo implements Command {
     reply.put("waiting-gets", call.block().waiting(1, QueueValue.TYPE, QueueValue.GET));
     reply.put("waiting-puts", call.block().waiting(1, QueueValue.TYPE, QueueValue.PUT));
     reply.put("waiting-joins", call.block().waiting(1, QueueValue.TYPE, QueueValue.JOIN));
-    reply.put("finished", queue.countFinished());
+    reply.put("finished", queue.countFinished(call.monotonicMillis().now()));
     reply.put("throttled", queue.isThrottled() ? 1 : 0);
     reply.put("crash-loses", crashLoses());
     reply.end();

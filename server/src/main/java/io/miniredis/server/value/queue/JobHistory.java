@@ -113,8 +113,14 @@ final class JobHistory {
         entry.due);
   }
 
-  int countFinished() {
-    return size(finished);
+  /** A replica has no timer that drops the expired ones, which are the oldest. */
+  int countFinished(long now) {
+    int count = size(finished);
+    QueueNode end = finished == null ? QueueNode.end() : finished.inOrder();
+    for (QueueNode entry = end.after; entry != end && entry.due <= now; entry = entry.after) {
+      count--;
+    }
+    return count;
   }
 
   /** The id of the oldest finished job, or null. */

@@ -581,8 +581,8 @@ public final class QueueValue extends Value {
     return history.finished(id, now);
   }
 
-  public int countFinished() {
-    return history.countFinished();
+  public int countFinished(long now) {
+    return history.countFinished(now);
   }
 
   /** Visits finished jobs, the newest first, after skipping {@code start} of them. */
