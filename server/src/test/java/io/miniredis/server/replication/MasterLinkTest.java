@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.ServerSnapshot;
+import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
@@ -12,9 +13,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** This server as the replica of another one. */
@@ -142,6 +145,103 @@ class MasterLinkTest extends ReplicationTestBase {
             "[pmessage '*' c only]",
             "[pmessage '*' '__keyevent@0__:set' k]",
             "[pmessage '*' c late]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Q.RESULT q a, Q.DONE q a RESULT 42, 42",
+    "Q.RESULT q a, Q.DONE q a, -NORESULT",
+    "Q.RESULT q a, Q.FAIL q a DEAD, -JOBDEAD",
+    "Q.RESULT q a, Q.CANCEL q a, -NORESULT",
+    "Q.RESULT q a, Q.PURGE q STATE LEASED, -NORESULT",
+    "Q.FOLLOW q a 0, Q.PROGRESS q a 50, progress :50",
+    "Q.FOLLOW q a 0, Q.DONE q a, state done"
+  })
+  void aClientOfAReplicaWaitsForAJobAsOnTheMaster(String wait, String change, String reply) {
+    run(master, "Q.PUT q job ID a", "Q.GET q");
+    List<MiniRedis> servers = List.of(master, replicaOf(master));
+    List<TestClient> clients = servers.stream().map(this::client).toList();
+    clients.forEach(client -> client.write(wait.split(" ")));
+    Await.until("both are blocked", () -> servers.stream().allMatch(s -> s.blockedClients() == 1));
+
+    run(master, change);
+
+    assertThat(clients).allSatisfy(client -> assertThat(client.read()).contains(reply));
+  }
+
+  @Test
+  void theQueuesOfAReplicaHaveTheEventsOfTheMasters() {
+    run(master, "CONFIG SET notify-keyspace-events Ed");
+    TestClient ofReplica = client(replicaOf(master, "notify-keyspace-events Ed"));
+    TestClient ofMaster = client(master);
+    ofReplica.send("PSUBSCRIBE", "*");
+    ofMaster.send("PSUBSCRIBE", "*");
+
+    run(
+        master,
+        "Q.CREATE q LEASE 10000",
+        "Q.PUT q job ID a DELAY 10000",
+        "Q.UPDATE q a PRIORITY 1",
+        "Q.PUT q other ID b DELAY 900000",
+        "Q.CANCEL q b");
+    master.clock().advance(Duration.ofSeconds(11));
+    run(master, "Q.GET q", "Q.EXTEND q a 10000", "Q.PROGRESS q a 50");
+    master.clock().advance(Duration.ofSeconds(11));
+    run(master, "Q.GET q", "Q.FAIL q a DEAD", "Q.RETRY q a", "Q.GET q", "Q.DONE q a");
+    run(master, "PUBLISH last event");
+
+    List<String> events = eventsOf(ofMaster);
+    assertThat(events).hasSizeGreaterThan(14);
+    assertThat(eventsOf(ofReplica)).isEqualTo(events);
+  }
+
+  private static List<String> eventsOf(TestClient subscriber) {
+    return Stream.generate(subscriber::read).takeWhile(line -> !line.contains("last")).toList();
+  }
+
+  @Test
+  void aReplicaCountsNoFinishedJobBeyondItsTime() {
+    run(master, "Q.CREATE q RESULTS 100000", "Q.PUT q job ID a", "Q.GET q", "Q.DONE q a");
+    MiniRedis replica = replicaOf(master);
+    assertThat(run(replica, "Q.INFO q")).contains(" finished :1");
+
+    replica.clock().advance(Duration.ofHours(1));
+
+    assertThat(run(replica, "Q.INFO q")).contains(" finished :0");
+  }
+
+  @Test
+  void withFsyncAlwaysTheLinkIsUpOnlyWhenTheFilesHaveTheNewData(@TempDir Path directory) {
+    run(master, "DEBUG POPULATE 20");
+    MiniRedis replica =
+        server("dir " + directory, "appendonly yes", "appendfsync always", "save 3600 1");
+
+    run(replica, "CONFIG SET rdb-key-save-delay 20000", "REPLICAOF 127.0.0.1 " + master.port());
+
+    awaitInfo(replica, "master_link_status", "up");
+    assertThat(run(replica, "REPLICAOF NO ONE", "WAITAOF 1 0 1")).isEqualTo("[:1 :0]");
+  }
+
+  @Test
+  void aReplicaTakesAllThatAMasterWithTheSameHeapTakes() {
+    MiniRedis small = closing(builder().heapLimit(16 << 20).build());
+    MiniRedis replica = closing(builder().heapLimit(16 << 20).replicaOf(small).build());
+    TestClient client = client(small);
+
+    assertThat(client.pipeline("SETRANGE a 4000000 x", "BITOP OR a a a a"))
+        .containsOnly(":4000001");
+    String value = "v".repeat(10_000);
+    for (int i = 0; !client.send("SET", "k" + i, value).startsWith("-OOM"); i++) {
+      client.send("WAIT", "1", "0");
+    }
+    String grow = "#!lua flags=allow-oom\nreturn redis.call('rpush', 'list', ARGV[1])";
+    while (client.send("EVAL", grow, "0", value).startsWith(":")) {
+      client.send("WAIT", "1", "0");
+    }
+
+    awaitInStep(replica, small);
+    assertThat(info(small, "sync_full")).isEqualTo("1");
+    assertThat(TestLogs.takeWarnings()).noneMatch(line -> line.contains("is down"));
   }
 
   @Test
