@@ -55,13 +55,9 @@ public final class ClientInfoLine {
     put("omem", unread);
     put("omem-shared", 0); // replies are copies of the values
     put("omem-unshared", unread);
-    put(
-        "tot-mem",
-        Session.IDLE_BYTES
-            + clientConnection.inputCapacity()
-            + arguments
-            + session.heapBytes()
-            + unread);
+    long held = clientConnection.inputCapacity() + session.heapBytes() + unread;
+    long counted = session.buffers().total(); // for client eviction, after the last turn
+    put("tot-mem", Session.IDLE_BYTES + arguments + Math.max(held, counted));
     put("events", unread > 0 ? "rw" : "r");
     put("cmd", last == null ? "NULL" : last.fullName());
     put("user", session.user().name());

@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -155,6 +156,25 @@ class ClientEvictionTest {
     tryToSend(server.client(), TestClient.encode("SET", "k", "x".repeat(MB)));
     Await.until("it is evicted", () -> evicted() == 1);
     assertThat(operator.send("EXISTS", "k")).isEqualTo(":0");
+  }
+
+  @Test
+  void clientListShowsTheMemoryThatTheLimitCounts() {
+    TestClient operator = operator();
+    with(MB);
+    Await.until("the list has it", () -> listedBytes(operator) > MB);
+
+    operator.send("CONFIG", "SET", "maxmemory-clients", "" + (listedBytes(operator) + MB / 4));
+
+    assertThat(evicted()).isZero();
+  }
+
+  private static long listedBytes(TestClient operator) {
+    return Pattern.compile("tot-mem=(\\d+)")
+        .matcher(operator.send("CLIENT", "LIST"))
+        .results()
+        .mapToLong(field -> Long.parseLong(field.group(1)))
+        .sum();
   }
 
   @Test
