@@ -240,6 +240,8 @@ class ReplicaFeedsTest extends ReplicationTestBase {
       client.send("WAIT", "1", "0");
       if (i == 50) {
         assertThat(Long.parseLong(info(master, "jvm_heap_room"))).isLessThan(room - 50 * 200_000);
+        assertThat(Long.parseLong(info(master, "mem_not_counted_for_evict")))
+            .isLessThan(Long.parseLong(info(master, "used_memory")));
       }
     }
 

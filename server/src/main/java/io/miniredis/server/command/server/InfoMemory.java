@@ -76,7 +76,7 @@ final class InfoMemory {
         .put("rss_overhead_bytes", resident - committed)
         .put("mem_fragmentation_ratio", memory.fragmentation(), 2)
         .put("mem_fragmentation_bytes", memory.gaps())
-        .put("mem_not_counted_for_evict", replicationBytes)
+        .put("mem_not_counted_for_evict", 0) // used_memory lacks the buffers of replication
         .put("mem_replication_backlog", backlogBytes)
         .put("mem_total_replication_buffers", replicationBytes)
         .put("mem_clients_slaves", Math.max(0, replicationBytes - backlogBytes))
