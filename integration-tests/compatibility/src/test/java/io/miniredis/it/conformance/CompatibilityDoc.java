@@ -118,11 +118,11 @@ final class CompatibilityDoc {
 
         `integration-tests/redis-suite` runs the suite of October 2024 against this server and against the suite's own `redis-server`, without the tests
         that need a cluster, those tagged `slow`, and the fuzzer. It also leaves out the units `psync2*`, `replication-buffer`, `failover` and `integration/shutdown`.
-        A test is not counted if Redis 8.8 replies otherwise than it expects. The table lacks the tests that need replicas; the list below has their failures too.
+        A test is not counted if Redis 8.8 replies otherwise than it expects. The second row lacks the tests that read the replication stream.
 
         | mode | `redis-server` passes | counted | this server passes |
         | --- | --- | --- | --- |
-        | `servers`: the suite starts and stops the servers | 2,823 | 2,795 | 2,721 (97.4 %) |
+        | `servers`: the suite starts and stops the servers | 3,097 | 3,069 | 2,979 (97.1 %) |
         | `external`: one running server | 2,149 | 2,140 | 2,135 (99.8 %) |
 
         These tests fail, those that depend on timing not in every run:
