@@ -61,9 +61,7 @@ public final class CallMemory {
 
   /** Begins to count working memory, which is reserved as by {@link #reserve}. */
   public HeapReservation newReservation() {
-    return keys.isReplayed() && !limiter.limitsReplay()
-        ? HeapReservation.unlimited()
-        : new HeapReservation(this::reserve);
+    return new HeapReservation(this::reserve);
   }
 
   /**
