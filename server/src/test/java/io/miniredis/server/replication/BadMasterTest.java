@@ -197,6 +197,7 @@ class BadMasterTest extends ReplicationTestBase {
     MiniRedis replica = replicaWithOldData(master.port(), "dir " + directory);
 
     assertThat(awaitWarnings().get(0)).contains("is down", "more data than the 6 MiB");
+    assertThat(info(replica, "master_link_status")).isEqualTo("down");
 
     Await.patiently("the promotion", () -> run(replica, "REPLICAOF NO ONE").equals("+OK"));
     assertThat(Long.parseLong(info(replica, "used_memory"))).isLessThan(8 << 20);
@@ -218,7 +219,8 @@ class BadMasterTest extends ReplicationTestBase {
     assertThat(awaitWarnings().get(0)).contains("is down");
 
     assertThat(readAfterLoad(replica, "GET k")).startsWith("-MASTERDOWN").contains("transaction");
-    assertThat(readAfterLoad(replica, "EVAL return(redis.call('get','k')) 0")).startsWith("-");
+    assertThat(readAfterLoad(replica, "EVAL return(redis.call('get','k')) 0"))
+        .startsWith("-MASTERDOWN");
     MiniRedis good = server();
     run(good, "SET k whole");
     assertThat(readAfterLoad(replica, "REPLICAOF 127.0.0.1 " + good.port())).isEqualTo("+OK");
