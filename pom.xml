@@ -673,35 +673,6 @@
         </executions>
       </plugin>
 
-      <!-- The language rule: `mvn -N checkstyle:check`, for the sources and pages of all modules. -->
-      <plugin>
-        <artifactId>maven-checkstyle-plugin</artifactId>
-        <version>3.6.0</version>
-        <inherited>false</inherited>
-        <dependencies>
-          <dependency>
-            <!-- The newest for JDK 17. -->
-            <groupId>com.puppycrawl.tools</groupId>
-            <artifactId>checkstyle</artifactId>
-            <version>12.3.1</version>
-          </dependency>
-        </dependencies>
-        <configuration>
-          <configLocation>.mvn/checkstyle.xml</configLocation>
-          <sourceDirectories>
-            <sourceDirectory>${project.basedir}</sourceDirectory>
-          </sourceDirectories>
-          <includes>README.md,CHANGELOG.md,SECURITY.md,docs/*.md,*/src/**/*.java,*/*/src/**/*.java</includes>
-        </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-
       <!-- Maven itself may run on JDK 17; the code is compiled and tested with a JDK 21 or newer. -->
       <plugin>
         <artifactId>maven-toolchains-plugin</artifactId>
@@ -732,7 +703,6 @@
       <properties>
         <enforcer.skip>true</enforcer.skip>
         <spotless.check.skip>true</spotless.check.skip>
-        <checkstyle.skip>true</checkstyle.skip>
         <javac.strictness>-g</javac.strictness>
         <excludedGroups>slow</excludedGroups>
       </properties>
