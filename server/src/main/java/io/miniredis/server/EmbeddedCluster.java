@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EmbeddedCluster implements AutoCloseable {
   private final Consumer<MiniRedis.Builder> settings;
-  private final boolean hasSlots; // false within an EmbeddedGroup
+  private final boolean hasSlots; // false within an EmbeddedReplicationGroup
   private final LocalNetwork network;
   private final List<MiniRedis> nodes = new CopyOnWriteArrayList<>();
   private final List<NodeAddress> addresses = new ArrayList<>();

@@ -231,8 +231,8 @@ public final class MiniRedis implements AutoCloseable {
    * Configures a group in this JVM: one server on 1 to 11 nodes, which survives the loss of a
    * minority. Three nodes are usual.
    */
-  public static EmbeddedGroup.Builder group(int nodes) {
-    return new EmbeddedGroup.Builder(nodes);
+  public static EmbeddedReplicationGroup.Builder replicationGroup(int nodes) {
+    return new EmbeddedReplicationGroup.Builder(nodes);
   }
 
   /** The TCP port that the server listens on; 0 if it listens on none. */
@@ -393,7 +393,7 @@ public final class MiniRedis implements AutoCloseable {
       throw new IllegalStateException(
           parts.cluster().hasSlots()
               ? "this server is a node of a cluster: call EmbeddedCluster." + method
-              : "this server is a node of a group: call EmbeddedGroup." + method);
+              : "this server is a node of a group: call EmbeddedReplicationGroup." + method);
     }
   }
 

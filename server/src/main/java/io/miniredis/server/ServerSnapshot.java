@@ -4,9 +4,10 @@ import io.miniredis.server.cluster.topology.SlotSet;
 import java.util.List;
 
 /**
- * The state of a {@linkplain MiniRedis#snapshot server}, a {@linkplain EmbeddedGroup#snapshot
- * group} or a {@linkplain EmbeddedCluster#snapshot cluster} at one moment. It is immutable and can
- * be restored any number of times. It lies in the program's heap, and outlives its server.
+ * The state of a {@linkplain MiniRedis#snapshot server}, a {@linkplain
+ * EmbeddedReplicationGroup#snapshot group} or a {@linkplain EmbeddedCluster#snapshot cluster} at
+ * one moment. It is immutable and can be restored any number of times. It lies in the program's
+ * heap, and outlives its server.
  *
  * <p>It has the keys of all types with their consumer groups and jobs, search indexes with their
  * aliases and dictionaries, functions, cached scripts, users and settings. Times are relative: a

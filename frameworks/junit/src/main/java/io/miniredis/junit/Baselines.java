@@ -1,7 +1,7 @@
 package io.miniredis.junit;
 
 import io.miniredis.server.EmbeddedCluster;
-import io.miniredis.server.EmbeddedGroup;
+import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.ServerSnapshot;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ final class Baselines {
         });
   }
 
-  static Baselines of(EmbeddedGroup group) {
+  static Baselines of(EmbeddedReplicationGroup group) {
     return new Baselines(
         group::snapshot,
         group::baseline,

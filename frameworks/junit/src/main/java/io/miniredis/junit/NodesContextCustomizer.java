@@ -1,7 +1,7 @@
 package io.miniredis.junit;
 
 import io.miniredis.server.EmbeddedCluster;
-import io.miniredis.server.EmbeddedGroup;
+import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.spring.RedisPropertySource;
 import io.miniredis.spring.ServerAddress;
 import java.net.URI;
@@ -40,8 +40,8 @@ record NodesContextCustomizer(NodesDescriptor descriptor) implements ContextCust
   }
 
   private static RedisPropertySource address(ConfigurableEnvironment environment, Object nodes) {
-    if (nodes instanceof EmbeddedGroup group) {
-      return RedisPropertySource.ofGroup(
+    if (nodes instanceof EmbeddedReplicationGroup group) {
+      return RedisPropertySource.ofReplicationGroup(
           environment,
           new ServerAddress(URI.create(group.uri()), group.sentinels()),
           group.masterName(),

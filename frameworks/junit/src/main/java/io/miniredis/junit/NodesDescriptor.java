@@ -4,8 +4,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/** A {@link MiniRedisCluster} or a {@link MiniRedisGroup}. Equal ones can share their nodes. */
-sealed interface NodesDescriptor permits ClusterDescriptor, GroupDescriptor {
+/**
+ * A {@link MiniRedisCluster} or a {@link MiniRedisReplicationGroup}. Equal ones can share their
+ * nodes.
+ */
+sealed interface NodesDescriptor permits ClusterDescriptor, ReplicationGroupDescriptor {
   /** Returns the annotation of a class or of the nearest enclosing one; null if there is none. */
   static @Nullable NodesDescriptor of(Class<?> testClass) {
     for (Class<?> c = testClass; c != null; c = AnnotationDescriptor.enclosingClass(c)) {
@@ -21,16 +24,20 @@ sealed interface NodesDescriptor permits ClusterDescriptor, GroupDescriptor {
   static @Nullable NodesDescriptor declaredBy(Class<?> testClass) {
     Optional<MiniRedisCluster> cluster =
         AnnotationSupport.findAnnotation(testClass, MiniRedisCluster.class);
-    Optional<MiniRedisGroup> group =
-        AnnotationSupport.findAnnotation(testClass, MiniRedisGroup.class);
+    Optional<MiniRedisReplicationGroup> group =
+        AnnotationSupport.findAnnotation(testClass, MiniRedisReplicationGroup.class);
     if (cluster.isPresent() && group.isPresent()) {
       throw new IllegalStateException(
-          testClass.getName() + ": a class takes @MiniRedisCluster or @MiniRedisGroup, not both");
+          testClass.getName()
+              + ": a class takes @MiniRedisCluster or @MiniRedisReplicationGroup, not both");
     }
     return cluster.isPresent()
         ? new ClusterDescriptor(cluster.get(), PropertyTemplate.parse(cluster.get().properties()))
         : group
-            .map(found -> new GroupDescriptor(found, PropertyTemplate.parse(found.properties())))
+            .map(
+                found ->
+                    new ReplicationGroupDescriptor(
+                        found, PropertyTemplate.parse(found.properties())))
             .orElse(null);
   }
 

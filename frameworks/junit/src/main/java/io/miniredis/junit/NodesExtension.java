@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/** Implements {@link MiniRedisCluster} and {@link MiniRedisGroup}. */
+/** Implements {@link MiniRedisCluster} and {@link MiniRedisReplicationGroup}. */
 final class NodesExtension
     implements BeforeAllCallback,
         AfterAllCallback,

@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 /**
  * A cluster or a group that an annotation has started.
  *
- * @param nodes the {@code EmbeddedCluster} or {@code EmbeddedGroup}
+ * @param nodes the {@code EmbeddedCluster} or {@code EmbeddedReplicationGroup}
  * @param properties those of the annotation, with the addresses filled in
  * @param report describes the nodes after a failure
  */

@@ -80,7 +80,7 @@ public final class RedisPropertySource extends EnumerablePropertySource<Object> 
    * @param group the one address, with the Sentinels as its nodes
    * @param sentinelPassword empty for none
    */
-  public static RedisPropertySource ofGroup(
+  public static RedisPropertySource ofReplicationGroup(
       Environment application, ServerAddress group, String masterName, String sentinelPassword) {
     RedisPropertySource source = ofServer(application, () -> group);
     source.putNodes("sentinel.nodes");

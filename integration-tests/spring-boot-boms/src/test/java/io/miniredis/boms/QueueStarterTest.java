@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.client.PutOptions;
 import io.miniredis.junit.MiniRedisCluster;
-import io.miniredis.junit.MiniRedisGroup;
+import io.miniredis.junit.MiniRedisReplicationGroup;
 import io.miniredis.junit.MiniRedisTest;
 import io.miniredis.server.EmbeddedCluster;
-import io.miniredis.server.EmbeddedGroup;
+import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.spring.queue.QueueListener;
 import io.miniredis.spring.queue.QueueTemplate;
@@ -81,10 +81,10 @@ class QueueStarterTest {
 
   @Nested
   @SpringBootTest(classes = Mailer.class)
-  @MiniRedisGroup(password = "secret")
+  @MiniRedisReplicationGroup(password = "secret")
   class OnAGroup extends WithMailer {
     @Test
-    void jobsRunAfterTheLeaderHasStopped(EmbeddedGroup group) throws Exception {
+    void jobsRunAfterTheLeaderHasStopped(EmbeddedReplicationGroup group) throws Exception {
       group.stop(group.leader());
       assertAnEmailIsSent();
     }

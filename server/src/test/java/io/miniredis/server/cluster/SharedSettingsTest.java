@@ -3,7 +3,7 @@ package io.miniredis.server.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.EmbeddedCluster;
-import io.miniredis.server.EmbeddedGroup;
+import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SharedSettingsTest {
-  @RegisterExtension final GroupFixture nodes = new GroupFixture();
+  @RegisterExtension final ReplicationGroupFixture nodes = new ReplicationGroupFixture();
   @RegisterExtension final ClusterFixture shards = new ClusterFixture();
 
   @ParameterizedTest
@@ -23,7 +23,7 @@ class SharedSettingsTest {
     "busy-reply-threshold,77"
   })
   void aSettingSurvivesAFailoverAndARestartButNoReset(String name, String value) {
-    EmbeddedGroup group = nodes.start();
+    EmbeddedReplicationGroup group = nodes.start();
     String initial = get(group.leader(), name);
     assertThat(nodes.client(group.node(2)).send("CONFIG", "SET", name, value)).isEqualTo("+OK");
     group.stop(group.node(0));
@@ -36,7 +36,7 @@ class SharedSettingsTest {
 
   @Test
   void settingsOfAMachineStayThere() {
-    EmbeddedGroup group = nodes.start();
+    EmbeddedReplicationGroup group = nodes.start();
     group.execute("CONFIG", "SET", "maxclients", "77", "timeout", "500");
     group.failover();
     assertThat(get(group.leader(), "timeout")).isEqualTo("500");
@@ -54,7 +54,7 @@ class SharedSettingsTest {
 
   @Test
   void requirepassProtectsAllMembers() {
-    EmbeddedGroup group = nodes.start();
+    EmbeddedReplicationGroup group = nodes.start();
     nodes.client(group.leader()).send("CONFIG", "SET", "requirepass", "secret");
     group.failover();
     assertThat(nodes.client(group.leader()).pipeline("PING", "AUTH secret"))
@@ -63,7 +63,7 @@ class SharedSettingsTest {
 
   @Test
   void aNodeWithoutAMajorityRefusesTheChangeAndIsNoMaster() {
-    EmbeddedGroup group = nodes.start();
+    EmbeddedReplicationGroup group = nodes.start();
     MiniRedis lonely = group.leader();
     group.execute("ACL", "SETUSER", "bob");
     group.partition(lonely);

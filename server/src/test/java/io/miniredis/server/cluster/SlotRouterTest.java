@@ -196,7 +196,7 @@ class SlotRouterTest {
   @ParameterizedTest
   @ValueSource(strings = {"replicaof", "slaveof"})
   void replicaofEndsTheStartOfANode(String name) {
-    assertThatThrownBy(() -> MiniRedis.group(1).config(name, "10.0.0.1", "6379").start())
+    assertThatThrownBy(() -> MiniRedis.replicationGroup(1).config(name, "10.0.0.1", "6379").start())
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("replicaof is not allowed");
   }

@@ -3,7 +3,7 @@ package io.miniredis.server.cluster;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.server.EmbeddedGroup;
+import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.EngineAccess;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;
@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class WorkerDrainTest {
-  @RegisterExtension final GroupFixture fixture = new GroupFixture();
+  @RegisterExtension final ReplicationGroupFixture fixture = new ReplicationGroupFixture();
 
   @Test
   void aDrainDeliversNoJobsButRunsOtherCommands() {
-    EmbeddedGroup group = fixture.start();
+    EmbeddedReplicationGroup group = fixture.start();
     MiniRedis leader = group.leader();
     TestClient blocked = fixture.client(leader);
     TestClient late = fixture.client(leader);
@@ -40,7 +40,7 @@ class WorkerDrainTest {
   /** A lower bound, which a slow machine keeps too. */
   @Test
   void aHandoverLeavesAWorkerTimeToRecordItsJob() {
-    EmbeddedGroup group = fixture.start();
+    EmbeddedReplicationGroup group = fixture.start();
     group.execute("LPUSH", "jobs", "a");
     long begin = System.nanoTime();
     assertThat(fixture.client(group.leader()).send("BRPOP", "jobs", "0")).isEqualTo("[jobs a]");

@@ -3,9 +3,9 @@ package io.miniredis.server.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.miniredis.server.EmbeddedGroup;
+import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
-import io.miniredis.server.cluster.GroupFixture;
+import io.miniredis.server.cluster.ReplicationGroupFixture;
 import io.miniredis.server.settings.ConfigException;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.FreePorts;
@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaderRelayTest {
-  @RegisterExtension final GroupFixture fixture = new GroupFixture();
-  private EmbeddedGroup group;
+  @RegisterExtension final ReplicationGroupFixture fixture = new ReplicationGroupFixture();
+  private EmbeddedReplicationGroup group;
 
   @ParameterizedTest
   @ValueSource(strings = {"auto", "nio"})
@@ -63,7 +63,7 @@ class LeaderRelayTest {
   /** Two of five nodes have no leader, but hope for one. */
   @Test
   void connectionsWaitDuringAnElectionAndAreServedByItsWinner() {
-    try (EmbeddedGroup five = MiniRedis.group(5).start()) {
+    try (EmbeddedReplicationGroup five = MiniRedis.replicationGroup(5).start()) {
       group = five;
       five.partition(five.node(0), five.node(1), five.node(2));
       TestClient atWinner = through(3);

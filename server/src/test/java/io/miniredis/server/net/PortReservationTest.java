@@ -2,7 +2,7 @@ package io.miniredis.server.net;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.miniredis.server.EmbeddedGroup;
+import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,7 +22,7 @@ class PortReservationTest {
   @Test
   void thePortsOfStoppedServersRefuseConnectionsAndAreNotFree() throws IOException {
     try (MiniRedis server = MiniRedis.start();
-        EmbeddedGroup group = MiniRedis.group(3).start()) {
+        EmbeddedReplicationGroup group = MiniRedis.replicationGroup(3).start()) {
       MiniRedis node = group.node(0);
       int[] ports = {server.port(), node.port(), group.leaderPort(node), group.sentinelPort(node)};
       server.stop();

@@ -2,7 +2,7 @@ package io.miniredis.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.server.EmbeddedGroup;
+import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.EngineAccess;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.testing.TestLogs;
@@ -284,7 +284,8 @@ class ReplicaFeedsTest extends ReplicationTestBase {
 
   @Test
   void theLeaderOfAGroupFeedsAReplicaUntilItsLeadershipEnds() {
-    EmbeddedGroup group = closing(MiniRedis.group(3).config("enable-debug-command", "yes").start());
+    EmbeddedReplicationGroup group =
+        closing(MiniRedis.replicationGroup(3).config("enable-debug-command", "yes").start());
     MiniRedis first = group.leader();
     group.execute("SET", "a", "1");
     MiniRedis replica = replicaOf(first);
@@ -307,7 +308,8 @@ class ReplicaFeedsTest extends ReplicationTestBase {
 
   @Test
   void aReplicaOnTheLeaderPortFollowsEachLeader() {
-    EmbeddedGroup group = closing(MiniRedis.group(3).config("enable-debug-command", "yes").start());
+    EmbeddedReplicationGroup group =
+        closing(MiniRedis.replicationGroup(3).config("enable-debug-command", "yes").start());
     MiniRedis entry = group.replicas().get(0);
     MiniRedis other = group.replicas().get(1);
     MiniRedis replica = server("replicaof 127.0.0.1 " + group.leaderPort(entry));

@@ -20,7 +20,7 @@ final class Overview {
               + "|aof_(enabled|last_write_status|rewrite_in_progress)"
               + "|total_commands_processed|instantaneous_ops_per_sec|keyspace_(hits|misses)"
               + "|role|slave\\d+|slave_repl_offset|master_(host|port|link_status|repl_offset)"
-              + "|cluster_enabled|group_state|cmdstat_.*|latency_percentiles_usec_.*");
+              + "|cluster_enabled|replication_group_state|cmdstat_.*|latency_percentiles_usec_.*");
   private static final Pattern KEY_COUNTS = Pattern.compile("db\\d+|rdb_changes_since_last_save");
   private static final int MAX_SLOW_COMMANDS = 10;
 

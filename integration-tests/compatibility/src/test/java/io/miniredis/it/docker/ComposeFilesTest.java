@@ -41,7 +41,7 @@ class ComposeFilesTest {
   @Test
   void aGroupSurvivesTheLossOfItsLeaderWhichReturnsWithAnotherAddress() throws IOException {
     with(
-        "docker-compose.group.yml",
+        "docker-compose.replication-group.yml",
         () -> {
           for (int node : NODES) {
             await(LEADER_PORT + node, "SADD nodes " + node, ":");

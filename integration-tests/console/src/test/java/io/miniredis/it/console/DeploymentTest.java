@@ -3,7 +3,7 @@ package io.miniredis.it.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.EmbeddedCluster;
-import io.miniredis.server.EmbeddedGroup;
+import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.FreePorts;
 import java.net.URI;
@@ -32,7 +32,8 @@ class DeploymentTest extends BrowserTestBase {
 
   @Test
   void aGroupShowsItsNodesAndAReplicaRefusesChanges() {
-    try (EmbeddedGroup group = MiniRedis.group(3).eachNode(MiniRedis.Builder::console).start()) {
+    try (EmbeddedReplicationGroup group =
+        MiniRedis.replicationGroup(3).eachNode(MiniRedis.Builder::console).start()) {
       group.execute("SET", "k", "old");
       browser.open(group.leader().consoleUri());
       browser.sees(

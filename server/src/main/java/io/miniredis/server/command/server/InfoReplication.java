@@ -50,7 +50,7 @@ final class InfoReplication {
     text.section("Cluster").put("cluster_enabled", cluster.hasSlots() ? 1 : 0);
     ClusterNode node = cluster.node();
     if (node != null && !node.hasSlots()) {
-      text.put("group_state", node.isUp() ? "ok" : "fail");
+      text.put("replication_group_state", node.isUp() ? "ok" : "fail");
       node.statistics().forEach((name, value) -> text.put(name, value.longValue()));
     }
   }

@@ -2,9 +2,9 @@ package io.miniredis.server.cluster.sentinel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.server.EmbeddedGroup;
+import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
-import io.miniredis.server.cluster.GroupFixture;
+import io.miniredis.server.cluster.ReplicationGroupFixture;
 import io.miniredis.testkit.TestClient;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,8 +13,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class SentinelTest {
   private static final String ADDRESS = "SENTINEL get-master-addr-by-name mymaster";
 
-  @RegisterExtension final GroupFixture fixture = new GroupFixture();
-  private EmbeddedGroup group;
+  @RegisterExtension final ReplicationGroupFixture fixture = new ReplicationGroupFixture();
+  private EmbeddedReplicationGroup group;
 
   @Test
   void everyNodeNamesTheLeaderAndPublishesItsChange() {

@@ -20,17 +20,17 @@ function ofCluster(shards) {
 
 /** A replica knows only its master; the master knows the lag of all replicas. */
 function ofReplication(info) {
-  const self = { address: `this node, port ${info.tcp_port}`, state: info.group_state === 'fail' ? 'no majority' : 'online' };
+  const self = { address: `this node, port ${info.tcp_port}`, state: info.replication_group_state === 'fail' ? 'no majority' : 'online' };
   const replicas = fieldsLike(info, /^slave(\d+)$/)
     .map(({ ip, port, state, offset }) => ({ address: `${ip}:${port}`, role: 'replica', state, lag: info.master_repl_offset - offset }));
-  if (info.role === 'master') return replicas.length || info.group_state ? [{ ...self, role: 'master' }, ...replicas] : [];
+  if (info.role === 'master') return replicas.length || info.replication_group_state ? [{ ...self, role: 'master' }, ...replicas] : [];
   const master = { address: `${info.master_host}:${info.master_port}`, role: 'master', state: info.master_link_status === 'up' ? 'online' : 'link down' };
   return [master, { ...self, role: 'replica' }, ...replicas];
 }
 
 export function Nodes({ info, shards }) {
   const rows = shards ? ofCluster(shards) : ofReplication(info);
-  const unit = shards || info.group_state ? 'log entries' : 'bytes';
+  const unit = shards || info.replication_group_state ? 'log entries' : 'bytes';
   return rows.length > 0 && h(Card, { title: 'Nodes' }, h(Table, {
     label: 'Nodes',
     rows,

@@ -82,7 +82,7 @@ export function Persistence({ info, settings }) {
     if (status !== 'ok') return h(Badge, { tone: 'bad' }, 'failing');
     return isWriting === '1' ? h(Badge, { tone: 'info' }, 'writing') : h(Badge, { tone: isOn ? 'good' : '' }, isOn ? 'on' : 'off');
   };
-  const isReplicated = info.group_state !== undefined;
+  const isReplicated = info.replication_group_state !== undefined;
   return h(Card, { title: 'Persistence' }, h(Facts, {
     facts: {
       'Raft log': isReplicated && h(Badge, { tone: 'good' }, 'on'),

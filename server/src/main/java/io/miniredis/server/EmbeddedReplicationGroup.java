@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * no cluster mode: there are all databases, and a command may name any keys.
  *
  * <pre>{@code
- * try (EmbeddedGroup group = MiniRedis.group(3).start()) {
+ * try (EmbeddedReplicationGroup group = MiniRedis.replicationGroup(3).start()) {
  *   RedisClient client = RedisClient.create(group.sentinelUri());
  *   group.stop(group.leader());
  * }
@@ -25,10 +25,10 @@ import java.util.function.Consumer;
  * may call these, while any number of clients work. They throw {@link IllegalArgumentException} for
  * a server that is no node of this group.
  */
-public final class EmbeddedGroup implements AutoCloseable {
+public final class EmbeddedReplicationGroup implements AutoCloseable {
   private final EmbeddedCluster shard;
 
-  private EmbeddedGroup(EmbeddedCluster shard) {
+  private EmbeddedReplicationGroup(EmbeddedCluster shard) {
     this.shard = shard;
   }
 
@@ -286,8 +286,8 @@ public final class EmbeddedGroup implements AutoCloseable {
      *
      * @throws io.miniredis.server.settings.ConfigException if a setting is invalid
      */
-    public EmbeddedGroup start() {
-      return new EmbeddedGroup(new EmbeddedCluster(shard, false));
+    public EmbeddedReplicationGroup start() {
+      return new EmbeddedReplicationGroup(new EmbeddedCluster(shard, false));
     }
   }
 }

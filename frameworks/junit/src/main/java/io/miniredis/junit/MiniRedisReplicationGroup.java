@@ -14,8 +14,8 @@ import org.junit.jupiter.api.parallel.Resources;
 /**
  * Gives a test class a group in this JVM: one server on several nodes, with Sentinels and failover.
  * It is reset before each test. Tests, constructors and life-cycle methods can take an {@code
- * EmbeddedGroup} as a parameter. Nested classes share the group unless they have the annotation
- * themselves. Tests with a group run one after the other.
+ * EmbeddedReplicationGroup} as a parameter. Nested classes share the group unless they have the
+ * annotation themselves. Tests with a group run one after the other.
  *
  * <p>In a test with a Spring context the group is a bean and stops with the context. The properties
  * {@code spring.data.redis.sentinel.*} name its Sentinels, so Spring Boot connects to it; host,
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.parallel.Resources;
 @Documented
 @ExtendWith({ContextBaselineExtension.class, NodesExtension.class})
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
-public @interface MiniRedisGroup {
+public @interface MiniRedisReplicationGroup {
   /** The number of nodes, 1 to 11. A majority of them is needed for a leader. */
   int nodes() default 3;
 

@@ -1,4 +1,4 @@
-# docker compose -f distribution/standalone/docker-compose.group.yml up: one server in three containers (docs/group.md)
+# docker compose -f distribution/standalone/docker-compose.replication-group.yml up: one server in three containers (docs/high-availability.md)
 #
 #   from another container   redis://redis:6379       the name has the addresses of all running nodes
 #   from this machine        redis-cli -p 7100        7100 to 7102 serve the leader's data
@@ -6,7 +6,7 @@
 #
 # The Sentinels announce the published ports. For Sentinel clients in containers, delete the three commands and
 # MINI_REDIS_REPLICA_ANNOUNCE_IP, and use node-1:26379, node-2:26379 and node-3:26379.
-name: mini-redis-group
+name: mini-redis-replication-group
 
 x-node: &node
   image: mini-redis

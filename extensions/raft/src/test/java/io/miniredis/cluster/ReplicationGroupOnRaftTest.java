@@ -25,9 +25,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The parts of docs/group.md that an embedded group lacks: TLS, and the founding by Raft. */
+/**
+ * The parts of docs/high-availability.md that an embedded group lacks: TLS, and the founding by
+ * Raft.
+ */
 @Tag("slow")
-class GroupWithoutSlotsTest {
+class ReplicationGroupOnRaftTest {
   @TempDir Path directory;
   private final List<NodeAddress> members = Stream.generate(Addresses::next).limit(3).toList();
   private final List<MiniRedis> running = new ArrayList<>();

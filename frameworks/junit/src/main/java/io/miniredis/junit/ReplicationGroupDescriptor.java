@@ -1,23 +1,24 @@
 package io.miniredis.junit;
 
-import io.miniredis.server.EmbeddedGroup;
+import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
 import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A {@link MiniRedisGroup} with its parsed properties. */
-record GroupDescriptor(MiniRedisGroup annotation, List<PropertyTemplate> templates)
+/** A {@link MiniRedisReplicationGroup} with its parsed properties. */
+record ReplicationGroupDescriptor(
+    MiniRedisReplicationGroup annotation, List<PropertyTemplate> templates)
     implements NodesDescriptor {
   @Override
   public String kind() {
-    return "Group";
+    return "ReplicationGroup";
   }
 
   @Override
   public Class<?> type() {
-    return EmbeddedGroup.class;
+    return EmbeddedReplicationGroup.class;
   }
 
   @Override
@@ -34,8 +35,8 @@ record GroupDescriptor(MiniRedisGroup annotation, List<PropertyTemplate> templat
             annotation.stack(),
             annotation.seed(),
             annotation.config());
-    EmbeddedGroup group =
-        MiniRedis.group(annotation.nodes())
+    EmbeddedReplicationGroup group =
+        MiniRedis.replicationGroup(annotation.nodes())
             .eachNode(node -> ServerSettings.configure(node, config, annotation.password()))
             .start();
     return new RunningNodes(
@@ -46,7 +47,7 @@ record GroupDescriptor(MiniRedisGroup annotation, List<PropertyTemplate> templat
         group::close);
   }
 
-  private Map<String, String> properties(EmbeddedGroup group) {
+  private Map<String, String> properties(EmbeddedReplicationGroup group) {
     Map<String, String> properties = new LinkedHashMap<>();
     for (PropertyTemplate template : templates) {
       properties.put(

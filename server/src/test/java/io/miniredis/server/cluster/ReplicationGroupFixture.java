@@ -1,6 +1,6 @@
 package io.miniredis.server.cluster;
 
-import io.miniredis.server.EmbeddedGroup;
+import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.TestClient;
 import java.util.List;
@@ -10,13 +10,14 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** An embedded group of three nodes with raw clients, which ends after each test. */
-public final class GroupFixture implements AfterEachCallback {
+public final class ReplicationGroupFixture implements AfterEachCallback {
   private final List<TestClient> clients = new CopyOnWriteArrayList<>();
-  private @Nullable EmbeddedGroup group;
+  private @Nullable EmbeddedReplicationGroup group;
 
   /** Starts the group; each setting is a name, a blank and a value. */
-  public EmbeddedGroup start(String... settings) {
-    EmbeddedGroup.Builder builder = MiniRedis.group(3).config("enable-debug-command", "local");
+  public EmbeddedReplicationGroup start(String... settings) {
+    EmbeddedReplicationGroup.Builder builder =
+        MiniRedis.replicationGroup(3).config("enable-debug-command", "local");
     for (String line : settings) {
       String[] words = line.split(" ", 2);
       builder.config(words[0], words[1]);

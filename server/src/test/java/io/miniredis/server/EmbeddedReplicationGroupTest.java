@@ -3,7 +3,7 @@ package io.miniredis.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.miniredis.server.cluster.GroupFixture;
+import io.miniredis.server.cluster.ReplicationGroupFixture;
 import io.miniredis.server.cluster.local.LocalNetwork;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterLayout;
@@ -19,12 +19,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class EmbeddedGroupTest {
-  @RegisterExtension final GroupFixture fixture = new GroupFixture();
+class EmbeddedReplicationGroupTest {
+  @RegisterExtension final ReplicationGroupFixture fixture = new ReplicationGroupFixture();
 
   @Test
   void theLeaderIsOneServerWithAllDatabasesAndAnyKeysInOneCommand() {
-    EmbeddedGroup group = fixture.start();
+    EmbeddedReplicationGroup group = fixture.start();
     TestClient client = fixture.client(group.leader());
 
     assertThat(
@@ -42,7 +42,11 @@ class EmbeddedGroupTest {
         .endsWith("1");
     assertThat(client.send("EVAL", "#!lua flags=no-cluster\nreturn 1", "0")).isEqualTo(":1");
     assertThat(client.send("INFO"))
-        .contains("redis_mode:standalone", "cluster_enabled:0", "group_state:ok", "role:master");
+        .contains(
+            "redis_mode:standalone",
+            "cluster_enabled:0",
+            "replication_group_state:ok",
+            "role:master");
     assertThat(client.send("CLUSTER", "SLOTS")).contains("cluster support disabled");
     assertThat(client.send("DEBUG", "RELOAD"))
         .isEqualTo("-ERR DEBUG RELOAD is not allowed in a group");
@@ -52,7 +56,7 @@ class EmbeddedGroupTest {
   @ParameterizedTest
   @ValueSource(strings = {"SET k w", "BLPOP l 0", "EVAL return(redis.call('del','k')) 0"})
   void aReplicaServesReadsAndClosesTheConnectionAfterAWrite(String write) {
-    EmbeddedGroup group = fixture.start();
+    EmbeddedReplicationGroup group = fixture.start();
     group.execute("SET", "k", "v");
     TestClient client = fixture.client(group.node(1));
 
@@ -63,7 +67,7 @@ class EmbeddedGroupTest {
 
   @Test
   void aLeaderThatReturnsWritesIntoTheRightDatabase() {
-    EmbeddedGroup group = fixture.start();
+    EmbeddedReplicationGroup group = fixture.start();
     group.execute("SET", "first", "0");
     group.failover().execute(3, "SET", "second", "3");
     group.failover(group.node(0)).execute("SET", "third", "0");
@@ -73,7 +77,7 @@ class EmbeddedGroupTest {
 
   @Test
   void aNodeThatBeginsWithASnapshotWritesIntoTheRightDatabase() {
-    EmbeddedGroup group = fixture.start("cluster-snapshot-log-size 10kb");
+    EmbeddedReplicationGroup group = fixture.start("cluster-snapshot-log-size 10kb");
     group.stop(group.node(2));
     group.execute(3, "SET", "large", "x".repeat(20_000));
     group.heal(); // waits for the snapshot
@@ -85,7 +89,7 @@ class EmbeddedGroupTest {
 
   @Test
   void theOldLeaderClosesIdleBlockedAndSubscribedClients() {
-    EmbeddedGroup group = fixture.start();
+    EmbeddedReplicationGroup group = fixture.start();
     for (Runnable change :
         List.<Runnable>of(group::failover, () -> group.partition(group.leader()))) {
       MiniRedis leader = group.leader();
@@ -107,7 +111,7 @@ class EmbeddedGroupTest {
 
   @Test
   void aHandoverAnswersEveryCommandThatItHasRun() {
-    EmbeddedGroup group = fixture.start();
+    EmbeddedReplicationGroup group = fixture.start();
     for (int round = 0; round < 20; round++) {
       group.execute("DEL", "n");
       TestClient client = fixture.client(group.leader());
@@ -126,7 +130,7 @@ class EmbeddedGroupTest {
 
   @Test
   void loadedScriptsSurviveFailoversAndSnapshots() {
-    EmbeddedGroup group = fixture.start("cluster-snapshot-log-size 10kb");
+    EmbeddedReplicationGroup group = fixture.start("cluster-snapshot-log-size 10kb");
     TestClient client = fixture.client(group.leader());
     String flushed = client.send("SCRIPT", "LOAD", "return 0");
     client.send("SCRIPT", "FLUSH");
@@ -147,7 +151,7 @@ class EmbeddedGroupTest {
 
   @Test
   void withoutAMajorityTheGroupRefusesCommandsAndLosesNothing() {
-    EmbeddedGroup group = fixture.start();
+    EmbeddedReplicationGroup group = fixture.start();
     group.execute("SET", "k", "v");
     group.stop(group.node(0));
     group.stop(group.node(1));
@@ -161,7 +165,7 @@ class EmbeddedGroupTest {
 
   @Test
   void aResetRestoresNodesRolesAndTheBaseline() {
-    EmbeddedGroup group = fixture.start();
+    EmbeddedReplicationGroup group = fixture.start();
     group.execute(2, "SET", "k", "base");
     ServerSnapshot empty;
     try (EmbeddedCluster cluster = MiniRedis.cluster(1).replicas(2).start()) {
@@ -216,7 +220,7 @@ class EmbeddedGroupTest {
         .hasMessageContaining("need cluster-enabled yes");
   }
 
-  private void assertEqualData(EmbeddedGroup group) {
+  private void assertEqualData(EmbeddedReplicationGroup group) {
     assertThat(group.nodes().stream().map(node -> fixture.client(node).send("DEBUG", "DIGEST")))
         .containsOnly(fixture.client(group.leader()).send("DEBUG", "DIGEST"))
         .noneMatch(digest -> digest.startsWith("-"));

@@ -3,22 +3,23 @@ package io.miniredis.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.EmbeddedCluster;
-import io.miniredis.server.EmbeddedGroup;
+import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
-@MiniRedisGroup(properties = {"shop.sentinels={masterName}@{sentinels}", "shop.uri={uri}"})
-class MiniRedisGroupTest {
+@MiniRedisReplicationGroup(
+    properties = {"shop.sentinels={masterName}@{sentinels}", "shop.uri={uri}"})
+class MiniRedisReplicationGroupTest {
   @BeforeAll
-  static void fill(EmbeddedGroup group) {
+  static void fill(EmbeddedReplicationGroup group) {
     group.execute(3, "SET", "n", "10");
   }
 
   @RepeatedTest(2)
-  void eachTestFindsAllNodesAndTheBaseline(EmbeddedGroup group) {
+  void eachTestFindsAllNodesAndTheBaseline(EmbeddedReplicationGroup group) {
     assertThat(group.nodes()).hasSize(3).allMatch(MiniRedis::isRunning);
     assertThat(group.leader()).isSameAs(group.node(0));
     assertThat(group.execute(3, "INCR", "n").number()).isEqualTo(11);
@@ -29,7 +30,7 @@ class MiniRedisGroupTest {
   @Nested
   class WithoutAnnotation {
     @Test
-    void hasTheAddressesOfTheEnclosingGroup(EmbeddedGroup group) {
+    void hasTheAddressesOfTheEnclosingGroup(EmbeddedReplicationGroup group) {
       assertThat(System.getProperty("shop.uri")).isEqualTo(group.uri());
       assertThat(System.getProperty("shop.sentinels"))
           .isEqualTo("mymaster@" + String.join(",", group.sentinels()));

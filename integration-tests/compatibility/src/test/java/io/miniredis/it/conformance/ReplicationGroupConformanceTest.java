@@ -3,7 +3,7 @@ package io.miniredis.it.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.miniredis.server.EmbeddedGroup;
+import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
 import java.io.IOException;
 import java.util.Collections;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.TestInstance;
  * replicas must have the leader's data.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class GroupConformanceTest {
+class ReplicationGroupConformanceTest {
   /** A key may expire between the digests of two members. */
   private static final int DIGEST_ATTEMPTS = 5;
 
@@ -60,14 +60,14 @@ class GroupConformanceTest {
           Map.entry("server/role: a master without replicas", HAS_REPLICAS),
           Map.entry("transactions/watch: DEBUG POPULATE", BYPASSES_THE_LOG));
 
-  private EmbeddedGroup group;
+  private EmbeddedReplicationGroup group;
   private RealRedis real;
   private CaseRunner runner;
 
   @BeforeAll
   void start() throws IOException {
     real = ServerPair.startReal();
-    group = MiniRedis.group(3).eachNode(OurServer::configure).start();
+    group = MiniRedis.replicationGroup(3).eachNode(OurServer::configure).start();
     runner = new CaseRunner(new OurServer(group.leader()), real);
   }
 
@@ -89,7 +89,8 @@ class GroupConformanceTest {
 
   @Test
   void everyExceptionNamesACase() {
-    assertThat(EXCEPTIONS.keySet()).isSubsetOf(cases().map(GroupConformanceTest::name).toList());
+    assertThat(EXCEPTIONS.keySet())
+        .isSubsetOf(cases().map(ReplicationGroupConformanceTest::name).toList());
   }
 
   private void check(Case test) throws IOException {

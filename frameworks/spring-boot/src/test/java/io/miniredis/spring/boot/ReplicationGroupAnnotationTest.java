@@ -2,8 +2,8 @@ package io.miniredis.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.junit.MiniRedisGroup;
-import io.miniredis.server.EmbeddedGroup;
+import io.miniredis.junit.MiniRedisReplicationGroup;
+import io.miniredis.server.EmbeddedReplicationGroup;
 import org.junit.jupiter.api.RepeatedTest;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -17,13 +17,13 @@ import org.springframework.data.redis.core.StringRedisTemplate;
       "spring.data.redis.sentinel.master=production",
       "spring.data.redis.sentinel.nodes=sentinel.invalid:26379"
     })
-@MiniRedisGroup(password = "secret", config = "sentinel-password watch")
-class GroupAnnotationTest {
+@MiniRedisReplicationGroup(password = "secret", config = "sentinel-password watch")
+class ReplicationGroupAnnotationTest {
   @Autowired StringRedisTemplate redis;
   @Autowired LettuceConnectionFactory connections;
 
   @RepeatedTest(2)
-  void theApplicationGoesOnThroughAHandoverAndACrash(EmbeddedGroup group) {
+  void theApplicationGoesOnThroughAHandoverAndACrash(EmbeddedReplicationGroup group) {
     assertThat(connections.isRedisSentinelAware()).isTrue();
     assertThat(redis.opsForValue().increment("n")).isEqualTo(1);
 

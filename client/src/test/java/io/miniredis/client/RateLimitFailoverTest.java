@@ -2,7 +2,7 @@ package io.miniredis.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.server.EmbeddedGroup;
+import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;
 import java.time.Duration;
@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Timeout;
 /** Workers go on through failovers: the history has every job, and no rate limit is exceeded. */
 @Tag("slow")
 @Timeout(120)
-class RateLimitInAGroupTest {
+class RateLimitFailoverTest {
   private static final int JOBS = 120;
   private static final Duration WINDOW = Duration.ofMillis(400);
 
   @Test
   void everyJobIsAccountedFor() throws Exception {
     List<Job<String>> delivered = new CopyOnWriteArrayList<>();
-    try (EmbeddedGroup group = MiniRedis.group(3).start();
+    try (EmbeddedReplicationGroup group = MiniRedis.replicationGroup(3).start();
         MiniRedisQueues queues = MiniRedisQueues.connect(group.uri())) {
       Queue<String> queue = queues.queue("q", Codec.string());
       queue.create(

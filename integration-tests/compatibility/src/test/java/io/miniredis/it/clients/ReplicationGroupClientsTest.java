@@ -1,6 +1,6 @@
 package io.miniredis.it.clients;
 
-import static io.miniredis.it.GroupProcesses.MASTER_NAME;
+import static io.miniredis.it.ReplicationGroupProcesses.MASTER_NAME;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,9 +9,9 @@ import io.miniredis.client.Codec;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Queue;
 import io.miniredis.client.Worker;
-import io.miniredis.it.GroupProcesses;
-import io.miniredis.it.GroupProcesses.Node;
 import io.miniredis.it.NodeProject;
+import io.miniredis.it.ReplicationGroupProcesses;
+import io.miniredis.it.ReplicationGroupProcesses.Node;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
@@ -50,7 +50,7 @@ import redis.clients.jedis.UnifiedJedis;
  * acknowledged number may be missing at the end. All share one run, since processes start slowly.
  */
 @Timeout(600)
-class GroupClientsTest {
+class ReplicationGroupClientsTest {
   private static final int DATABASE = 3;
   private static final int WRITES_PER_PHASE = 10;
   private static final int PATIENCE_MILLIS = 30_000;
@@ -58,7 +58,7 @@ class GroupClientsTest {
 
   private final Deque<AutoCloseable> resources = new ArrayDeque<>();
   private final List<Writer> writers = new ArrayList<>();
-  private GroupProcesses group;
+  private ReplicationGroupProcesses group;
   private Node entry; // its leader-port is the one address
 
   private enum Route {
@@ -113,7 +113,7 @@ class GroupClientsTest {
   @Test
   void noAcknowledgedWriteOrJobIsLost() throws Exception {
     NodeProject node = NodeProject.of("bullmq", 18);
-    group = closeLater(GroupProcesses.start());
+    group = closeLater(ReplicationGroupProcesses.start());
     List<Node> followers = new ArrayList<>(group.nodes());
     followers.remove(group.leader());
     Node successor = followers.get(0);

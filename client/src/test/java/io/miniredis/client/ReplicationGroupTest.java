@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.miniredis.server.EmbeddedGroup;
+import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Timeout;
 
 /** The client in a group of three nodes without slots. */
 @Timeout(120)
-class GroupTest {
-  private final EmbeddedGroup group = MiniRedis.group(3).start();
+class ReplicationGroupTest {
+  private final EmbeddedReplicationGroup group = MiniRedis.replicationGroup(3).start();
 
   @AfterEach
   void stop() {

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A group of three standalone servers, which replicate by Raft. */
-public final class GroupProcesses implements AutoCloseable {
+public final class ReplicationGroupProcesses implements AutoCloseable {
   public static final String MASTER_NAME = "mymaster";
 
   /** The ports of one member. */
@@ -31,11 +31,11 @@ public final class GroupProcesses implements AutoCloseable {
           .toList();
   private final List<MiniRedisProcess> processes = new ArrayList<>();
 
-  private GroupProcesses() {}
+  private ReplicationGroupProcesses() {}
 
   /** Starts the members, and returns when each knows the leader and the other Sentinels. */
-  public static GroupProcesses start() {
-    GroupProcesses group = new GroupProcesses();
+  public static ReplicationGroupProcesses start() {
+    ReplicationGroupProcesses group = new ReplicationGroupProcesses();
     try {
       group.nodes.forEach(group::launch);
       group.processes.forEach(MiniRedisProcess::answering);

@@ -1,7 +1,7 @@
-# One server in three pods (docs/group-deployment.md). Clients use redis://:PASSWORD@mini-redis:6379.
+# One server in three pods (docs/high-availability-deployment.md). Clients use redis://:PASSWORD@mini-redis:6379.
 #
 #   kubectl create secret generic mini-redis --from-literal password=... --from-literal cluster-secret=...
-#   kubectl apply -f kubernetes.group.yml        after you have set the image
+#   kubectl apply -f kubernetes.replication-group.yml        after you have set the image
 apiVersion: v1
 kind: Service
 metadata:
