@@ -30,7 +30,10 @@ const VIEWS = new Map([
 function App() {
   const { token, user, started, offline } = useStore(session);
   return [
-    div({ role: 'status' }, offline && div({ class: 'offline' }, 'The server does not answer. The console keeps trying.')),
+    div(
+      { role: 'status' },
+      offline && div({ class: 'offline' }, 'The server does not answer. The console keeps trying.'),
+    ),
     token ? h(Frame, { key: user, user }) : started && h(SignIn),
   ];
 }
@@ -47,17 +50,35 @@ function Frame({ user }) {
     if (document.activeElement.closest('nav.views')) focusContent();
   }, [name]);
 
-  return div({ class: 'frame' },
-    header({ class: 'sidebar' },
+  return div(
+    { class: 'frame' },
+    header(
+      { class: 'sidebar' },
       button({ class: 'skip', onClick: focusContent }, 'Skip to the content'),
       div({ class: 'brand' }, img({ src: 'static/logo.svg', alt: '' }), 'Mini-Redis'),
-      nav({ class: 'views', 'aria-label': 'Views' }, [...VIEWS].map(([each, { title }]) =>
-        a({ href: href(each, { db: params.db }), 'aria-current': each === name ? 'page' : null }, icon(each), span(title)))),
-      div({ class: 'account' },
+      nav(
+        { class: 'views', 'aria-label': 'Views' },
+        [...VIEWS].map(([each, { title }]) =>
+          a(
+            { href: href(each, { db: params.db }), 'aria-current': each === name ? 'page' : null },
+            icon(each),
+            span(title),
+          ),
+        ),
+      ),
+      div(
+        { class: 'account' },
         span({ class: 'user' }, icon('user'), show(user)),
-        h(IconButton, { name: 'theme', label: 'Switch between light and dark', onClick: switchTheme }),
-        h(IconButton, { name: 'leave', label: 'Sign out', onClick: signOut }))),
-    main({ ref: content, tabIndex: -1 }, h(component, { key: params.db, params })));
+        h(IconButton, {
+          name: 'theme',
+          label: 'Switch between light and dark',
+          onClick: switchTheme,
+        }),
+        h(IconButton, { name: 'leave', label: 'Sign out', onClick: signOut }),
+      ),
+    ),
+    main({ ref: content, tabIndex: -1 }, h(component, { key: params.db, params })),
+  );
 }
 
 function switchTheme() {

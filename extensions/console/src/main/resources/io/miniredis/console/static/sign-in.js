@@ -7,14 +7,25 @@ import { Field, Problem } from './ui/parts.js';
 const { button, form, h1, img, main, p } = tags;
 
 export function SignIn() {
-  const attempt = useAction(({ user, password }) => signIn(toBytes(user || 'default'), toBytes(password)));
-  return main({ class: 'sign-in' },
-    form({ class: 'card', onSubmit: onSubmit(attempt.run) },
+  const attempt = useAction(({ user, password }) =>
+    signIn(toBytes(user || 'default'), toBytes(password)),
+  );
+  return main(
+    { class: 'sign-in' },
+    form(
+      { class: 'card', onSubmit: onSubmit(attempt.run) },
       img({ src: 'static/logo.svg', alt: '' }),
       h1('Sign in to Mini-Redis'),
       p({ class: 'muted' }, 'The console shows and allows what your ACL user may do.'),
       h(Field, { label: 'User', name: 'user', placeholder: 'default', autocomplete: 'username' }),
-      h(Field, { label: 'Password', name: 'password', type: 'password', autocomplete: 'current-password' }),
+      h(Field, {
+        label: 'Password',
+        name: 'password',
+        type: 'password',
+        autocomplete: 'current-password',
+      }),
       h(Problem, { error: attempt.error }),
-      button({ class: 'primary' }, 'Sign in')));
+      button({ class: 'primary' }, 'Sign in'),
+    ),
+  );
 }

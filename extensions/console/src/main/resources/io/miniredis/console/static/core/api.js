@@ -7,7 +7,11 @@ const RECONNECT_MILLIS = 1000;
 
 /** `recoveries` counts the ends of outages; views load again when it changes. */
 export const session = createStore({
-  token: sessionStorage.token, user: sessionStorage.user, started: false, offline: false, recoveries: 0,
+  token: sessionStorage.token,
+  user: sessionStorage.user,
+  started: false,
+  offline: false,
+  recoveries: 0,
 });
 
 let credentials = null; // only in memory, to sign in again after the server has restarted
@@ -23,8 +27,10 @@ export class Refusal extends Error {
 
 function explained(message) {
   const text = show(message, 1000);
-  if (text.startsWith('READONLY')) return `This node is a replica. Make changes in the console of its master. (${text})`;
-  if (text.startsWith('MOVED')) return `Another node of the cluster has this key. Open the console of that node. (${text})`;
+  if (text.startsWith('READONLY'))
+    return `This node is a replica. Make changes in the console of its master. (${text})`;
+  if (text.startsWith('MOVED'))
+    return `Another node of the cluster has this key. Open the console of that node. (${text})`;
   return text;
 }
 
@@ -49,8 +55,16 @@ async function reconnect() {
 
 async function post(name, parameters, signal) {
   try {
-    const headers = { 'Content-Type': 'application/json', 'X-Console-Token': session.value.token ?? '' };
-    const response = await fetch(`api/${name}`, { method: 'POST', headers, body: JSON.stringify(parameters), signal });
+    const headers = {
+      'Content-Type': 'application/json',
+      'X-Console-Token': session.value.token ?? '',
+    };
+    const response = await fetch(`api/${name}`, {
+      method: 'POST',
+      headers,
+      body: JSON.stringify(parameters),
+      signal,
+    });
     if (response.ok) return response;
     throw new Refusal((await response.json()).refusal, response.status); // a proxy's error page is no JSON
   } catch (error) {
@@ -117,10 +131,14 @@ export async function call(name, parameters = {}, signal) {
 
 /** Passes each event of a stream to `onEvent`. Returns the event that is `complete`, and throws at any other end. */
 export async function stream(name, parameters, signal, onEvent) {
-  const reader = (await request(name, parameters, signal)).body.pipeThrough(new TextDecoderStream()).getReader();
+  const reader = (await request(name, parameters, signal)).body
+    .pipeThrough(new TextDecoderStream())
+    .getReader();
   let rest = '';
   for (;;) {
-    const { value, done } = await reader.read().catch((error) => Promise.reject(unreachable(error)));
+    const { value, done } = await reader
+      .read()
+      .catch((error) => Promise.reject(unreachable(error)));
     if (done) throw new Refusal('The server has closed the connection.', 503);
     const lines = (rest + value).split('\n');
     rest = lines.pop();
@@ -133,7 +151,8 @@ export async function stream(name, parameters, signal, onEvent) {
 }
 
 /** Runs commands. A reply may be an error: { $error }. */
-export const tryAll = (commands) => (commands.length ? call('run', { commands }) : Promise.resolve([]));
+export const tryAll = (commands) =>
+  commands.length ? call('run', { commands }) : Promise.resolve([]);
 
 export function throwErrors(replies) {
   const error = replies.find((reply) => reply?.$error)?.$error;

@@ -17,7 +17,8 @@ export function toArray(bytes) {
 
 export function fromArray(array) {
   let bytes = '';
-  for (let i = 0; i < array.length; i += 8192) bytes += String.fromCharCode(...array.subarray(i, i + 8192));
+  for (let i = 0; i < array.length; i += 8192)
+    bytes += String.fromCharCode(...array.subarray(i, i + 8192));
   return bytes;
 }
 
@@ -42,7 +43,9 @@ export const toPlainText = (bytes) => (CONTROL.test(bytes) ? null : toText(bytes
 export const escape = (bytes) => bytes.replace(/[^ -[\]-~]/g, (byte) => `\\x${hex(byte)}`);
 
 export const unescape = (text) =>
-  toBytes(text).replace(/\\x([0-9a-f]{2})/gi, (_, digits) => String.fromCharCode(parseInt(digits, 16)));
+  toBytes(text).replace(/\\x([0-9a-f]{2})/gi, (_, digits) =>
+    String.fromCharCode(parseInt(digits, 16)),
+  );
 
 /** One line of text for any bytes, cut after about `limit` of them. */
 export function show(value, limit = 300) {
@@ -54,4 +57,5 @@ export function show(value, limit = 300) {
 }
 
 /** The glob pattern for a search. Text without wildcards is found anywhere. */
-export const toPattern = (bytes = '') => (!bytes || /[*?]/.test(bytes) ? bytes : `*${bytes.replace(/[\\[\]]/g, '\\$&')}*`);
+export const toPattern = (bytes = '') =>
+  !bytes || /[*?]/.test(bytes) ? bytes : `*${bytes.replace(/[\\[\]]/g, '\\$&')}*`;

@@ -6,9 +6,15 @@ export { h };
 
 const isProperties = (value) => value?.constructor === Object && !isValidElement(value);
 
-export const tags = new Proxy({}, {
-  get: (_, tag) => (...children) => (isProperties(children[0]) ? h(tag, ...children) : h(tag, null, ...children)),
-});
+export const tags = new Proxy(
+  {},
+  {
+    get:
+      (_, tag) =>
+      (...children) =>
+        isProperties(children[0]) ? h(tag, ...children) : h(tag, null, ...children),
+  },
+);
 
 /** Makes a form's handler from a function that takes the form's fields by their names. */
 export const onSubmit = (handle) => (event) => {

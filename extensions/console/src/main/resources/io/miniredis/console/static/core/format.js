@@ -7,7 +7,8 @@ const sixDigits = new Intl.NumberFormat('en', { maximumSignificantDigits: 6 });
 
 export const count = (number) => whole.format(number);
 export const compact = (number) => brief.format(number);
-export const precise = (number) => (Math.abs(number) < 1e6 ? sixDigits.format(number) : compact(number));
+export const precise = (number) =>
+  Math.abs(number) < 1e6 ? sixDigits.format(number) : compact(number);
 export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 ? '' : 's'}`;
 export const percent = (number) => `${threeDigits.format(number)} %`;
 
@@ -19,7 +20,8 @@ function scaled(number, units) {
   }
 }
 
-export const size = (bytes) => scaled(Number(bytes), { B: 1000, kB: 1000, MB: 1000, GB: 1000, TB: Infinity });
+export const size = (bytes) =>
+  scaled(Number(bytes), { B: 1000, kB: 1000, MB: 1000, GB: 1000, TB: Infinity });
 
 export function duration(millis) {
   if (millis < 60_000) return scaled(Number(millis), { ms: 1000, s: Infinity });
@@ -30,12 +32,14 @@ export function duration(millis) {
   return minutes % 60 ? `${hours} h ${minutes % 60} min` : `${hours} h`;
 }
 
-export const micros = (number) => (number < 1000 ? `${threeDigits.format(number)} µs` : duration(number / 1000));
+export const micros = (number) =>
+  number < 1000 ? `${threeDigits.format(number)} µs` : duration(number / 1000);
 
 export const clock = (millis) => new Date(millis).toLocaleTimeString('en-GB');
 
 /** The time of a moment of today; else its date too. */
-export const moment = (millis) => (new Date(millis).toDateString() === new Date().toDateString() ? clock(millis) : dateTime(millis));
+export const moment = (millis) =>
+  new Date(millis).toDateString() === new Date().toDateString() ? clock(millis) : dateTime(millis);
 
 /** The local date and time, as 2026-03-01 14:30:05. */
 export const dateTime = (millis) => new Date(millis).toLocaleString('sv');

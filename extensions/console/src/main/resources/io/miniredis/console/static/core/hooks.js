@@ -6,7 +6,8 @@ import { useStore } from './store.js';
 const RETRY_MILLIS = 3000;
 
 /** Whether an error may end by itself, as when the server loads its data or elects a leader. */
-const isTemporary = (error) => error.status >= 503 || /^(LOADING|BUSY|MASTERDOWN|CLUSTERDOWN|TRYAGAIN)/.test(error.message);
+const isTemporary = (error) =>
+  error.status >= 503 || /^(LOADING|BUSY|MASTERDOWN|CLUSTERDOWN|TRYAGAIN)/.test(error.message);
 
 /**
  * Loads data, and loads it again when `inputs` change, after an outage, and on `reload()`.
@@ -22,11 +23,17 @@ export function useLoad(load, inputs, everyMillis) {
 
   useEffect(() => {
     const abort = new AbortController();
-    const update = (changes) => abort.signal.aborted
-      || setState((old) => ({ subject, data: old.subject === subject ? old.data : undefined, ...changes }));
+    const update = (changes) =>
+      abort.signal.aborted ||
+      setState((old) => ({
+        subject,
+        data: old.subject === subject ? old.data : undefined,
+        ...changes,
+      }));
     let timer;
     const later = (millis) => {
-      if (millis && !abort.signal.aborted) timer = setTimeout(() => (document.hidden ? later(millis) : attempt()), millis);
+      if (millis && !abort.signal.aborted)
+        timer = setTimeout(() => (document.hidden ? later(millis) : attempt()), millis);
     };
     async function attempt() {
       try {
@@ -65,6 +72,9 @@ export function useAction(action) {
 
 /** For each named command, whether the user may run it. Controls for the others are not shown. */
 export function usePermissions(commands) {
-  const { data = [] } = useLoad(() => call('may', { commands: Object.values(commands) }), [commands]);
+  const { data = [] } = useLoad(
+    () => call('may', { commands: Object.values(commands) }),
+    [commands],
+  );
   return Object.fromEntries(Object.keys(commands).map((name, i) => [name, data[i] ?? false]));
 }

@@ -33,7 +33,8 @@ export class ByteReader {
   }
 
   bytes(length) {
-    if (length < 0 || this.#at + length > this.#bytes.length) throw new RangeError('the data ends early');
+    if (length < 0 || this.#at + length > this.#bytes.length)
+      throw new RangeError('the data ends early');
     return this.#bytes.slice(this.#at, (this.#at += length));
   }
 
@@ -44,7 +45,8 @@ export class ByteReader {
 
   /** Reads `length` values with a function. */
   repeat(length, read) {
-    if (++this.#depth > MAX_DEPTH || (this.#values += length) > MAX_VALUES || length < 0) throw new RangeError('the data is too complex');
+    if (++this.#depth > MAX_DEPTH || (this.#values += length) > MAX_VALUES || length < 0)
+      throw new RangeError('the data is too complex');
     const values = Array.from({ length }, read);
     this.#depth--;
     return values;

@@ -21,7 +21,9 @@ export async function decode(bytes, isCut) {
     const inflated = await inflate(bytes);
     const isTooLarge = inflated.length > MAX_INFLATED_BYTES;
     const content = decodeUncompressed(inflated.slice(0, MAX_INFLATED_BYTES), isTooLarge);
-    const warning = isTooLarge ? `The value unpacks to more than ${size(MAX_INFLATED_BYTES)}, so unpacking was stopped.` : content.warning;
+    const warning = isTooLarge
+      ? `The value unpacks to more than ${size(MAX_INFLATED_BYTES)}, so unpacking was stopped.`
+      : content.warning;
     return { ...content, formats: ['gzip', ...content.formats], warning };
   } catch {
     return asHex(bytes, 'The value begins as gzip does, but cannot be unpacked.');
@@ -32,7 +34,8 @@ export async function decode(bytes, isCut) {
 async function inflate(bytes) {
   let at = 0;
   const pieces = new ReadableStream({
-    pull: (input) => (at < bytes.length ? input.enqueue(toArray(bytes.slice(at, (at += 1024)))) : input.close()),
+    pull: (input) =>
+      at < bytes.length ? input.enqueue(toArray(bytes.slice(at, (at += 1024)))) : input.close(),
   });
   const reader = pieces.pipeThrough(new DecompressionStream('gzip')).getReader();
   let inflated = '';
@@ -53,7 +56,8 @@ function decodeUncompressed(bytes, isCut) {
   }
   for (const { format, begins, read } of STRUCTURED) {
     try {
-      if (begins.test(bytes)) return { formats: [format], text: JSON.stringify(read(bytes), null, 2), isJson: true };
+      if (begins.test(bytes))
+        return { formats: [format], text: JSON.stringify(read(bytes), null, 2), isJson: true };
     } catch {
       // The first byte has matched by chance, or the value is damaged. Hex shows it either way.
     }
@@ -61,14 +65,22 @@ function decodeUncompressed(bytes, isCut) {
   return asHex(bytes);
 }
 
-const asHex = (bytes, warning) => ({ formats: ['binary'], text: hexDump(bytes), isHex: true, warning });
+const asHex = (bytes, warning) => ({
+  formats: ['binary'],
+  text: hexDump(bytes),
+  isHex: true,
+  warning,
+});
 
 export function hexDump(bytes) {
   const lines = [];
   for (let at = 0; at < Math.min(bytes.length, MAX_HEX_BYTES); at += 16) {
     const row = bytes.slice(at, at + 16);
-    lines.push(`${at.toString(16).padStart(6, '0')}  ${[...row].map(hex).join(' ').padEnd(47)}  ${row.replace(/[^ -~]/g, '.')}`);
+    lines.push(
+      `${at.toString(16).padStart(6, '0')}  ${[...row].map(hex).join(' ').padEnd(47)}  ${row.replace(/[^ -~]/g, '.')}`,
+    );
   }
-  if (bytes.length > MAX_HEX_BYTES) lines.push(`… (only the first ${size(MAX_HEX_BYTES)} are shown)`);
+  if (bytes.length > MAX_HEX_BYTES)
+    lines.push(`… (only the first ${size(MAX_HEX_BYTES)} are shown)`);
   return lines.join('\n');
 }

@@ -3,8 +3,19 @@
 import { escape } from '../core/bytes.js';
 import { ByteReader } from './byte-reader.js';
 
-const NULL = 0x70, REFERENCE = 0x71, CLASS_DESCRIPTION = 0x72, OBJECT = 0x73, STRING = 0x74, ARRAY = 0x75, CLASS = 0x76;
-const BLOCK = 0x77, END_OF_BLOCKS = 0x78, LONG_BLOCK = 0x7a, LONG_STRING = 0x7c, PROXY_DESCRIPTION = 0x7d, ENUM = 0x7e;
+const NULL = 0x70,
+  REFERENCE = 0x71,
+  CLASS_DESCRIPTION = 0x72,
+  OBJECT = 0x73,
+  STRING = 0x74,
+  ARRAY = 0x75,
+  CLASS = 0x76;
+const BLOCK = 0x77,
+  END_OF_BLOCKS = 0x78,
+  LONG_BLOCK = 0x7a,
+  LONG_STRING = 0x7c,
+  PROXY_DESCRIPTION = 0x7d,
+  ENUM = 0x7e;
 const FIRST_HANDLE = 0x7e0000;
 const WRITES_OWN_DATA = 0x01 | 0x04; // writeObject, or Externalizable
 const PRIMITIVES = { B: 'Int8', S: 'Int16', I: 'Int32', J: 'BigInt64', F: 'Float32', D: 'Float64' };
@@ -20,22 +31,34 @@ export function readJavaObject(bytes) {
 
   function readContent() {
     switch (input.number('Uint8')) {
-      case NULL: return null;
-      case REFERENCE: return referenced(handles[input.number('Int32') - FIRST_HANDLE]);
-      case STRING: return register(name());
-      case LONG_STRING: return register(input.text(input.number('BigInt64')));
-      case CLASS: return register(`class ${description().name}`);
-      case BLOCK: return { block: escape(input.bytes(input.number('Uint8'))) };
-      case LONG_BLOCK: return { block: escape(input.bytes(input.number('Int32'))) };
-      case ENUM: return instance(content);
-      case ARRAY: return instance(array);
-      case OBJECT: return instance(object);
-      default: throw new RangeError('the type code is unknown');
+      case NULL:
+        return null;
+      case REFERENCE:
+        return referenced(handles[input.number('Int32') - FIRST_HANDLE]);
+      case STRING:
+        return register(name());
+      case LONG_STRING:
+        return register(input.text(input.number('BigInt64')));
+      case CLASS:
+        return register(`class ${description().name}`);
+      case BLOCK:
+        return { block: escape(input.bytes(input.number('Uint8'))) };
+      case LONG_BLOCK:
+        return { block: escape(input.bytes(input.number('Int32'))) };
+      case ENUM:
+        return instance(content);
+      case ARRAY:
+        return instance(array);
+      case OBJECT:
+        return instance(object);
+      default:
+        throw new RangeError('the type code is unknown');
     }
   }
 
   /** Only small values are repeated: objects may form cycles, or multiply the output. */
-  const referenced = (value) => (typeof value === 'object' || value?.length > MAX_REPEATED_CHARACTERS ? '(shown above)' : value);
+  const referenced = (value) =>
+    typeof value === 'object' || value?.length > MAX_REPEATED_CHARACTERS ? '(shown above)' : value;
 
   function instance(read) {
     const type = description();
@@ -77,7 +100,9 @@ export function readJavaObject(bytes) {
 
   function array(type) {
     const length = input.number('Int32');
-    return type.name === '[B' ? escape(input.bytes(length)) : input.repeat(length, () => value(type.name[1]));
+    return type.name === '[B'
+      ? escape(input.bytes(length))
+      : input.repeat(length, () => value(type.name[1]));
   }
 
   function ownData() {
@@ -91,12 +116,16 @@ export function readJavaObject(bytes) {
   function fieldsOf(type) {
     if (!type) return [];
     const [inherited] = input.repeat(1, () => fieldsOf(type.parent));
-    const declared = input.repeat(type.fields.length, (_, i) => [type.fields[i].name, value(type.fields[i].code)]);
+    const declared = input.repeat(type.fields.length, (_, i) => [
+      type.fields[i].name,
+      value(type.fields[i].code),
+    ]);
     const data = type.flags & WRITES_OWN_DATA ? ownData() : [];
     return [...inherited, ...declared, ...(data.length ? [['@data', data]] : [])];
   }
 
-  const object = (type) => simplified({ '@class': type.name, ...Object.fromEntries(fieldsOf(type)) });
+  const object = (type) =>
+    simplified({ '@class': type.name, ...Object.fromEntries(fieldsOf(type)) });
 
   return content();
 }
@@ -105,9 +134,13 @@ export function readJavaObject(bytes) {
 function simplified(object) {
   const type = object['@class'];
   const items = object['@data']?.filter((item) => item?.block === undefined) ?? [];
-  if (/^java\.lang\.(Integer|Long|Short|Byte|Double|Float|Boolean|Character)$/.test(type)) return object.value;
+  if (/^java\.lang\.(Integer|Long|Short|Byte|Double|Float|Boolean|Character)$/.test(type))
+    return object.value;
   if (/^java\.util\.(ArrayList|LinkedList|ArrayDeque|(Linked)?HashSet)$/.test(type)) return items;
-  if (/^java\.util\.((Linked)?HashMap|TreeMap)$/.test(type) && items.every((item, i) => i % 2 || typeof item !== 'object')) {
+  if (
+    /^java\.util\.((Linked)?HashMap|TreeMap)$/.test(type) &&
+    items.every((item, i) => i % 2 || typeof item !== 'object')
+  ) {
     return Object.fromEntries(items.flatMap((item, i) => (i % 2 ? [] : [[item, items[i + 1]]])));
   }
   return object;

@@ -13,10 +13,13 @@ export function formatJson(text) {
   }
   let depth = 0;
   const newLine = (change) => `\n${'  '.repeat(Math.min(MAX_INDENT, (depth += change)))}`;
-  return text.match(JSON_TOKEN).map((token) => {
-    if (token === '{' || token === '[') return token + newLine(1);
-    if (token === '}' || token === ']') return newLine(-1) + token;
-    if (token === ',') return token + newLine(0);
-    return token === ':' ? ': ' : token;
-  }).join('');
+  return text
+    .match(JSON_TOKEN)
+    .map((token) => {
+      if (token === '{' || token === '[') return token + newLine(1);
+      if (token === '}' || token === ']') return newLine(-1) + token;
+      if (token === ',') return token + newLine(0);
+      return token === ':' ? ': ' : token;
+    })
+    .join('');
 }

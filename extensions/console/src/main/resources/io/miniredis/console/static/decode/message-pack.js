@@ -3,14 +3,26 @@ import { escape } from '../core/bytes.js';
 import { ByteReader } from './byte-reader.js';
 
 const UNSIGNED = ['Uint8', 'Uint16', 'Uint32'];
-const NUMBERS = ['Float32', 'Float64', ...UNSIGNED, 'BigUint64', 'Int8', 'Int16', 'Int32', 'BigInt64'];
+const NUMBERS = [
+  'Float32',
+  'Float64',
+  ...UNSIGNED,
+  'BigUint64',
+  'Int8',
+  'Int16',
+  'Int32',
+  'BigInt64',
+];
 
 /** Decodes one value that fills the bytes, or throws. */
 export function readMessagePack(bytes) {
   const input = new ByteReader(bytes);
   const array = (length) => input.repeat(length, value);
   const map = (length) => Object.fromEntries(input.repeat(length, () => [value(), value()]));
-  const extension = (length) => ({ extension: input.number('Int8'), data: escape(input.bytes(length)) });
+  const extension = (length) => ({
+    extension: input.number('Int8'),
+    data: escape(input.bytes(length)),
+  });
   const length = (width) => input.number(UNSIGNED[width]);
 
   function value() {

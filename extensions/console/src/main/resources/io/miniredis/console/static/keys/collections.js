@@ -22,8 +22,20 @@ const REMOVED = `removed-${crypto.getRandomValues(new Uint32Array(4)).join('')}`
 async function scanPage(command, key, position, pattern, toRows) {
   let cursor = position;
   let items = [];
-  for (let step = 0; step < MAX_SCAN_STEPS && items.length === 0 && (step === 0 || cursor !== '0'); step++) {
-    [cursor, items] = await run(command, key, cursor, 'COUNT', pattern ? 10 * PAGE : PAGE, 'MATCH', pattern || '*');
+  for (
+    let step = 0;
+    step < MAX_SCAN_STEPS && items.length === 0 && (step === 0 || cursor !== '0');
+    step++
+  ) {
+    [cursor, items] = await run(
+      command,
+      key,
+      cursor,
+      'COUNT',
+      pattern ? 10 * PAGE : PAGE,
+      'MATCH',
+      pattern || '*',
+    );
   }
   return { rows: toRows(items), next: cursor === '0' ? null : cursor };
 }
@@ -31,13 +43,20 @@ async function scanPage(command, key, position, pattern, toRows) {
 /** The position of a page is its first index. One more element shows whether a page follows. */
 async function rangePage(position, read, toRow) {
   const items = await run(...read(position, position + PAGE));
-  return { rows: items.slice(0, PAGE).map((item, i) => toRow(item, position + i)), next: items.length > PAGE ? position + PAGE : null };
+  return {
+    rows: items.slice(0, PAGE).map((item, i) => toRow(item, position + i)),
+    next: items.length > PAGE ? position + PAGE : null,
+  };
 }
 
 const pairs = (items) => items.flatMap((id, i) => (i % 2 ? [] : [{ id, value: items[i + 1] }]));
 
 export const HASH = {
-  noun: 'field', idTitle: 'Field', valueTitle: 'Value', length: 'HLEN', searchable: true,
+  noun: 'field',
+  idTitle: 'Field',
+  valueTitle: 'Value',
+  length: 'HLEN',
+  searchable: true,
   page: (key, position, pattern) => scanPage('HSCAN', key, position, pattern, pairs),
   read: (key, { id }) => ['HGET', key, id],
   write: (key, { id }, value) => [['HSETEX', key, 'KEEPTTL', 'FIELDS', 1, id, value]],
@@ -46,27 +65,55 @@ export const HASH = {
 };
 
 export const LIST = {
-  noun: 'element', idTitle: 'Index', valueTitle: 'Element', length: 'LLEN', addsWithoutId: true,
-  page: (key, position) => rangePage(position, (from, to) => ['LRANGE', key, from, to], (value, id) => ({ id, value })),
+  noun: 'element',
+  idTitle: 'Index',
+  valueTitle: 'Element',
+  length: 'LLEN',
+  addsWithoutId: true,
+  page: (key, position) =>
+    rangePage(
+      position,
+      (from, to) => ['LRANGE', key, from, to],
+      (value, id) => ({ id, value }),
+    ),
   read: (key, { id }) => ['LINDEX', key, id],
   write: (key, { id }, value) => [['LSET', key, id, value]],
-  remove: (key, { id }) => [['LSET', key, id, REMOVED], ['LREM', key, 1, REMOVED]], // no command removes by index
+  remove: (key, { id }) => [
+    ['LSET', key, id, REMOVED],
+    ['LREM', key, 1, REMOVED],
+  ], // no command removes by index
   add: (key, _, value) => ['RPUSH', key, value],
 };
 
 export const SET = {
-  noun: 'member', valueTitle: 'Member', length: 'SCARD', searchable: true, addsWithoutId: true,
-  page: (key, position, pattern) => scanPage('SSCAN', key, position, pattern, (items) => items.map((id) => ({ id, value: id }))),
+  noun: 'member',
+  valueTitle: 'Member',
+  length: 'SCARD',
+  searchable: true,
+  addsWithoutId: true,
+  page: (key, position, pattern) =>
+    scanPage('SSCAN', key, position, pattern, (items) => items.map((id) => ({ id, value: id }))),
   read: (key, { id }) => ['SISMEMBER', key, id],
   expected: 1,
-  write: (key, { id }, value) => [['SADD', key, value], ...(value === id ? [] : [['SREM', key, id]])],
+  write: (key, { id }, value) => [
+    ['SADD', key, value],
+    ...(value === id ? [] : [['SREM', key, id]]),
+  ],
   remove: (key, { id }) => [['SREM', key, id]],
   add: (key, _, value) => ['SADD', key, value],
 };
 
 export const SORTED_SET = {
-  noun: 'member', idTitle: 'Member', valueTitle: 'Score', length: 'ZCARD',
-  page: (key, position) => rangePage(position, (from, to) => ['ZRANGE', key, from, to, 'WITHSCORES'], ([id, value]) => ({ id, value })),
+  noun: 'member',
+  idTitle: 'Member',
+  valueTitle: 'Score',
+  length: 'ZCARD',
+  page: (key, position) =>
+    rangePage(
+      position,
+      (from, to) => ['ZRANGE', key, from, to, 'WITHSCORES'],
+      ([id, value]) => ({ id, value }),
+    ),
   read: (key, { id }) => ['ZSCORE', key, id],
   write: (key, { id }, score) => [['ZADD', key, score, id]],
   remove: (key, { id }) => [['ZREM', key, id]],
@@ -79,9 +126,16 @@ function Collection({ kind, name, onChange }) {
   const [search, setSearch] = useState('');
   const [positions, setPositions] = useState([0]);
   const [dialog, open] = useDialog();
-  const may = usePermissions({ edit: kind.write(name, { id: 0 }, '0')[0], remove: kind.remove(name, { id: 0 })[0], add: kind.add(name, '0', '0') });
+  const may = usePermissions({
+    edit: kind.write(name, { id: 0 }, '0')[0],
+    remove: kind.remove(name, { id: 0 })[0],
+    add: kind.add(name, '0', '0'),
+  });
   const page = useLoad(async () => {
-    const [length, content] = await Promise.all([run(kind.length, name), kind.page(name, positions.at(-1), toPattern(search))]);
+    const [length, content] = await Promise.all([
+      run(kind.length, name),
+      kind.page(name, positions.at(-1), toPattern(search)),
+    ]);
     return { length, ...content };
   }, [name, positions, search]);
 
@@ -93,60 +147,115 @@ function Collection({ kind, name, onChange }) {
     setSearch(text ?? '');
     setPositions([0]);
   };
-  const guard = (row) => ({ name, read: kind.read(name, row), expected: kind.expected ?? row.value, onDone });
-  const edit = (row) => open(EditDialog, {
-    ...guard(row), title: `Edit the ${kind.noun}`, label: kind.valueTitle, bytes: row.value, rows: kind === SORTED_SET ? 1 : 6, write: (value) => kind.write(name, row, value),
+  const guard = (row) => ({
+    name,
+    read: kind.read(name, row),
+    expected: kind.expected ?? row.value,
+    onDone,
   });
-  const controls = (row) => !isCut(row.id) && [
-    may.edit && !isCut(row.value) && h(IconButton, { name: 'edit', label: `Edit ${show(row.id, 40)}`, onClick: () => edit(row) }),
-    may.remove && h(IconButton, { name: 'remove', label: `Remove ${show(row.id, 40)}`, onClick: () => open(Remove, { ...guard(row), kind, row }) }),
-  ];
-  const valueCell = ({ value }) => button({ class: 'plain mono', onClick: () => open(Inspect, { value }) }, show(value, 120) || '(empty)');
+  const edit = (row) =>
+    open(EditDialog, {
+      ...guard(row),
+      title: `Edit the ${kind.noun}`,
+      label: kind.valueTitle,
+      bytes: row.value,
+      rows: kind === SORTED_SET ? 1 : 6,
+      write: (value) => kind.write(name, row, value),
+    });
+  const controls = (row) =>
+    !isCut(row.id) && [
+      may.edit &&
+        !isCut(row.value) &&
+        h(IconButton, {
+          name: 'edit',
+          label: `Edit ${show(row.id, 40)}`,
+          onClick: () => edit(row),
+        }),
+      may.remove &&
+        h(IconButton, {
+          name: 'remove',
+          label: `Remove ${show(row.id, 40)}`,
+          onClick: () => open(Remove, { ...guard(row), kind, row }),
+        }),
+    ];
+  const valueCell = ({ value }) =>
+    button(
+      { class: 'plain mono', onClick: () => open(Inspect, { value }) },
+      show(value, 120) || '(empty)',
+    );
 
   return [
     h(Loaded, { from: page }, ({ length, rows, next }) => [
-      div({ class: 'toolbar' },
+      div(
+        { class: 'toolbar' },
         kind.searchable && h(SearchBox, { label: `Search ${kind.noun}s`, value: search, onSearch }),
         span({ class: 'muted grow' }, plural(length, kind.noun)),
-        may.add && button({ class: 'small', onClick: () => open(Add, { kind, name, onDone }) }, 'Add')),
+        may.add &&
+          button({ class: 'small', onClick: () => open(Add, { kind, name, onDone }) }, 'Add'),
+      ),
       rows.length === 0
-        ? h(Empty, { title: 'Nothing was found' }, next === null ? 'Change the search.' : 'The next page continues the search.')
+        ? h(
+            Empty,
+            { title: 'Nothing was found' },
+            next === null ? 'Change the search.' : 'The next page continues the search.',
+          )
         : h(Table, {
-          label: `The ${kind.noun}s`,
-          rows,
-          columns: [
-            kind.idTitle && column(kind.idTitle, ({ id }) => mono(id, 120), kind === LIST ? '' : 'name'),
-            column(kind.valueTitle, valueCell, 'wide'),
-            (may.edit || may.remove) && column('Actions', controls, 'controls'),
-          ],
-        }),
-      div({ class: 'actions end' },
-        positions.length > 1 && button({ class: 'small', onClick: () => setPositions(positions.slice(0, -1)) }, 'Previous page'),
-        next !== null && button({ class: 'small', onClick: () => setPositions([...positions, next]) }, 'Next page')),
+            label: `The ${kind.noun}s`,
+            rows,
+            columns: [
+              kind.idTitle &&
+                column(kind.idTitle, ({ id }) => mono(id, 120), kind === LIST ? '' : 'name'),
+              column(kind.valueTitle, valueCell, 'wide'),
+              (may.edit || may.remove) && column('Actions', controls, 'controls'),
+            ],
+          }),
+      div(
+        { class: 'actions end' },
+        positions.length > 1 &&
+          button(
+            { class: 'small', onClick: () => setPositions(positions.slice(0, -1)) },
+            'Previous page',
+          ),
+        next !== null &&
+          button(
+            { class: 'small', onClick: () => setPositions([...positions, next]) },
+            'Next page',
+          ),
+      ),
     ]),
     dialog,
   ];
 }
 
-export const Inspect = ({ value, onClose }) => h(Dialog, { title: 'Value', wide: true, onClose }, h(Value, { bytes: value }));
+export const Inspect = ({ value, onClose }) =>
+  h(Dialog, { title: 'Value', wide: true, onClose }, h(Value, { bytes: value }));
 
 function Remove({ kind, name, row, read, expected, onDone, onClose }) {
   async function action() {
     const removed = await changeIfUnchanged(name, read, expected, kind.remove(name, row));
     onDone();
-    if (!removed) throw new Error('The key has changed since you opened it, so nothing was removed.');
+    if (!removed)
+      throw new Error('The key has changed since you opened it, so nothing was removed.');
   }
-  return h(FormDialog, { title: `Remove the ${kind.noun}`, verb: 'Remove', danger: true, action, onClose },
-    p('This removes ', mono(kind === LIST ? row.value : row.id), '.'));
+  return h(
+    FormDialog,
+    { title: `Remove the ${kind.noun}`, verb: 'Remove', danger: true, action, onClose },
+    p('This removes ', mono(kind === LIST ? row.value : row.id), '.'),
+  );
 }
 
 function Add({ kind, name, onDone, onClose }) {
   async function action(fields) {
-    const added = await run(...kind.add(name, readBytes({ id: '', ...fields }, 'id'), readBytes(fields, 'value')));
+    const added = await run(
+      ...kind.add(name, readBytes({ id: '', ...fields }, 'id'), readBytes(fields, 'value')),
+    );
     if (added === 0) throw new Error(`This ${kind.noun} exists already.`);
     onDone();
   }
-  return h(FormDialog, { title: `New ${kind.noun}`, verb: 'Add', action, onClose },
+  return h(
+    FormDialog,
+    { title: `New ${kind.noun}`, verb: 'Add', action, onClose },
     !kind.addsWithoutId && h(BytesField, { label: kind.idTitle, name: 'id' }),
-    h(BytesField, { label: kind.valueTitle, name: 'value', rows: kind === SORTED_SET ? 1 : 4 }));
+    h(BytesField, { label: kind.valueTitle, name: 'value', rows: kind === SORTED_SET ? 1 : 4 }),
+  );
 }

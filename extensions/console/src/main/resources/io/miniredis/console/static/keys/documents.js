@@ -23,22 +23,49 @@ function Editable({ name, value, canEdit, draft = (bytes) => bytes, read, write,
     value.reload();
     onChange();
   };
-  const edit = (bytes) => open(EditDialog, { name, title: 'Edit the value', bytes: draft(bytes), expected: bytes, read, write, onDone });
+  const edit = (bytes) =>
+    open(EditDialog, {
+      name,
+      title: 'Edit the value',
+      bytes: draft(bytes),
+      expected: bytes,
+      read,
+      write,
+      onDone,
+    });
   return [
-    h(Loaded, { from: value }, (bytes) => bytes !== null && [
-      h(Value, { bytes }),
-      may.edit && canEdit && !isCut(bytes) && div({ class: 'actions' }, button({ onClick: () => edit(bytes) }, 'Edit the value')),
-    ]),
+    h(
+      Loaded,
+      { from: value },
+      (bytes) =>
+        bytes !== null && [
+          h(Value, { bytes }),
+          may.edit &&
+            canEdit &&
+            !isCut(bytes) &&
+            div({ class: 'actions' }, button({ onClick: () => edit(bytes) }, 'Edit the value')),
+        ],
+    ),
     dialog,
   ];
 }
 
 export function StringValue({ name, onChange }) {
   const value = useLoad(async () => {
-    const [length, start] = await runAll(['STRLEN', name], ['GETRANGE', name, 0, MAX_STRING_BYTES - 1]);
+    const [length, start] = await runAll(
+      ['STRLEN', name],
+      ['GETRANGE', name, 0, MAX_STRING_BYTES - 1],
+    );
     return length > start.length ? { $start: start, length } : start;
   }, [name]);
-  return h(Editable, { name, value, onChange, canEdit: true, read: ['GET', name], write: (bytes) => [['SET', name, bytes, 'KEEPTTL']] });
+  return h(Editable, {
+    name,
+    value,
+    onChange,
+    canEdit: true,
+    read: ['GET', name],
+    write: (bytes) => [['SET', name, bytes, 'KEEPTTL']],
+  });
 }
 
 export function JsonDocument({ name, bytes, onChange }) {
@@ -48,8 +75,22 @@ export function JsonDocument({ name, bytes, onChange }) {
   const value = useLoad(() => (isTooLarge ? null : run(...read)), [read]);
   const draft = (json) => toBytes(formatJson(toText(json) ?? '') ?? '') || json;
   return [
-    h(SearchBox, { label: 'JSONPath', placeholder: 'JSONPath, such as $.items[0]', value: path ?? '', onSearch: setPath }),
-    isTooLarge && h(Empty, { title: `The document has ${size(bytes)}` }, 'Enter a path to see a part of it.'),
-    h(Editable, { name, value, onChange, draft, read, canEdit: !path, write: (json) => [['JSON.SET', name, '$', json]] }),
+    h(SearchBox, {
+      label: 'JSONPath',
+      placeholder: 'JSONPath, such as $.items[0]',
+      value: path ?? '',
+      onSearch: setPath,
+    }),
+    isTooLarge &&
+      h(Empty, { title: `The document has ${size(bytes)}` }, 'Enter a path to see a part of it.'),
+    h(Editable, {
+      name,
+      value,
+      onChange,
+      draft,
+      read,
+      canEdit: !path,
+      write: (json) => [['JSON.SET', name, '$', json]],
+    }),
   ];
 }

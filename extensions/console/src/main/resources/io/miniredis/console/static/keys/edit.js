@@ -17,13 +17,23 @@ export function BytesField({ label: text, name, bytes = '', rows = 1 }) {
       event.target.form.requestSubmit();
     }
   };
-  return label({ class: 'field' },
+  return label(
+    { class: 'field' },
     span(text, plain === null && ' (binary: \\xNN is one byte)'),
-    textarea({ name, rows, class: 'mono', spellcheck: false, defaultValue: plain ?? escape(bytes), onKeyDown: submitOnEnter }));
+    textarea({
+      name,
+      rows,
+      class: 'mono',
+      spellcheck: false,
+      defaultValue: plain ?? escape(bytes),
+      onKeyDown: submitOnEnter,
+    }),
+  );
 }
 
 /** The bytes of a `BytesField` that began with `original`. */
-export const readBytes = (fields, name, original = '') => (toPlainText(original) === null ? unescape : toBytes)(fields[name]);
+export const readBytes = (fields, name, original = '') =>
+  (toPlainText(original) === null ? unescape : toBytes)(fields[name]);
 
 /** Runs `commands` if `read` still replies `expected`, and returns whether it did. */
 export async function changeIfUnchanged(key, read, expected, commands) {
@@ -37,15 +47,32 @@ export async function changeIfUnchanged(key, read, expected, commands) {
  * @param read the command that replied `expected`
  * @param write makes the commands from the new bytes
  */
-export function EditDialog({ name, title, label: text = 'Value', bytes, rows = 10, read, expected, write, onDone, onClose }) {
+export function EditDialog({
+  name,
+  title,
+  label: text = 'Value',
+  bytes,
+  rows = 10,
+  read,
+  expected,
+  write,
+  onDone,
+  onClose,
+}) {
   const [other, setOther] = useState(null);
   async function action(fields) {
     const commands = write(readBytes(fields, 'value', bytes));
-    if (await changeIfUnchanged(name, read, other ? other.value : expected, commands)) return onDone();
+    if (await changeIfUnchanged(name, read, other ? other.value : expected, commands))
+      return onDone();
     setOther({ value: await run(...read) });
-    throw new Error('The key has changed since you opened it, so nothing was saved. Save again to overwrite that change.');
+    throw new Error(
+      'The key has changed since you opened it, so nothing was saved. Save again to overwrite that change.',
+    );
   }
-  return h(FormDialog, { title, verb: 'Save', action, onClose },
+  return h(
+    FormDialog,
+    { title, verb: 'Save', action, onClose },
     h(BytesField, { label: text, name: 'value', bytes, rows }),
-    other && p('The server has now: ', other.value === null ? 'nothing' : mono(other.value, 2000)));
+    other && p('The server has now: ', other.value === null ? 'nothing' : mono(other.value, 2000)),
+  );
 }

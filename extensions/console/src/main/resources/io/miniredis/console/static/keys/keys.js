@@ -12,10 +12,20 @@ export function Keys({ params }) {
   const hasKey = params.key !== undefined;
   return [
     h(PageHead, { title: 'Keys' }, h(DatabasePicker)),
-    div({ class: hasKey ? 'split has-detail' : 'split' },
+    div(
+      { class: hasKey ? 'split has-detail' : 'split' },
       h(Tree, { params, changes }),
       hasKey
         ? h(Key, { key: params.key, name: params.key, onTreeChange: () => setChanges(changes + 1) })
-        : h(Card, { class: 'detail' }, h(Empty, { title: 'No key is selected' }, 'Open a branch, and choose a key to see its value.'))),
+        : h(
+            Card,
+            { class: 'detail' },
+            h(
+              Empty,
+              { title: 'No key is selected' },
+              'Open a branch, and choose a key to see its value.',
+            ),
+          ),
+    ),
   ];
 }

@@ -15,34 +15,79 @@ const MAX_POINTS = 500;
 
 async function loadSeries(name) {
   const info = await run('TS.INFO', name);
-  const bucket = info.totalSamples > MAX_POINTS ? Math.ceil((info.lastTimestamp - info.firstTimestamp) / MAX_POINTS) : 0;
-  const points = await run('TS.RANGE', name, '-', '+', ...(bucket ? ['AGGREGATION', 'avg', bucket] : []));
-  return { info, bucket, times: points.map(([time]) => time), values: points.map(([, value]) => (Number.isFinite(+value) ? +value : null)) };
+  const bucket =
+    info.totalSamples > MAX_POINTS
+      ? Math.ceil((info.lastTimestamp - info.firstTimestamp) / MAX_POINTS)
+      : 0;
+  const points = await run(
+    'TS.RANGE',
+    name,
+    '-',
+    '+',
+    ...(bucket ? ['AGGREGATION', 'avg', bucket] : []),
+  );
+  return {
+    info,
+    bucket,
+    times: points.map(([time]) => time),
+    values: points.map(([, value]) => (Number.isFinite(+value) ? +value : null)),
+  };
 }
 
 export function TimeSeries({ name }) {
-  return h(Loaded, { from: useLoad(() => loadSeries(name), [name]) }, ({ info, bucket, times, values }) => [
-    h(Chart, { title: bucket ? `Mean value of ${duration(bucket)}` : 'Value', times, series: [{ values }], format: precise, height: 260, fromZero: false }),
-    h(Facts, {
-      facts: {
-        Samples: count(info.totalSamples),
-        First: info.totalSamples > 0 && dateTime(info.firstTimestamp),
-        Last: info.totalSamples > 0 && dateTime(info.lastTimestamp),
-        Retention: info.retentionTime ? duration(info.retentionTime) : 'for ever',
-        Labels: Object.entries(info.labels).map((label) => show(label.join('='))).join(', ') || null,
-      },
-    }),
-  ]);
+  return h(
+    Loaded,
+    { from: useLoad(() => loadSeries(name), [name]) },
+    ({ info, bucket, times, values }) => [
+      h(Chart, {
+        title: bucket ? `Mean value of ${duration(bucket)}` : 'Value',
+        times,
+        series: [{ values }],
+        format: precise,
+        height: 260,
+        fromZero: false,
+      }),
+      h(Facts, {
+        facts: {
+          Samples: count(info.totalSamples),
+          First: info.totalSamples > 0 && dateTime(info.firstTimestamp),
+          Last: info.totalSamples > 0 && dateTime(info.lastTimestamp),
+          Retention: info.retentionTime ? duration(info.retentionTime) : 'for ever',
+          Labels:
+            Object.entries(info.labels)
+              .map((label) => show(label.join('=')))
+              .join(', ') || null,
+        },
+      }),
+    ],
+  );
 }
 
 export const QueueLink = ({ name }) =>
-  h(Empty, { title: 'This key is a queue' }, a({ href: hrefInDatabase('queues', { queue: name }) }, 'See its jobs'));
+  h(
+    Empty,
+    { title: 'This key is a queue' },
+    a({ href: hrefInDatabase('queues', { queue: name }) }, 'See its jobs'),
+  );
 
 /** The view of a type that has a command for its facts, and perhaps one for its first elements. */
-export const described = (infoCommand, elementsCommand) => function Described({ name }) {
-  const replies = useLoad(() => runAll([infoCommand, name], ...(elementsCommand ? [elementsCommand(name)] : [])), [name]);
-  return h(Loaded, { from: replies }, ([info, elements]) => [
-    h(Facts, { facts: Object.fromEntries(Object.entries(info).map(([fact, value]) => [fact, show(value ?? '–')])) }),
-    elements && h(Table, { label: 'First elements', rows: elements.filter((element) => element !== null), columns: [column('First elements', (element) => mono(element))] }),
-  ]);
-};
+export const described = (infoCommand, elementsCommand) =>
+  function Described({ name }) {
+    const replies = useLoad(
+      () => runAll([infoCommand, name], ...(elementsCommand ? [elementsCommand(name)] : [])),
+      [name],
+    );
+    return h(Loaded, { from: replies }, ([info, elements]) => [
+      h(Facts, {
+        facts: Object.fromEntries(
+          Object.entries(info).map(([fact, value]) => [fact, show(value ?? '–')]),
+        ),
+      }),
+      elements &&
+        h(Table, {
+          label: 'First elements',
+          rows: elements.filter((element) => element !== null),
+          columns: [column('First elements', (element) => mono(element))],
+        }),
+    ]);
+  };

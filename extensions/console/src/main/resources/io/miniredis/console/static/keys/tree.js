@@ -13,62 +13,152 @@ import { TYPES, typeBadge } from './types.js';
 
 const { a, button, div, li, nav, option, p, select, span, ul } = tags;
 
-const ORDERS = [['By name', undefined], ['By size', 'size'], ['Largest keys', 'largest']];
+const ORDERS = [
+  ['By name', undefined],
+  ['By size', 'size'],
+  ['Largest keys', 'largest'],
+];
 
 export function Tree({ params: { prefix = '', q, type, order, after, key }, changes }) {
   const filter = { prefix, pattern: toPattern(q), type };
-  const query = { ...filter, after, flat: Boolean(q) || order === 'largest', bySize: Boolean(order) };
-  const level = useLoad((signal, update) => stream('keys', query, signal, update), [query, changes]);
+  const query = {
+    ...filter,
+    after,
+    flat: Boolean(q) || order === 'largest',
+    bySize: Boolean(order),
+  };
+  const level = useLoad(
+    (signal, update) => stream('keys', query, signal, update),
+    [query, changes],
+  );
   const isFiltered = Boolean(q || type);
 
-  return h(Card, { class: 'master', 'aria-label': 'Tree of keys' },
-    div({ class: 'toolbar' },
-      h(SearchBox, { label: 'Search keys', placeholder: 'Text or a pattern', value: q, onSearch: (text) => go({ q: text, after: null }) }),
-      select({ 'aria-label': 'Type', value: type ?? '', onChange: ({ target }) => go({ type: target.value || null, after: null }) },
+  return h(
+    Card,
+    { class: 'master', 'aria-label': 'Tree of keys' },
+    div(
+      { class: 'toolbar' },
+      h(SearchBox, {
+        label: 'Search keys',
+        placeholder: 'Text or a pattern',
+        value: q,
+        onSearch: (text) => go({ q: text, after: null }),
+      }),
+      select(
+        {
+          'aria-label': 'Type',
+          value: type ?? '',
+          onChange: ({ target }) => go({ type: target.value || null, after: null }),
+        },
         option({ value: '' }, 'All types'),
-        [...TYPES].map(([name, { title }]) => option({ value: name }, title)))),
-    div({ class: 'toolbar' },
-      h(Tabs, { label: 'Order', tabs: ORDERS.map(([title, each]) => ({ title, href: hrefWith({ order: each, after: null }), current: each === order })) }),
+        [...TYPES].map(([name, { title }]) => option({ value: name }, title)),
+      ),
+    ),
+    div(
+      { class: 'toolbar' },
+      h(Tabs, {
+        label: 'Order',
+        tabs: ORDERS.map(([title, each]) => ({
+          title,
+          href: hrefWith({ order: each, after: null }),
+          current: each === order,
+        })),
+      }),
       span({ class: 'grow' }),
-      h(IconButton, { name: 'refresh', label: 'Count again', onClick: level.reload })),
+      h(IconButton, { name: 'refresh', label: 'Count again', onClick: level.reload }),
+    ),
     h(Path, { prefix }),
     h(Loaded, { from: level }, (data) => [
       h(Summary, { ...data, filter, isFiltered, onDeleted: level.reload }),
       data.complete && data.keys === 0 && h(NoKeys, { isWhole: !isFiltered && !prefix }),
-      ul({ class: 'tree' }, data.rows.map((row) => h(Row, { ...row, key: row.name, prefix, total: data.bytes, selected: key }))),
-      data.partial && h(Notice, null, 'This level has too many branches to rank them all. “Largest keys” covers every key.'),
-      (after || (data.more && !order)) && div({ class: 'actions end' },
-        after && a({ class: 'button small', href: hrefWith({ after: null }) }, 'First page'),
-        data.more && a({ class: 'button small', href: hrefWith({ after: data.rows.at(-1).name }) }, 'Next page')),
-    ]));
+      ul(
+        { class: 'tree' },
+        data.rows.map((row) =>
+          h(Row, { ...row, key: row.name, prefix, total: data.bytes, selected: key }),
+        ),
+      ),
+      data.partial &&
+        h(
+          Notice,
+          null,
+          'This level has too many branches to rank them all. “Largest keys” covers every key.',
+        ),
+      (after || (data.more && !order)) &&
+        div(
+          { class: 'actions end' },
+          after && a({ class: 'button small', href: hrefWith({ after: null }) }, 'First page'),
+          data.more &&
+            a(
+              { class: 'button small', href: hrefWith({ after: data.rows.at(-1).name }) },
+              'Next page',
+            ),
+        ),
+    ]),
+  );
 }
 
 function Path({ prefix }) {
   const segments = prefix.match(/[^:]*:|[^:]+/g) ?? [];
-  const step = (title, depth) => a({
-    href: hrefWith({ prefix: segments.slice(0, depth).join('') || null, after: null }),
-    'aria-current': depth === segments.length ? 'location' : null,
-  }, title);
-  return nav({ class: 'path', 'aria-label': 'Branch' }, step('All keys', 0), segments.map((segment, i) => step(mono(segment), i + 1)));
+  const step = (title, depth) =>
+    a(
+      {
+        href: hrefWith({ prefix: segments.slice(0, depth).join('') || null, after: null }),
+        'aria-current': depth === segments.length ? 'location' : null,
+      },
+      title,
+    );
+  return nav(
+    { class: 'path', 'aria-label': 'Branch' },
+    step('All keys', 0),
+    segments.map((segment, i) => step(mono(segment), i + 1)),
+  );
 }
 
 function Summary({ keys, bytes, complete, filter, isFiltered, onDeleted }) {
   const may = usePermissions({ remove: ['UNLINK', `${filter.prefix}*`] });
   const [dialog, open] = useDialog();
   const title = isFiltered ? 'Delete the found keys' : 'Delete the branch';
-  const description = ['This deletes ', isFiltered ? 'the keys that the search finds in ' : 'all keys in ', mono(`${filter.prefix}*`), '. It cannot be undone.'];
-  const confirm = () => open(BulkDialog, {
-    title, description, filter, verb: 'Delete', noun: 'key', danger: true, counting: 'keys', changing: 'delete-keys', onDone: onDeleted,
-  });
-  return div({ class: 'toolbar' },
-    p({ class: 'muted grow', role: 'status', 'aria-busy': !complete }, `${plural(keys, 'key')} · ${size(bytes)}`, !complete && ' · counting…'),
-    may.remove && keys > 0 && (filter.prefix || isFiltered) && button({ class: 'small danger', onClick: confirm }, title),
-    dialog);
+  const description = [
+    'This deletes ',
+    isFiltered ? 'the keys that the search finds in ' : 'all keys in ',
+    mono(`${filter.prefix}*`),
+    '. It cannot be undone.',
+  ];
+  const confirm = () =>
+    open(BulkDialog, {
+      title,
+      description,
+      filter,
+      verb: 'Delete',
+      noun: 'key',
+      danger: true,
+      counting: 'keys',
+      changing: 'delete-keys',
+      onDone: onDeleted,
+    });
+  return div(
+    { class: 'toolbar' },
+    p(
+      { class: 'muted grow', role: 'status', 'aria-busy': !complete },
+      `${plural(keys, 'key')} · ${size(bytes)}`,
+      !complete && ' · counting…',
+    ),
+    may.remove &&
+      keys > 0 &&
+      (filter.prefix || isFiltered) &&
+      button({ class: 'small danger', onClick: confirm }, title),
+    dialog,
+  );
 }
 
-const NoKeys = ({ isWhole }) => (isWhole
-  ? h(Empty, { title: 'No keys yet', example: 'SET greeting hello' }, 'Write one with any client, or on the command line.')
-  : h(Empty, { title: 'No keys here' }, 'Change the search, or go up to “All keys”.'));
+const NoKeys = ({ isWhole }) =>
+  isWhole
+    ? h(
+        Empty,
+        { title: 'No keys yet', example: 'SET greeting hello' },
+        'Write one with any client, or on the command line.',
+      )
+    : h(Empty, { title: 'No keys here' }, 'Change the search, or go up to “All keys”.');
 
 function Row({ name, kind, type, keys, bytes, prefix, total, selected }) {
   const isBranch = kind === 'branch';
@@ -76,9 +166,17 @@ function Row({ name, kind, type, keys, bytes, prefix, total, selected }) {
     icon(isBranch ? 'branch' : 'keys'),
     span({ class: 'mono name' }, show(name.slice(prefix.length)) || '(empty name)'),
     isBranch ? span({ class: 'muted' }, plural(keys, 'key')) : typeBadge(type),
-    span({ class: 'size' }, size(bytes), span({ class: 'share' }, span({ style: { width: `${(100 * bytes) / (total || 1)}%` } }))),
+    span(
+      { class: 'size' },
+      size(bytes),
+      span({ class: 'share' }, span({ style: { width: `${(100 * bytes) / (total || 1)}%` } })),
+    ),
   ];
-  if (kind === 'long_key') return li(div({ title: 'The name is too long to open it here.' }, content));
+  if (kind === 'long_key')
+    return li(div({ title: 'The name is too long to open it here.' }, content));
   const href = hrefWith(isBranch ? { prefix: name, after: null } : { key: name });
-  return li({ class: kind }, a({ href, 'aria-current': !isBranch && name === selected ? 'true' : null }, content));
+  return li(
+    { class: kind },
+    a({ href, 'aria-current': !isBranch && name === selected ? 'true' : null }, content),
+  );
 }

@@ -17,7 +17,10 @@ export const TYPES = new Map([
   ['ReJSON-RL', { title: 'JSON', tone: 'good', view: JsonDocument }],
   ['TSDB-TYPE', { title: 'series', tone: 'info', view: TimeSeries }],
   ['array', { title: 'array', view: described('ARINFO', (key) => ['ARGETRANGE', key, 0, 99]) }],
-  ['vectorset', { title: 'vectors', view: described('VINFO', (key) => ['VRANGE', key, '-', '+', 100]) }],
+  [
+    'vectorset',
+    { title: 'vectors', view: described('VINFO', (key) => ['VRANGE', key, '-', '+', 100]) },
+  ],
   ['MBbloom--', { title: 'bloom', view: described('BF.INFO') }],
   ['MBbloomCF', { title: 'cuckoo', view: described('CF.INFO') }],
   ['CMSk-TYPE', { title: 'sketch', view: described('CMS.INFO') }],
@@ -25,4 +28,9 @@ export const TYPES = new Map([
   ['TDIS-TYPE', { title: 't-digest', view: described('TDIGEST.INFO') }],
 ]);
 
-export const typeBadge = (type) => h(Badge, { tone: `type ${TYPES.get(type)?.tone ?? ''}` }, TYPES.get(type)?.title ?? (type || 'key'));
+export const typeBadge = (type) =>
+  h(
+    Badge,
+    { tone: `type ${TYPES.get(type)?.tone ?? ''}` },
+    TYPES.get(type)?.title ?? (type || 'key'),
+  );

@@ -12,7 +12,10 @@ function ofCluster(shards) {
       address: `${node.endpoint}:${node.port ?? node['tls-port']}`,
       role: node.role,
       state: node.health,
-      lag: master && node !== master ? master['replication-offset'] - node['replication-offset'] : null,
+      lag:
+        master && node !== master
+          ? master['replication-offset'] - node['replication-offset']
+          : null,
       slots: slots.map((slot, i) => (i % 2 ? `–${slot} ` : slot)).join(''),
     }));
   });
@@ -20,26 +23,51 @@ function ofCluster(shards) {
 
 /** A replica knows only its master; the master knows the lag of all replicas. */
 function ofReplication(info) {
-  const self = { address: `this node, port ${info.tcp_port}`, state: info.replication_group_state === 'fail' ? 'no majority' : 'online' };
-  const replicas = fieldsLike(info, /^slave(\d+)$/)
-    .map(({ ip, port, state, offset }) => ({ address: `${ip}:${port}`, role: 'replica', state, lag: info.master_repl_offset - offset }));
-  if (info.role === 'master') return replicas.length || info.replication_group_state ? [{ ...self, role: 'master' }, ...replicas] : [];
-  const master = { address: `${info.master_host}:${info.master_port}`, role: 'master', state: info.master_link_status === 'up' ? 'online' : 'link down' };
+  const self = {
+    address: `this node, port ${info.tcp_port}`,
+    state: info.replication_group_state === 'fail' ? 'no majority' : 'online',
+  };
+  const replicas = fieldsLike(info, /^slave(\d+)$/).map(({ ip, port, state, offset }) => ({
+    address: `${ip}:${port}`,
+    role: 'replica',
+    state,
+    lag: info.master_repl_offset - offset,
+  }));
+  if (info.role === 'master')
+    return replicas.length || info.replication_group_state
+      ? [{ ...self, role: 'master' }, ...replicas]
+      : [];
+  const master = {
+    address: `${info.master_host}:${info.master_port}`,
+    role: 'master',
+    state: info.master_link_status === 'up' ? 'online' : 'link down',
+  };
   return [master, { ...self, role: 'replica' }, ...replicas];
 }
 
 export function Nodes({ info, shards }) {
   const rows = shards ? ofCluster(shards) : ofReplication(info);
   const unit = shards || info.replication_group_state ? 'log entries' : 'bytes';
-  return rows.length > 0 && h(Card, { title: 'Nodes' }, h(Table, {
-    label: 'Nodes',
-    rows,
-    columns: [
-      column('Node', ({ address }) => mono(address)),
-      column('Role', ({ role }) => h(Badge, { tone: role === 'master' ? 'info' : '' }, role)),
-      column('State', ({ state }) => h(Badge, { tone: state === 'online' ? 'good' : 'bad' }, state)),
-      shards && column('Slots', ({ slots }) => slots),
-      numberColumn(`Lag, in ${unit}`, ({ lag }) => (lag == null ? '–' : count(Math.max(0, lag)))),
-    ],
-  }));
+  return (
+    rows.length > 0 &&
+    h(
+      Card,
+      { title: 'Nodes' },
+      h(Table, {
+        label: 'Nodes',
+        rows,
+        columns: [
+          column('Node', ({ address }) => mono(address)),
+          column('Role', ({ role }) => h(Badge, { tone: role === 'master' ? 'info' : '' }, role)),
+          column('State', ({ state }) =>
+            h(Badge, { tone: state === 'online' ? 'good' : 'bad' }, state),
+          ),
+          shards && column('Slots', ({ slots }) => slots),
+          numberColumn(`Lag, in ${unit}`, ({ lag }) =>
+            lag == null ? '–' : count(Math.max(0, lag)),
+          ),
+        ],
+      }),
+    )
+  );
 }

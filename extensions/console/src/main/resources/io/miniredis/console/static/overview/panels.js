@@ -23,75 +23,128 @@ const CAUSES = [
 ];
 
 export const SlowCommands = ({ slow }) =>
-  h(Card, { title: 'Slow commands' }, slow.length === 0
-    ? h(Empty, { title: 'No slow commands' }, 'Commands that exceed slowlog-log-slower-than appear here.')
-    : h(Table, {
-      label: 'Slow commands',
-      rows: slow.slice(0, 6),
-      columns: [
-        column('Command', ({ command }) => span({ class: 'mono' }, command.slice(0, 6).map((word) => show(word, 40)).join(' ')), 'wide'),
-        numberColumn('Took', (entry) => micros(entry.micros)),
-        numberColumn('At', ({ time }) => clock(time * 1000)),
-      ],
-    }));
+  h(
+    Card,
+    { title: 'Slow commands' },
+    slow.length === 0
+      ? h(
+          Empty,
+          { title: 'No slow commands' },
+          'Commands that exceed slowlog-log-slower-than appear here.',
+        )
+      : h(Table, {
+          label: 'Slow commands',
+          rows: slow.slice(0, 6),
+          columns: [
+            column(
+              'Command',
+              ({ command }) =>
+                span(
+                  { class: 'mono' },
+                  command
+                    .slice(0, 6)
+                    .map((word) => show(word, 40))
+                    .join(' '),
+                ),
+              'wide',
+            ),
+            numberColumn('Took', (entry) => micros(entry.micros)),
+            numberColumn('At', ({ time }) => clock(time * 1000)),
+          ],
+        }),
+  );
 
 export function BusiestCommands({ info }) {
-  const rows = commandStats(info).sort((a, b) => b.usec - a.usec).slice(0, 6);
-  const percentile = (rank) => numberColumn(rank, ({ name }) => {
-    const value = parts(info[`latency_percentiles_usec_${name}`])[rank];
-    return value ? micros(Number(value)) : '–';
-  });
-  return h(Card, { title: 'Busiest commands' }, rows.length === 0
-    ? h(Empty, { title: 'No commands yet' }, 'Connect a client, or try the command line.')
-    : h(Table, {
-      label: 'Busiest commands',
-      rows,
-      columns: [
-        column('Command', ({ name }) => mono(name.toUpperCase().replace('|', ' '))),
-        numberColumn('Calls', ({ calls }) => count(calls)),
-        percentile('p50'),
-        percentile('p99'),
-      ],
-    }));
+  const rows = commandStats(info)
+    .sort((a, b) => b.usec - a.usec)
+    .slice(0, 6);
+  const percentile = (rank) =>
+    numberColumn(rank, ({ name }) => {
+      const value = parts(info[`latency_percentiles_usec_${name}`])[rank];
+      return value ? micros(Number(value)) : '–';
+    });
+  return h(
+    Card,
+    { title: 'Busiest commands' },
+    rows.length === 0
+      ? h(Empty, { title: 'No commands yet' }, 'Connect a client, or try the command line.')
+      : h(Table, {
+          label: 'Busiest commands',
+          rows,
+          columns: [
+            column('Command', ({ name }) => mono(name.toUpperCase().replace('|', ' '))),
+            numberColumn('Calls', ({ calls }) => count(calls)),
+            percentile('p50'),
+            percentile('p99'),
+          ],
+        }),
+  );
 }
 
 export function Stalls({ stalls, settings }) {
   const may = usePermissions({ record: RECORD_STALLS });
   const record = useAction(() => run(...RECORD_STALLS));
   const isOff = settings?.['latency-monitor-threshold'] === '0';
-  const actions = isOff && may.record && button({ class: 'small', onClick: record.run }, 'Record stalls');
-  const cause = ([name]) => [mono(name), div({ class: 'muted' }, CAUSES.find(([pattern]) => pattern.test(name))?.[1])];
-  return h(Card, { title: 'Causes of stalls', actions },
+  const actions =
+    isOff && may.record && button({ class: 'small', onClick: record.run }, 'Record stalls');
+  const cause = ([name]) => [
+    mono(name),
+    div({ class: 'muted' }, CAUSES.find(([pattern]) => pattern.test(name))?.[1]),
+  ];
+  return h(
+    Card,
+    { title: 'Causes of stalls', actions },
     h(Problem, { error: record.error }),
     stalls.length === 0
-      ? h(Empty, { title: isOff ? 'Stalls are not recorded' : 'No stalls' }, 'Pauses above latency-monitor-threshold appear here with their cause.')
+      ? h(
+          Empty,
+          { title: isOff ? 'Stalls are not recorded' : 'No stalls' },
+          'Pauses above latency-monitor-threshold appear here with their cause.',
+        )
       : h(Table, {
-        label: 'Causes of stalls',
-        rows: stalls,
-        columns: [
-          column('Cause', cause, 'wide'),
-          numberColumn('Latest', (stall) => duration(stall[2])),
-          numberColumn('Longest', (stall) => duration(stall[3])),
-          numberColumn('At', (stall) => clock(stall[1] * 1000)),
-        ],
-      }));
+          label: 'Causes of stalls',
+          rows: stalls,
+          columns: [
+            column('Cause', cause, 'wide'),
+            numberColumn('Latest', (stall) => duration(stall[2])),
+            numberColumn('Longest', (stall) => duration(stall[3])),
+            numberColumn('At', (stall) => clock(stall[1] * 1000)),
+          ],
+        }),
+  );
 }
 
 export function Persistence({ info, settings }) {
   const state = (isOn, status, isWriting) => {
     if (status !== 'ok') return h(Badge, { tone: 'bad' }, 'failing');
-    return isWriting === '1' ? h(Badge, { tone: 'info' }, 'writing') : h(Badge, { tone: isOn ? 'good' : '' }, isOn ? 'on' : 'off');
+    return isWriting === '1'
+      ? h(Badge, { tone: 'info' }, 'writing')
+      : h(Badge, { tone: isOn ? 'good' : '' }, isOn ? 'on' : 'off');
   };
   const isReplicated = info.replication_group_state !== undefined;
-  return h(Card, { title: 'Persistence' }, h(Facts, {
-    facts: {
-      'Raft log': isReplicated && h(Badge, { tone: 'good' }, 'on'),
-      Snapshots: settings && state(settings.save !== '', info.rdb_last_bgsave_status, info.rdb_bgsave_in_progress),
-      'Append-only file': state(info.aof_enabled === '1', info.aof_last_write_status, info.aof_rewrite_in_progress),
-      'Last snapshot': info.rdb_saves === '0' ? 'none since the start' : dateTime(info.rdb_last_save_time * 1000),
-      'Changes since then': info.rdb_changes_since_last_save && count(info.rdb_changes_since_last_save),
-      Eviction: info.maxmemory_policy,
-      Loading: info.loading === '1' && h(Badge, { tone: 'warn' }, 'under way'),
-    },
-  }));
+  return h(
+    Card,
+    { title: 'Persistence' },
+    h(Facts, {
+      facts: {
+        'Raft log': isReplicated && h(Badge, { tone: 'good' }, 'on'),
+        Snapshots:
+          settings &&
+          state(settings.save !== '', info.rdb_last_bgsave_status, info.rdb_bgsave_in_progress),
+        'Append-only file': state(
+          info.aof_enabled === '1',
+          info.aof_last_write_status,
+          info.aof_rewrite_in_progress,
+        ),
+        'Last snapshot':
+          info.rdb_saves === '0'
+            ? 'none since the start'
+            : dateTime(info.rdb_last_save_time * 1000),
+        'Changes since then':
+          info.rdb_changes_since_last_save && count(info.rdb_changes_since_last_save),
+        Eviction: info.maxmemory_policy,
+        Loading: info.loading === '1' && h(Badge, { tone: 'warn' }, 'under way'),
+      },
+    }),
+  );
 }

@@ -17,13 +17,22 @@ const TONES = { ready: 'info', delayed: 'warn', leased: 'violet', dead: 'bad', d
 
 export const stateBadge = (state) => h(Badge, { tone: TONES[state] }, state);
 
-export const statusBadge = (info) => (info.shutdown ? h(Badge, { tone: 'bad' }, 'shut down') : info.paused > 0 && h(Badge, { tone: 'warn' }, 'paused'));
+export const statusBadge = (info) =>
+  info.shutdown
+    ? h(Badge, { tone: 'bad' }, 'shut down')
+    : info.paused > 0 && h(Badge, { tone: 'warn' }, 'paused');
 
 export const oldest = (info) => (info['next-age'] < 0 ? '–' : duration(info['next-age']));
 
 /** Adds the time, and the jobs a second since an earlier reply. */
 export function withRates(info, earlier) {
   const time = Date.now();
-  const rate = (total) => Math.max(0, info[`total-${total}`] - earlier[`total-${total}`]) / ((time - earlier.time) / 1000 || 1);
-  return { ...info, time, rates: earlier && { put: rate('put'), done: rate('done'), failed: rate('failed') } };
+  const rate = (total) =>
+    Math.max(0, info[`total-${total}`] - earlier[`total-${total}`]) /
+    ((time - earlier.time) / 1000 || 1);
+  return {
+    ...info,
+    time,
+    rates: earlier && { put: rate('put'), done: rate('done'), failed: rate('failed') },
+  };
 }

@@ -14,15 +14,25 @@ const { button, div, h3, progress, span } = tags;
 
 export const ACTIONS = [
   {
-    action: 'retry', verb: 'Retry', allVerb: 'Retry all', command: (key, id) => ['Q.RETRY', key, id],
+    action: 'retry',
+    verb: 'Retry',
+    allVerb: 'Retry all',
+    command: (key, id) => ['Q.RETRY', key, id],
     fits: ({ state, origin }) => state === 'dead' || (state === 'ready' && origin !== undefined), // a dead letter goes back
   },
   {
-    action: 'start', verb: 'Start now', allVerb: 'Start all now', command: (key, id) => ['Q.UPDATE', key, id, 'DELAY', 0],
+    action: 'start',
+    verb: 'Start now',
+    allVerb: 'Start all now',
+    command: (key, id) => ['Q.UPDATE', key, id, 'DELAY', 0],
     fits: ({ state }) => state === 'delayed',
   },
   {
-    action: 'cancel', verb: 'Cancel', allVerb: 'Cancel all', danger: true, command: (key, id) => ['Q.CANCEL', key, id],
+    action: 'cancel',
+    verb: 'Cancel',
+    allVerb: 'Cancel all',
+    danger: true,
+    command: (key, id) => ['Q.CANCEL', key, id],
     fits: ({ state }) => ['ready', 'delayed', 'leased', 'dead'].includes(state),
   },
 ];
@@ -30,7 +40,8 @@ export const ACTIONS = [
 export const actionsFor = (job) => ACTIONS.filter(({ fits }) => fits(job));
 
 /** An error may be a stack trace, so its lines stay. */
-const errorText = (error) => span({ class: 'mono lines jobs-dead' }, toText(startOf(error)) ?? show(error));
+const errorText = (error) =>
+  span({ class: 'mono lines jobs-dead' }, toText(startOf(error)) ?? show(error));
 
 const ATTEMPT_COLUMNS = [
   column('Started', ({ started }) => moment(started), 'unbroken'),
@@ -42,15 +53,20 @@ const facts = (job) => ({
   State: stateBadge(job.state),
   Put: dateTime(job.put),
   Finished: job.finished && dateTime(job.finished),
-  [job.state === 'leased' ? 'Lease ends in' : 'Ready in']: job['due-in'] >= 0 && duration(job['due-in']),
+  [job.state === 'leased' ? 'Lease ends in' : 'Ready in']:
+    job['due-in'] >= 0 && duration(job['due-in']),
   Deliveries: job.deliveries,
   Priority: job.priority || null,
   Group: job.group && mono(job.group),
   Consumer: job.consumer && mono(job.consumer),
-  Headers: job.headers?.map((text, i) => (i % 2 ? div(mono(job.headers[i - 1]), ': ', mono(text)) : null)),
+  Headers: job.headers?.map((text, i) =>
+    i % 2 ? div(mono(job.headers[i - 1]), ': ', mono(text)) : null,
+  ),
   'Dead letter of': job.origin && mono(job.origin),
-  Progress: job.progress !== undefined
-    && [progress({ value: job.progress, max: 100, 'aria-label': 'Progress' }), ` ${job.progress} % ${show(job['progress-message'])}`],
+  Progress: job.progress !== undefined && [
+    progress({ value: job.progress, max: 100, 'aria-label': 'Progress' }),
+    ` ${job.progress} % ${show(job['progress-message'])}`,
+  ],
   Error: !job.attempts && job.error && errorText(job.error),
 });
 
@@ -60,19 +76,39 @@ export function Job({ name, id, may, onChange, onClose }) {
     const changed = await run(...command(name, id));
     job.reload();
     onChange();
-    if (changed === 0) throw new Error('The job has changed its state meanwhile, so nothing was done.');
+    if (changed === 0)
+      throw new Error('The job has changed its state meanwhile, so nothing was done.');
   });
   const actionButton = ({ action, verb, danger, command }) =>
-    may[action] && button({ class: danger ? 'danger' : 'primary', onClick: () => act.run(command) }, danger ? `${verb} the job` : verb);
+    may[action] &&
+    button(
+      { class: danger ? 'danger' : 'primary', onClick: () => act.run(command) },
+      danger ? `${verb} the job` : verb,
+    );
 
-  return h(Dialog, { title: `Job ${show(id, 80)}`, wide: true, onClose },
-    h(Loaded, { from: job }, (data) => (data === null
-      ? h(Empty, { title: 'This job does not exist' }, 'The queue keeps finished jobs only for the time of its option RESULTS.')
-      : [
-        h(Facts, { facts: facts(data) }),
-        data.payload !== null && [h3('Payload'), h(Value, { bytes: data.payload, label: 'Payload' })],
-        data.attempts && [h3('Attempts'), h(Table, { label: 'Attempts', rows: data.attempts, columns: ATTEMPT_COLUMNS })],
-        h(Problem, { error: act.error }),
-        div({ class: 'actions end' }, actionsFor(data).map(actionButton)),
-      ])));
+  return h(
+    Dialog,
+    { title: `Job ${show(id, 80)}`, wide: true, onClose },
+    h(Loaded, { from: job }, (data) =>
+      data === null
+        ? h(
+            Empty,
+            { title: 'This job does not exist' },
+            'The queue keeps finished jobs only for the time of its option RESULTS.',
+          )
+        : [
+            h(Facts, { facts: facts(data) }),
+            data.payload !== null && [
+              h3('Payload'),
+              h(Value, { bytes: data.payload, label: 'Payload' }),
+            ],
+            data.attempts && [
+              h3('Attempts'),
+              h(Table, { label: 'Attempts', rows: data.attempts, columns: ATTEMPT_COLUMNS }),
+            ],
+            h(Problem, { error: act.error }),
+            div({ class: 'actions end' }, actionsFor(data).map(actionButton)),
+          ],
+    ),
+  );
 }

@@ -5,26 +5,43 @@ import { h, tags } from '../core/dom.js';
 import { compact, count, plural } from '../core/format.js';
 import { useLoad } from '../core/hooks.js';
 import { go, hrefInDatabase } from '../core/router.js';
-import { Card, DatabasePicker, Empty, Loaded, mono, Notice, PageHead, SearchBox } from '../ui/parts.js';
+import {
+  Card,
+  DatabasePicker,
+  Empty,
+  Loaded,
+  mono,
+  Notice,
+  PageHead,
+  SearchBox,
+} from '../ui/parts.js';
 import { column, minor, numberColumn, Table } from '../ui/table.js';
 import { oldest, POLL_MILLIS, STATES, statusBadge, withRates } from './figures.js';
 import { Queue } from './queue.js';
 
 const { a, span } = tags;
 
-export const Queues = ({ params }) => (params.queue === undefined ? h(QueueList, { params }) : h(Queue, { key: params.queue, params }));
+export const Queues = ({ params }) =>
+  params.queue === undefined ? h(QueueList, { params }) : h(Queue, { key: params.queue, params });
 
-const link = (name, params, ...content) => a({ href: hrefInDatabase('queues', { queue: name, ...params }) }, ...content);
+const link = (name, params, ...content) =>
+  a({ href: hrefInDatabase('queues', { queue: name, ...params }) }, ...content);
 
-const stateColumn = ({ state, title }) => numberColumn(title, ({ name, info }) => (info[state] === 0
-  ? span({ class: 'muted' }, '0')
-  : link(name, { state }, span({ class: `jobs-${state}` }, count(info[state])))));
+const stateColumn = ({ state, title }) =>
+  numberColumn(title, ({ name, info }) =>
+    info[state] === 0
+      ? span({ class: 'muted' }, '0')
+      : link(name, { state }, span({ class: `jobs-${state}` }, count(info[state]))),
+  );
 
-const rateColumn = (title, total) => numberColumn(title, ({ info }) => (info.rates ? compact(info.rates[total]) : '–'));
+const rateColumn = (title, total) =>
+  numberColumn(title, ({ info }) => (info.rates ? compact(info.rates[total]) : '–'));
 
 const COLUMNS = [
   column('Queue', ({ name, info }) => [link(name, {}, mono(name)), ' ', statusBadge(info)], 'name'),
-  ...STATES.map((each) => (each.state === 'finished' ? minor(stateColumn(each)) : stateColumn(each))),
+  ...STATES.map((each) =>
+    each.state === 'finished' ? minor(stateColumn(each)) : stateColumn(each),
+  ),
   minor(rateColumn('Put/s', 'put')),
   minor(rateColumn('Done/s', 'done')),
   minor(numberColumn('Oldest', ({ info }) => oldest(info))),
@@ -33,22 +50,45 @@ const COLUMNS = [
 
 function QueueList({ params: { q } }) {
   const earlier = useRef(new Map());
-  const list = useLoad(async (signal) => {
-    const { total, queues } = await call('queues', { text: q }, signal);
-    earlier.current = new Map(queues.map(({ name, info }) => [name, withRates(info, earlier.current.get(name))]));
-    return { total, rows: [...earlier.current].map(([name, info]) => ({ name, info })) };
-  }, [q], POLL_MILLIS);
+  const list = useLoad(
+    async (signal) => {
+      const { total, queues } = await call('queues', { text: q }, signal);
+      earlier.current = new Map(
+        queues.map(({ name, info }) => [name, withRates(info, earlier.current.get(name))]),
+      );
+      return { total, rows: [...earlier.current].map(([name, info]) => ({ name, info })) };
+    },
+    [q],
+    POLL_MILLIS,
+  );
 
   return [
-    h(PageHead, { title: 'Queues', note: list.data && plural(list.data.total, 'queue') },
+    h(
+      PageHead,
+      { title: 'Queues', note: list.data && plural(list.data.total, 'queue') },
       h(SearchBox, { label: 'Search queues', value: q, onSearch: (text) => go({ q: text }) }),
-      h(DatabasePicker)),
-    h(Card, null, h(Loaded, { from: list }, ({ total, rows }) => [
-      rows.length > 0 && h(Table, { label: 'Queues', rows, columns: COLUMNS }),
-      total > rows.length && h(Notice, null, `These are ${count(rows.length)} of the queues. Search to find the others.`),
-      total === 0 && (q
-        ? h(Empty, { title: 'No queue has this name' }, 'Change the search.')
-        : h(Empty, { title: 'No queues yet', example: 'Q.PUT emails "to: you"' }, 'The first job creates its queue.')),
-    ])),
+      h(DatabasePicker),
+    ),
+    h(
+      Card,
+      null,
+      h(Loaded, { from: list }, ({ total, rows }) => [
+        rows.length > 0 && h(Table, { label: 'Queues', rows, columns: COLUMNS }),
+        total > rows.length &&
+          h(
+            Notice,
+            null,
+            `These are ${count(rows.length)} of the queues. Search to find the others.`,
+          ),
+        total === 0 &&
+          (q
+            ? h(Empty, { title: 'No queue has this name' }, 'Change the search.')
+            : h(
+                Empty,
+                { title: 'No queues yet', example: 'Q.PUT emails "to: you"' },
+                'The first job creates its queue.',
+              )),
+      ]),
+    ),
   ];
 }

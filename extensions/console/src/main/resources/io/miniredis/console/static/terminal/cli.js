@@ -4,13 +4,22 @@ import { count } from '../core/format.js';
 
 const ESCAPES = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
 const LETTERS = Object.fromEntries(Object.entries(ESCAPES).map(([letter, byte]) => [byte, letter]));
-const WORD = /[ \t\r\n]*(?![ \t\r\n])([^ \t\r\n"']*)(?:"((?:[^"\\]|\\.)*)"|'((?:\\'|[^'])*)')?(?=[ \t\r\n]|$)/sy;
-const PRINTED_RAW = /^(info|lolwut|memory (doctor|malloc-stats)|cluster (nodes|info)|client (list|info)|latency (doctor|graph)|debug htstats(-key)?)( |$)/i;
-const EMPTY = { '*': '(empty array)', '%': '(empty hash)', '~': '(empty set)', '>': '(empty push)' };
+const WORD =
+  /[ \t\r\n]*(?![ \t\r\n])([^ \t\r\n"']*)(?:"((?:[^"\\]|\\.)*)"|'((?:\\'|[^'])*)')?(?=[ \t\r\n]|$)/sy;
+const PRINTED_RAW =
+  /^(info|lolwut|memory (doctor|malloc-stats)|cluster (nodes|info)|client (list|info)|latency (doctor|graph)|debug htstats(-key)?)( |$)/i;
+const EMPTY = {
+  '*': '(empty array)',
+  '%': '(empty hash)',
+  '~': '(empty set)',
+  '>': '(empty push)',
+};
 const MARKS = { '%': '#', '~': '~' };
 
-const unquote = (text) => text.replace(/\\(?:x([0-9a-fA-F]{2})|(.))/gs, (_, digits, char) =>
-  (digits ? String.fromCharCode(parseInt(digits, 16)) : ESCAPES[char] ?? char));
+const unquote = (text) =>
+  text.replace(/\\(?:x([0-9a-fA-F]{2})|(.))/gs, (_, digits, char) =>
+    digits ? String.fromCharCode(parseInt(digits, 16)) : (ESCAPES[char] ?? char),
+  );
 
 /** Splits a line of bytes into words; null if its quotes are unbalanced. */
 export function splitLine(line) {
@@ -25,12 +34,17 @@ export function splitLine(line) {
   return words;
 }
 
-export const hasSecrets = (line) => /^\s*(auth|acl\s+setuser|(hello|migrate)\s.*\bauth2?|config\s+set\s.*(pass|auth|secret)\S*)\s/i.test(line);
+export const hasSecrets = (line) =>
+  /^\s*(auth|acl\s+setuser|(hello|migrate)\s.*\bauth2?|config\s+set\s.*(pass|auth|secret)\S*)\s/i.test(
+    line,
+  );
 
 /** The line as the output repeats it. */
-export const withoutSecrets = (line, words) => (hasSecrets(line) ? `${show(words?.[0] ?? '')} (redacted)` : line);
+export const withoutSecrets = (line, words) =>
+  hasSecrets(line) ? `${show(words?.[0] ?? '')} (redacted)` : line;
 
-const quote = (bytes) => `"${bytes.replace(/[^ -~]|["\\]/g, (byte) => `\\${LETTERS[byte] ?? (/["\\]/.test(byte) ? byte : `x${hex(byte)}`)}`)}"`;
+const quote = (bytes) =>
+  `"${bytes.replace(/[^ -~]|["\\]/g, (byte) => `\\${LETTERS[byte] ?? (/["\\]/.test(byte) ? byte : `x${hex(byte)}`)}`)}"`;
 const raw = (bytes) => toText(bytes) ?? bytes;
 
 /** Formats a reply, [type, content, omitted], to a command. */
@@ -42,16 +56,28 @@ export function formatReply(reply, command) {
 function format([type, content, omitted], indent) {
   const rest = (unit) => (omitted ? ` … (${count(omitted)} more ${unit} are not shown)` : '');
   switch (type) {
-    case '+': return raw(content);
-    case '-': return `(error) ${raw(content)}`;
-    case ':': return `(integer) ${content}`;
-    case ',': return `(double) ${content}`;
-    case '(': return `(big number) ${content}`;
-    case '#': return content === 't' ? '(true)' : '(false)';
-    case '_': return '(nil)';
-    case '=': return raw(content) + rest('bytes');
-    case '$': return quote(content) + rest('bytes');
-    default: return content.length ? formatElements(type, content, indent) + rest('elements') : EMPTY[type];
+    case '+':
+      return raw(content);
+    case '-':
+      return `(error) ${raw(content)}`;
+    case ':':
+      return `(integer) ${content}`;
+    case ',':
+      return `(double) ${content}`;
+    case '(':
+      return `(big number) ${content}`;
+    case '#':
+      return content === 't' ? '(true)' : '(false)';
+    case '_':
+      return '(nil)';
+    case '=':
+      return raw(content) + rest('bytes');
+    case '$':
+      return quote(content) + rest('bytes');
+    default:
+      return content.length
+        ? formatElements(type, content, indent) + rest('elements')
+        : EMPTY[type];
   }
 }
 
@@ -63,7 +89,9 @@ function formatElements(type, elements, indent) {
   for (let i = 0; i < elements.length; i += step) {
     const number = `${String(i / step + 1).padStart(width)}${MARKS[type] ?? ')'} `;
     const value = step === 2 && elements[i + 1];
-    const arrow = value ? ` => ${isMultiline(value) ? `\n${inner}` : ''}${format(value, inner)}` : '';
+    const arrow = value
+      ? ` => ${isMultiline(value) ? `\n${inner}` : ''}${format(value, inner)}`
+      : '';
     lines.push(number + format(elements[i], inner) + arrow);
   }
   return lines.join(`\n${indent}`);

@@ -2,22 +2,46 @@
 
 const MAX_SUGGESTIONS = 8;
 
-function usageOf({ type, token, name, display_text: text = name, flags = [], arguments: parts = [] }) {
-  const inner = { oneof: parts.map(usageOf).join(' | '), block: parts.map(usageOf).join(' '), 'pure-token': '' }[type] ?? text;
+function usageOf({
+  type,
+  token,
+  name,
+  display_text: text = name,
+  flags = [],
+  arguments: parts = [],
+}) {
+  const inner =
+    {
+      oneof: parts.map(usageOf).join(' | '),
+      block: parts.map(usageOf).join(' '),
+      'pure-token': '',
+    }[type] ?? text;
   const once = [token, inner].filter(Boolean).join(' ');
-  const repeated = flags.includes('multiple') ? `${once} [${flags.includes('multiple_token') ? once : inner} ...]` : once;
+  const repeated = flags.includes('multiple')
+    ? `${once} [${flags.includes('multiple_token') ? once : inner} ...]`
+    : once;
   if (flags.includes('optional')) return `[${repeated}]`;
   return type === 'oneof' ? `<${repeated}>` : repeated;
 }
 
-const tokensOf = ({ token, arguments: parts = [] }) => [...(token ? [token] : []), ...parts.flatMap(tokensOf)];
+const tokensOf = ({ token, arguments: parts = [] }) => [
+  ...(token ? [token] : []),
+  ...parts.flatMap(tokensOf),
+];
 
 /** Flattens the reply into commands and subcommands: { name, summary, usage, tokens }. */
 export function toCatalogue(docs) {
-  return Object.entries(docs).flatMap(([name, doc]) => [
-    { name: name.toUpperCase().replace('|', ' '), summary: doc.summary, usage: (doc.arguments ?? []).map(usageOf).join(' '), tokens: tokensOf(doc) },
-    ...toCatalogue(doc.subcommands ?? {}),
-  ]).sort((a, b) => (a.name < b.name ? -1 : 1));
+  return Object.entries(docs)
+    .flatMap(([name, doc]) => [
+      {
+        name: name.toUpperCase().replace('|', ' '),
+        summary: doc.summary,
+        usage: (doc.arguments ?? []).map(usageOf).join(' '),
+        tokens: tokensOf(doc),
+      },
+      ...toCatalogue(doc.subcommands ?? {}),
+    ])
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 /** The command that a line begins with, and the suggestions, { title, summary, line }, for its last word. */
@@ -26,7 +50,9 @@ export function complete(catalogue, line) {
   const command = catalogue.findLast(({ name }) => `${typed} `.startsWith(`${name} `));
   const [word] = typed.match(/\S*$/);
   const names = catalogue
-    .filter(({ name }) => typed && name.startsWith(typed) && !name.slice(typed.length).includes(' '))
+    .filter(
+      ({ name }) => typed && name.startsWith(typed) && !name.slice(typed.length).includes(' '),
+    )
     .map(({ name, summary }) => ({ title: name, summary, line: `${name} ` }));
   const options = [...new Set(command?.tokens)]
     .filter((token) => word && typed.length > command.name.length && token.startsWith(word))

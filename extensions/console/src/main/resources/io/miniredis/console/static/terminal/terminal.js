@@ -23,7 +23,11 @@ export function Terminal({ params }) {
   /** Adds an entry, and returns its id. A reply goes directly after the entry of its command. */
   function print(kind, text, after) {
     const entry = { id: ++printed.current, kind, text };
-    setEntries((old) => old.toSpliced(old.findIndex(({ id }) => id === after) + 1 || old.length, 0, entry).slice(-MAX_ENTRIES));
+    setEntries((old) =>
+      old
+        .toSpliced(old.findIndex(({ id }) => id === after) + 1 || old.length, 0, entry)
+        .slice(-MAX_ENTRIES),
+    );
     return entry.id;
   }
 
@@ -55,17 +59,25 @@ export function Terminal({ params }) {
     }
     const { command = [], entry } = (reply[0] !== '>' && link.current.unanswered.shift()) || {};
     const isError = reply[0] === '-';
-    if (entry || isError || command.length === 0) print(isError ? 'error' : 'reply', formatReply(reply, command), entry);
+    if (entry || isError || command.length === 0)
+      print(isError ? 'error' : 'reply', formatReply(reply, command), entry);
     setWaits(link.current.unanswered.length > 0);
   }
 
-  const connection = useLoad((signal) => stream('terminal', {}, signal, onEvent).catch((error) => {
-    if (!signal.aborted && link.current) {
-      disconnected();
-      print('note', 'The connection has ended. The next one begins without its transaction and subscriptions.');
-    }
-    throw error;
-  }), []);
+  const connection = useLoad(
+    (signal) =>
+      stream('terminal', {}, signal, onEvent).catch((error) => {
+        if (!signal.aborted && link.current) {
+          disconnected();
+          print(
+            'note',
+            'The connection has ended. The next one begins without its transaction and subscriptions.',
+          );
+        }
+        throw error;
+      }),
+    [],
+  );
 
   function enter(line) {
     const command = splitLine(toBytes(line));
@@ -73,7 +85,11 @@ export function Terminal({ params }) {
     if (!command) print('error', 'Invalid argument(s)');
     else if (/^clear$/i.test(line.trim())) setEntries([]);
     else if (link.current) send(command, entry);
-    else print('error', `Not connected, so the command was not sent. ${connection.error?.message ?? ''}`);
+    else
+      print(
+        'error',
+        `Not connected, so the command was not sent. ${connection.error?.message ?? ''}`,
+      );
   }
 
   function reconnect() {
@@ -85,13 +101,33 @@ export function Terminal({ params }) {
   useEffect(() => output.current.scrollTo(0, output.current.scrollHeight), [entries]);
 
   return [
-    h(PageHead, { title: 'Command line', note: 'Commands run as your user, as they do in redis-cli.' },
-      button({ onClick: reconnect, title: 'Ends a blocking command, a subscription or MONITOR' }, waits ? 'Stop waiting' : 'New connection'),
-      button({ onClick: () => setEntries([]) }, 'Clear')),
-    div({ class: 'terminal card', 'data-connected': isConnected },
-      div({ ref: output, class: 'output', role: 'log', tabIndex: 0, 'aria-label': 'Commands and replies' },
-        entries.length === 0 && p({ class: 'muted' }, 'Type a command, such as PING. Tab completes it, and ↑ brings back an earlier one.'),
-        entries.map(({ id, kind, text }) => pre({ key: id, class: kind }, text))),
-      h(Prompt, { onEnter: enter })),
+    h(
+      PageHead,
+      { title: 'Command line', note: 'Commands run as your user, as they do in redis-cli.' },
+      button(
+        { onClick: reconnect, title: 'Ends a blocking command, a subscription or MONITOR' },
+        waits ? 'Stop waiting' : 'New connection',
+      ),
+      button({ onClick: () => setEntries([]) }, 'Clear'),
+    ),
+    div(
+      { class: 'terminal card', 'data-connected': isConnected },
+      div(
+        {
+          ref: output,
+          class: 'output',
+          role: 'log',
+          tabIndex: 0,
+          'aria-label': 'Commands and replies',
+        },
+        entries.length === 0 &&
+          p(
+            { class: 'muted' },
+            'Type a command, such as PING. Tab completes it, and ↑ brings back an earlier one.',
+          ),
+        entries.map(({ id, kind, text }) => pre({ key: id, class: kind }, text)),
+      ),
+      h(Prompt, { onEnter: enter }),
+    ),
   ];
 }

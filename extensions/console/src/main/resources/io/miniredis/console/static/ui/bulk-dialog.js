@@ -14,9 +14,23 @@ const { p } = tags;
  *
  * @param counting, changing the names of the two streams, which take the same `filter`
  */
-export function BulkDialog({ title, verb, noun, danger, counting, changing, filter, description, onDone, onClose }) {
+export function BulkDialog({
+  title,
+  verb,
+  noun,
+  danger,
+  counting,
+  changing,
+  filter,
+  description,
+  onDone,
+  onClose,
+}) {
   const [round, setRound] = useState(0);
-  const found = useLoad((signal, update) => stream(counting, { ...filter, countOnly: true }, signal, update), [filter, round]);
+  const found = useLoad(
+    (signal, update) => stream(counting, { ...filter, countOnly: true }, signal, update),
+    [filter, round],
+  );
   const [progress, setProgress] = useState(null);
   const abort = useMemo(() => new AbortController(), []);
   useEffect(() => () => abort.abort(), []);
@@ -24,10 +38,18 @@ export function BulkDialog({ title, verb, noun, danger, counting, changing, filt
   const counted = Boolean(found.data?.complete);
 
   async function action() {
-    const { changed, failed, error, stopped } = await stream(changing, { ...filter, limit: total }, abort.signal, setProgress).finally(onDone);
+    const { changed, failed, error, stopped } = await stream(
+      changing,
+      { ...filter, limit: total },
+      abort.signal,
+      setProgress,
+    ).finally(onDone);
     if (failed || stopped) countAgain();
     if (failed) throw new Error(`${count(changed)} done, ${count(failed)} refused: ${error}`);
-    if (stopped) throw new Error(`${count(changed)} done. More ${noun}s match now than were counted, so the rest needs your confirmation.`);
+    if (stopped)
+      throw new Error(
+        `${count(changed)} done. More ${noun}s match now than were counted, so the rest needs your confirmation.`,
+      );
   }
 
   function countAgain() {
@@ -35,10 +57,21 @@ export function BulkDialog({ title, verb, noun, danger, counting, changing, filt
     setRound(round + 1);
   }
 
-  return h(FormDialog, {
-    title, danger, action, onClose, ready: counted && total > 0, verb: counted ? `${verb} ${plural(total, noun)}` : 'Counting…',
-  },
-  p(description),
-  p({ class: 'figure', role: 'status' }, progress ? `${count(progress.changed)} of ${count(total)}` : plural(total, noun)),
-  h(Problem, { error: found.error }));
+  return h(
+    FormDialog,
+    {
+      title,
+      danger,
+      action,
+      onClose,
+      ready: counted && total > 0,
+      verb: counted ? `${verb} ${plural(total, noun)}` : 'Counting…',
+    },
+    p(description),
+    p(
+      { class: 'figure', role: 'status' },
+      progress ? `${count(progress.changed)} of ${count(total)}` : plural(total, noun),
+    ),
+    h(Problem, { error: found.error }),
+  );
 }

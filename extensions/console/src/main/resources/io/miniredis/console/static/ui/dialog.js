@@ -23,9 +23,15 @@ export function Dialog({ title, wide, onClose, children }) {
     node.querySelector('input, textarea')?.focus();
     return () => node.close(); // returns the focus
   }, []);
-  return dialog({ ref: element, class: wide && 'wide', 'aria-label': title, onCancel: onClose },
-    div({ class: 'card-head' }, h2(title), h(IconButton, { name: 'close', label: 'Close', onClick: onClose })),
-    children);
+  return dialog(
+    { ref: element, class: wide && 'wide', 'aria-label': title, onCancel: onClose },
+    div(
+      { class: 'card-head' },
+      h2(title),
+      h(IconButton, { name: 'close', label: 'Close', onClick: onClose }),
+    ),
+    children,
+  );
 }
 
 /** A dialog that passes its fields to `action`. It closes on success, and keeps the input after an error. */
@@ -34,11 +40,25 @@ export function FormDialog({ title, verb, danger, ready = true, action, onClose,
     await action(fields);
     onClose();
   });
-  return h(Dialog, { title, onClose },
-    form({ class: 'stack', onSubmit: onSubmit(submit.run) },
+  return h(
+    Dialog,
+    { title, onClose },
+    form(
+      { class: 'stack', onSubmit: onSubmit(submit.run) },
       children,
       h(Problem, { error: submit.error }),
-      div({ class: 'actions end' },
+      div(
+        { class: 'actions end' },
         button({ type: 'button', onClick: onClose }, 'Back'),
-        button({ class: danger ? 'primary danger' : 'primary', disabled: !ready, 'aria-busy': submit.busy }, verb))));
+        button(
+          {
+            class: danger ? 'primary danger' : 'primary',
+            disabled: !ready,
+            'aria-busy': submit.busy,
+          },
+          verb,
+        ),
+      ),
+    ),
+  );
 }

@@ -18,4 +18,8 @@ const PATHS = {
   close: 'M6 6l12 12M18 6L6 18',
 };
 
-export const icon = (name) => tags.svg({ class: 'icon', viewBox: '0 0 24 24', 'aria-hidden': true }, tags.path({ d: PATHS[name] }));
+export const icon = (name) =>
+  tags.svg(
+    { class: 'icon', viewBox: '0 0 24 24', 'aria-hidden': true },
+    tags.path({ d: PATHS[name] }),
+  );

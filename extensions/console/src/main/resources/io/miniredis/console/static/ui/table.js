@@ -9,11 +9,19 @@ const { div, table, tbody, td, th, thead, tr, span } = tags;
  */
 export function Table({ label, columns, rows }) {
   const shown = columns.filter(Boolean);
-  const heading = (column) => (column.class === 'controls' ? span({ class: 'unseen' }, column.title) : column.title);
-  return div({ class: 'table', tabIndex: 0, role: 'group', 'aria-label': label },
+  const heading = (column) =>
+    column.class === 'controls' ? span({ class: 'unseen' }, column.title) : column.title;
+  return div(
+    { class: 'table', tabIndex: 0, role: 'group', 'aria-label': label },
     table(
       thead(tr(shown.map((column) => th({ scope: 'col', class: column.class }, heading(column))))),
-      tbody(rows.map((row, i) => tr(shown.map((column) => td({ class: column.class }, column.cell(row, i))))))));
+      tbody(
+        rows.map((row, i) =>
+          tr(shown.map((column) => td({ class: column.class }, column.cell(row, i)))),
+        ),
+      ),
+    ),
+  );
 }
 
 export const column = (title, cell, look) => ({ title, cell, class: look });

@@ -15,7 +15,8 @@ const MAX_COLOURED_CHARACTERS = 50_000;
 function coloured(json) {
   if (json.length > MAX_COLOURED_CHARACTERS) return json;
   return json.split(new RegExp(`(${JSON_TOKEN.source})`)).map((token, i, all) => {
-    if (token[0] === '"') return span({ class: all[i + 2] === ':' ? 'json-name' : 'json-string' }, token);
+    if (token[0] === '"')
+      return span({ class: all[i + 2] === ':' ? 'json-name' : 'json-string' }, token);
     return /^[-\w]/.test(token) ? span({ class: 'json-literal' }, token) : token;
   });
 }
@@ -27,13 +28,34 @@ export function Value({ bytes, label = 'Value' }) {
   if (!data) return null;
   const text = asHex ? hexDump(startOf(bytes)) : data.text;
   const shown = text.slice(0, MAX_SHOWN_CHARACTERS);
-  return div({ class: 'value' },
-    div({ class: 'actions' },
+  return div(
+    { class: 'value' },
+    div(
+      { class: 'actions' },
       data.formats.map((format) => h(Badge, null, format)),
       span({ class: 'muted grow' }, size(bytes.length)),
-      data.formats[0] !== 'binary' && button({ type: 'button', class: 'small', 'aria-pressed': asHex, onClick: () => setAsHex(!asHex) }, 'Hex')),
+      data.formats[0] !== 'binary' &&
+        button(
+          {
+            type: 'button',
+            class: 'small',
+            'aria-pressed': asHex,
+            onClick: () => setAsHex(!asHex),
+          },
+          'Hex',
+        ),
+    ),
     data.warning && h(Notice, null, data.warning),
-    (isCut(bytes) || shown !== text) && h(Notice, null, 'The value is large, so only its beginning is shown.'),
-    pre({ class: asHex || data.isHex ? 'code hex' : 'code', tabIndex: 0, role: 'group', 'aria-label': label },
-      data.isJson && !asHex ? coloured(shown) : shown));
+    (isCut(bytes) || shown !== text) &&
+      h(Notice, null, 'The value is large, so only its beginning is shown.'),
+    pre(
+      {
+        class: asHex || data.isHex ? 'code hex' : 'code',
+        tabIndex: 0,
+        role: 'group',
+        'aria-label': label,
+      },
+      data.isJson && !asHex ? coloured(shown) : shown,
+    ),
+  );
 }
