@@ -14,11 +14,14 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class GatedTime implements InstantSource {
   private static final Instant START = Instant.ofEpochMilli(1_700_000_000_000L);
+  private static final String SEARCH_THREADS = "mini-redis-(search|index)-.*";
+  private static final String EVENT_LOOPS = "mini-redis-\\d+-\\d+";
 
   private final AtomicLong millis = new AtomicLong();
   private final AtomicInteger workerReads = new AtomicInteger();
   private final AtomicInteger stopped = new AtomicInteger();
   private volatile CountDownLatch gate = new CountDownLatch(0);
+  private volatile String gatedThreads = "";
   private volatile String gatedMethod = "";
   private volatile boolean isSlow;
 
@@ -28,9 +31,7 @@ public final class GatedTime implements InstantSource {
     boolean isWorker = thread.startsWith("mini-redis-search-");
     workerReads.addAndGet(isWorker ? 1 : 0);
     CountDownLatch current = gate;
-    if ((isWorker || thread.startsWith("mini-redis-index-"))
-        && current.getCount() > 0
-        && isIn(gatedMethod)) {
+    if (current.getCount() > 0 && thread.matches(gatedThreads) && isIn(gatedMethod)) {
       stopped.incrementAndGet();
       Await.latch(current);
       stopped.decrementAndGet();
@@ -45,12 +46,12 @@ public final class GatedTime implements InstantSource {
 
   /** Stops each query that a worker runs. */
   public void stopQueries() {
-    close("spend");
+    close(SEARCH_THREADS, "spend");
   }
 
   /** Stops each background build, when it has read a key and has yet to index it. */
   public void stopBuilds() {
-    close("analyze");
+    close(SEARCH_THREADS, "analyze");
   }
 
   /** Stops queries too, after {@link #stopBuilds}. */
@@ -58,7 +59,13 @@ public final class GatedTime implements InstantSource {
     gatedMethod += "|spend";
   }
 
-  private void close(String method) {
+  /** Stops an event loop that is about to run a held command again, before it locks a shard. */
+  public void stopResumedCommands() {
+    close(EVENT_LOOPS, "resumeExecution");
+  }
+
+  private void close(String threads, String method) {
+    gatedThreads = threads;
     gatedMethod = method;
     gate = new CountDownLatch(1);
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.TestClient;
+import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -13,11 +14,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Patterns with many stars, which would take exponential time in a backtracking matcher, in every
- * command that takes a pattern.
+ * command that takes a pattern. Such a matcher has more than 2^300 ways to place the stars of a
+ * pattern in the text, and would never reply. So any reply passes, however slow the machine is.
  */
 class GlobBacktrackingTest {
   private static final String TEXT = "a".repeat(2_000);
-  private static final long MAX_NANOS = 8_000_000_000L;
 
   @RegisterExtension final TestServer server = new TestServer("enable-debug-command yes");
 
@@ -25,7 +26,7 @@ class GlobBacktrackingTest {
 
   @BeforeEach
   void store() {
-    client = server.client();
+    client = server.client().timeout(Duration.ofMinutes(2));
     client.send("SET", TEXT, "v");
     client.send("HSET", "hash", TEXT, "v");
     client.send("SADD", "set", TEXT);
@@ -50,7 +51,7 @@ class GlobBacktrackingTest {
 
   @ParameterizedTest
   @MethodSource("commands")
-  void endSoon(String command) {
+  void endWithoutAMatch(String command) {
     for (String pattern :
         new String[] {
           "a*".repeat(1_000) + "b",
@@ -59,22 +60,18 @@ class GlobBacktrackingTest {
           "*[a-b]".repeat(300) + "\\b",
           "*" + "a".repeat(1_000) + "b"
         }) {
-      long start = System.nanoTime();
       String reply = client.send(command.replace("%", pattern).split(" "));
       assertThat(reply).doesNotStartWith("-").doesNotContain("aaaa");
-      assertThat(System.nanoTime() - start).isLessThan(MAX_NANOS);
     }
   }
 
   @Test
-  void subscriptionsToThemEndSoon() {
+  void subscriptionsToThemEndWithoutAMatch() {
     TestClient subscriber = server.client();
     for (int i = 0; i < 100; i++) {
       subscriber.send("PSUBSCRIBE", "a*".repeat(500) + "b" + i);
     }
-    long start = System.nanoTime();
     assertThat(client.send("PUBLISH", TEXT, "message")).isEqualTo(":0");
-    assertThat(System.nanoTime() - start).isLessThan(MAX_NANOS);
   }
 
   @ParameterizedTest

@@ -9,7 +9,6 @@ import io.miniredis.server.ServerSnapshot;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -164,21 +163,24 @@ class IndexerTest extends SearchTestBase {
 
   @Test
   void otherClientsRunWhileTheDocumentsAreDeleted() {
-    restart("appendonly yes");
+    restart("appendonly yes", "io-threads 2"); // the gate stops only the loop of the dropper
     givenDocuments(10_000);
     given("FT.CREATE idx PREFIX 1 p SCHEMA n NUMERIC", "HSET other n 1");
-    Set<String> sizes = new HashSet<>();
+    time.stopResumedCommands();
     try (TestClient dropper = connect()) {
       dropper.write("FT.DROPINDEX", "idx", "DD");
+      time.awaitStopped(1);
+      assertThat(Integer.parseInt(send("DBSIZE").substring(1))).isBetween(2, 10_000);
+      given("HSET p-between-batches n 1");
+
+      time.open();
       for (int i = 0; !dropper.hasInput(); i++) {
         String script = "return redis.call('FT._LIST')[1] and redis.call('HSET', KEYS[1], 'n', 1)";
         send("EVAL", script, "1", "p-late" + i);
-        sizes.add(send("EXISTS p1 p10000"));
       }
       assertThat(dropper.read()).isEqualTo("+OK");
     }
 
-    assertThat(sizes).contains(":1");
     assertThat(send("KEYS *")).isEqualTo("[other]");
     restart("appendonly yes");
     assertThat(send("KEYS *")).isEqualTo("[other]");
