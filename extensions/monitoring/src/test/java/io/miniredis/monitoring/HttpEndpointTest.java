@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.monitoring.HttpEndpoint.Reply;
 import io.miniredis.server.testing.TestLogs;
+import io.miniredis.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -229,13 +230,10 @@ class HttpEndpointTest {
         slow.add(connect(endpoint));
         send(slow.get(i), "GET /pa");
       }
-      while (ask(endpoint, REQUEST).contains("the page")) {
-        Thread.onSpinWait(); // not all of them have arrived
-      }
+      Await.until(
+          "all slow requests have arrived", () -> !ask(endpoint, REQUEST).contains("the page"));
       slow.remove(0).close();
-      while (!ask(endpoint, REQUEST).contains("the page")) {
-        Thread.onSpinWait();
-      }
+      Await.until("a request is served again", () -> ask(endpoint, REQUEST).contains("the page"));
     } finally {
       for (Socket socket : slow) {
         socket.close();

@@ -5,6 +5,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 
 /**
  * Waits for the work of other threads or processes, and throws an {@link AssertionError} if it does
@@ -13,18 +14,27 @@ import java.util.function.BooleanSupplier;
 public final class Await {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final Duration PATIENT_LIMIT = Duration.ofSeconds(90);
+  private static final long YIELD_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+  private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final long PATIENT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
   private Await() {}
 
-  /** Checks a condition again and again, without a pause, for 30 seconds at most. */
+  /**
+   * Polls a condition for 30 seconds at most, with pauses that grow to a millisecond. The condition
+   * must stay true once it is true: a short moment may be missed.
+   */
   public static void until(String description, BooleanSupplier condition) {
-    poll(description, condition, LIMIT, Thread::yield);
+    poll(description, condition, LIMIT, Await::backOff);
   }
 
   /** As {@link #until} for slow work, such as an election: with pauses, for 90 seconds at most. */
   public static void patiently(String description, BooleanSupplier condition) {
-    poll(description, condition, PATIENT_LIMIT, () -> LockSupport.parkNanos(PATIENT_PAUSE_NANOS));
+    poll(
+        description,
+        condition,
+        PATIENT_LIMIT,
+        waited -> LockSupport.parkNanos(PATIENT_PAUSE_NANOS));
   }
 
   /** Waits until a latch is open, for 90 seconds at most. */
@@ -38,14 +48,24 @@ public final class Await {
     }
   }
 
+  /** Most conditions hold sooner than a parked thread wakes up; the others need the core. */
+  private static void backOff(long waitedNanos) {
+    if (waitedNanos < YIELD_NANOS) {
+      Thread.yield();
+    } else {
+      LockSupport.parkNanos(Math.min(waitedNanos / 8, MAX_PAUSE_NANOS));
+    }
+  }
+
   private static void poll(
-      String description, BooleanSupplier condition, Duration limit, Runnable pause) {
+      String description, BooleanSupplier condition, Duration limit, LongConsumer pause) {
     long start = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - start > limit.toNanos()) {
+      long waited = System.nanoTime() - start;
+      if (waited > limit.toNanos()) {
         throw failure(limit, description);
       }
-      pause.run();
+      pause.accept(waited);
     }
   }
 

@@ -2,6 +2,7 @@ package io.miniredis.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.testkit.Await;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -64,9 +65,7 @@ class ReentrantEventLoopTest {
 
   private void runUntilShutdown(CountDownLatch running) {
     running.countDown();
-    while (!loop.isShuttingDown()) {
-      Thread.onSpinWait();
-    }
+    Await.until("the loop shuts down", () -> loop.isShuttingDown());
   }
 
   private Channel connect(int port) {

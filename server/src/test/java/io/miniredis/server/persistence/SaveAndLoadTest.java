@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -224,7 +225,7 @@ class SaveAndLoadTest {
       try {
         return new TestClient("127.0.0.1", port);
       } catch (UncheckedIOException e) {
-        Thread.onSpinWait(); // not listening yet
+        LockSupport.parkNanos(100_000); // not listening yet
       }
     }
   }

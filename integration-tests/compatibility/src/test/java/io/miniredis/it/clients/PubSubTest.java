@@ -10,6 +10,7 @@ import io.lettuce.core.protocol.ProtocolVersion;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import io.miniredis.it.MiniRedisProcess;
+import io.miniredis.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -190,9 +191,7 @@ class PubSubTest {
       assertThat(publisher.publish("a", "hello")).isEqualTo(1);
       assertThat(take(1)).containsExactly("a hello");
       listener.psubscribe("b*");
-      while (publisher.pubsubNumPat() == 0) {
-        Thread.onSpinWait();
-      }
+      Await.until("the pattern is subscribed", () -> publisher.pubsubNumPat() != 0);
       assertThat(publisher.publish("bb", "hello")).isEqualTo(1);
       assertThat(take(1)).containsExactly("b* bb hello");
       publisher.publish("a", "leave");

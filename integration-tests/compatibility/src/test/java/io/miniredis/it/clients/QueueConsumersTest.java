@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.it.MiniRedisProcess;
 import io.miniredis.it.NodeProject;
 import io.miniredis.it.PythonProject;
+import io.miniredis.testkit.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -64,9 +65,9 @@ class QueueConsumersTest {
       consumer.destroyForcibly().onExit().join();
     }
     // A connection that is still blocked would take the job of the next test.
-    while (!client.info("clients").contains("connected_clients:1\r")) {
-      Thread.yield();
-    }
+    Await.until(
+        "the consumer has disconnected",
+        () -> client.info("clients").contains("connected_clients:1\r"));
     client.flushAll();
   }
 
@@ -80,9 +81,7 @@ class QueueConsumersTest {
   }
 
   private void awaitDelivery() {
-    while ((Long) call("Q.LEN", "jobs") > 0) {
-      Thread.yield();
-    }
+    Await.until("the job is delivered", () -> (Long) call("Q.LEN", "jobs") == 0);
   }
 
   @ParameterizedTest

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.it.MiniRedisProcess;
+import io.miniredis.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -153,9 +154,7 @@ class RedissonCollectionsTest {
     assertThat(map.remainTimeToLive("minute")).isBetween(1L, 60_000L);
     assertThat(map.get("idle")).isEqualTo("3");
     map.put("brief", "4", 30, MILLISECONDS);
-    while (map.containsKey("brief")) {
-      Thread.onSpinWait();
-    }
+    Await.until("the entry expires", () -> !map.containsKey("brief"));
     assertThat(map.get("brief")).isNull();
     assertThat(map.put("brief", "5", 1, MINUTES)).isNull();
     assertThat(map.readAllMap())
@@ -163,9 +162,7 @@ class RedissonCollectionsTest {
     assertThat(map.size()).isEqualTo(4);
     // a put also reports entries that it finds expired
     map.put("brief", "6", 1, MILLISECONDS);
-    while (map.containsKey("brief")) {
-      Thread.onSpinWait();
-    }
+    Await.until("the entry expires", () -> !map.containsKey("brief"));
     map.put("brief", "7");
     assertThat(map.remove("brief")).isEqualTo("7");
     map.destroy();
@@ -195,9 +192,7 @@ class RedissonCollectionsTest {
     assertThat(map.remainTimeToLive("stays")).isEqualTo(-1);
     assertThat(map.remainTimeToLive("none")).isEqualTo(-2);
     map.put("brief", "3", Duration.ofMillis(20));
-    while (map.containsKey("brief")) {
-      Thread.onSpinWait();
-    }
+    Await.until("the entry expires", () -> !map.containsKey("brief"));
     assertThat(map.expireEntry("stays", Duration.ofMinutes(5))).isTrue();
     assertThat(map.expireEntryIfGreater("stays", Duration.ofMinutes(2))).isFalse();
     assertThat(map.clearExpire("stays")).isTrue();
@@ -228,9 +223,7 @@ class RedissonCollectionsTest {
     RSetCache<String> cache = redisson.getSetCache("cache");
     assertThat(cache.add("brief", 20, MILLISECONDS)).isTrue();
     assertThat(cache.add("minute", 1, MINUTES)).isTrue();
-    while (cache.readAll().contains("brief")) {
-      Thread.onSpinWait();
-    }
+    Await.until("the member expires", () -> !cache.readAll().contains("brief"));
     assertThat(cache.contains("brief")).isFalse();
     assertThat(cache.readAll()).containsExactly("minute");
     cache.destroy();

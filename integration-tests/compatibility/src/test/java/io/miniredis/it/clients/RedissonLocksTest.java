@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.it.MiniRedisProcess;
+import io.miniredis.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -182,9 +183,7 @@ class RedissonLocksTest {
                 order.add(mine);
                 lock.unlock();
               }));
-      while (queue.size() <= i) {
-        Thread.onSpinWait();
-      }
+      Await.until("the thread is queued", () -> queue.size() > mine);
     }
     lock.unlock();
     for (Future<?> done : work) {

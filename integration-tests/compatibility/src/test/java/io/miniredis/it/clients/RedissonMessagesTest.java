@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.it.MiniRedisProcess;
+import io.miniredis.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -156,9 +157,7 @@ class RedissonMessagesTest {
           }
           last = heard.poll(20, MILLISECONDS);
         }
-        while (topic.countSubscribers() != 1) {
-          Thread.onSpinWait();
-        }
+        Await.until("one subscriber is left", () -> topic.countSubscribers() == 1);
       }
     }
     topic.removeAllListeners();
@@ -249,9 +248,7 @@ class RedissonMessagesTest {
         assertThat(there.get("k")).isEqualTo("1");
       }
       here.put("k", "2");
-      while (there.getCachedMap().containsKey("k")) {
-        Thread.onSpinWait();
-      }
+      Await.until("the cached entry is invalidated", () -> !there.getCachedMap().containsKey("k"));
       assertThat(there.get("k")).isEqualTo("2");
       here.destroy();
     } finally {

@@ -7,6 +7,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.it.MiniRedisProcess;
+import io.miniredis.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -95,9 +96,9 @@ class RedissonQueuesTest {
   private void untilBlocked(int clients) {
     RedisSingle node = redisson.getRedisNodes(RedisNodes.SINGLE);
     String wanted = Integer.toString(clients);
-    while (!wanted.equals(node.getInstance().info(InfoSection.CLIENTS).get("blocked_clients"))) {
-      Thread.onSpinWait();
-    }
+    Await.until(
+        "the clients are blocked",
+        () -> wanted.equals(node.getInstance().info(InfoSection.CLIENTS).get("blocked_clients")));
   }
 
   @Test

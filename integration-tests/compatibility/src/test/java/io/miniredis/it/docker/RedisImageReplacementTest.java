@@ -1,7 +1,6 @@
 package io.miniredis.it.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.model.Bind;
@@ -10,6 +9,7 @@ import com.github.dockerjava.api.model.HealthCheck;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Volume;
 import io.miniredis.it.TestRequirements;
+import io.miniredis.testkit.Await;
 import io.miniredis.testkit.ServerImage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,13 +67,7 @@ class RedisImageReplacementTest {
 
   /** A server is healthy while it still loads. */
   private static void awaitData(Jedis jedis) {
-    assertTimeoutPreemptively(
-        Duration.ofSeconds(60),
-        () -> {
-          while (jedis.info("persistence").contains("\nloading:1")) {
-            Thread.onSpinWait();
-          }
-        });
+    Await.patiently("the data is loaded", () -> !jedis.info("persistence").contains("\nloading:1"));
   }
 
   private static HostConfig host(CreateContainerCmd create) {

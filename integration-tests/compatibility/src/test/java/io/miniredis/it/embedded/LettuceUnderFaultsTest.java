@@ -22,6 +22,7 @@ import io.lettuce.core.resource.Delay;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.faults.Fault;
 import io.miniredis.server.faults.Faults;
+import io.miniredis.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -227,11 +228,7 @@ class LettuceUnderFaultsTest {
     RedisCommands<String, String> other = client.connect().sync();
     faults.on("BLPOP").once().cutAfter();
     RedisFuture<?> popped = waiting.async().blpop(0, "list");
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-    while (server.blockedClients() == 0) {
-      assertThat(System.nanoTime() - deadline).isNegative();
-      Thread.onSpinWait();
-    }
+    Await.until("the client is blocked", () -> server.blockedClients() > 0);
     other.rpush("list", "lost");
     other.rpush("list", "next"); // Lettuce has repeated the blocking command
     assertThat(popped.toCompletableFuture().join()).hasToString("KeyValue[list, next]");

@@ -3,6 +3,7 @@ package io.miniredis.it.memory;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -319,11 +320,9 @@ class FullServerTest {
     }
   }
 
-  private static void rewrite(Jedis client) throws InterruptedException {
+  private static void rewrite(Jedis client) {
     client.bgrewriteaof();
-    while (!info(client, "aof_rewrite_in_progress").equals("0")) {
-      Thread.sleep(10); // polls another process
-    }
+    Await.patiently("the rewrite ends", () -> info(client, "aof_rewrite_in_progress").equals("0"));
     assertThat(info(client, "aof_last_bgrewrite_status")).isEqualTo("ok");
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.it.MiniRedisProcess;
 import io.miniredis.server.persistence.RdbCheck;
+import io.miniredis.testkit.Await;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -159,9 +160,9 @@ class CrashRecoveryTest {
       redis.eval("for i = 1, " + BALLAST + " do redis.call('set', 'ballast' .. i, i) end");
       redis.bgrewriteaof();
       // key-load-delay slows only a base down, so the rewrite must be complete.
-      while (!redis.info("persistence").contains("aof_rewrite_in_progress:0")) {
-        TimeUnit.MILLISECONDS.sleep(10);
-      }
+      Await.patiently(
+          "the rewrite ends",
+          () -> redis.info("persistence").contains("aof_rewrite_in_progress:0"));
     }
   }
 
