@@ -7,6 +7,7 @@ import io.miniredis.monitoring.HttpEndpoint.Reply;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -105,6 +106,14 @@ class HttpEndpointTest {
     try (Socket socket = connect(endpoint)) {
       send(socket, request);
       return rest(socket);
+    }
+  }
+
+  private static boolean serves(HttpEndpoint endpoint) {
+    try {
+      return ask(endpoint, REQUEST).contains("the page");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -230,10 +239,9 @@ class HttpEndpointTest {
         slow.add(connect(endpoint));
         send(slow.get(i), "GET /pa");
       }
-      Await.until(
-          "all slow requests have arrived", () -> !ask(endpoint, REQUEST).contains("the page"));
+      Await.until("all slow requests have arrived", () -> !serves(endpoint));
       slow.remove(0).close();
-      Await.until("a request is served again", () -> ask(endpoint, REQUEST).contains("the page"));
+      Await.until("a request is served again", () -> serves(endpoint));
     } finally {
       for (Socket socket : slow) {
         socket.close();
