@@ -113,6 +113,7 @@
     <spring-boot3.version>3.5.9</spring-boot3.version>
     <jedis6.version>6.0.0</jedis6.version>
     <spring6.version>6.2.15</spring6.version>
+    <opentest4j.version>1.3.0</opentest4j.version>
     <assertj.version>3.27.7</assertj.version>
     <jazzer.version>0.30.0</jazzer.version>
     <archunit.version>1.5.0</archunit.version>

@@ -20,4 +20,14 @@
     <maven.test.skip>true</maven.test.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
+
+  <dependencies>
+    <!-- For the exception that skips a test. Every JUnit brings it. -->
+    <dependency>
+      <groupId>org.opentest4j</groupId>
+      <artifactId>opentest4j</artifactId>
+      <version>${opentest4j.version}</version>
+      <scope>provided</scope>
+    </dependency>
+  </dependencies>
 </project>

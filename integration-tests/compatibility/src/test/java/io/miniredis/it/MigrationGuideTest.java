@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.testkit.FreePorts;
+import io.miniredis.testkit.Programs;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -67,8 +68,8 @@ class MigrationGuideTest {
 
   @Test
   void thePagesCommandsMoveTheDataInAndBack() throws Exception {
-    TestRequirements.program("redis-server");
-    TestRequirements.program("redis-cli");
+    Programs.require("redis-server");
+    Programs.require("redis-cli");
     List<String> blocks =
         COMMANDS.matcher(Files.readString(PAGE)).results().map(block -> block.group(1)).toList();
     assertThat(blocks).hasSameSizeAs(AFTER_BLOCKS);

@@ -1,5 +1,7 @@
 package io.miniredis.it;
 
+import io.miniredis.testkit.Programs;
+import io.miniredis.testkit.TestRequirements;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -44,17 +46,13 @@ public final class NodeProject {
    * @param oldest the minimum version of node, for example {@code 18}
    */
   public static NodeProject of(Path source, int oldest) {
-    Path node = TestRequirements.program("node");
-    Path npm = TestRequirements.program("npm");
+    Path node = Programs.requireVersion("node", Integer.toString(oldest));
+    Path npm = Programs.require("npm");
     Path module =
         Path.of(System.getProperty("mini-redis.root", "."), "integration-tests/compatibility");
     Path directory = module.resolve("target").resolve("node").resolve(source.getFileName());
     try {
       Files.createDirectories(directory);
-      Outcome version = run(directory, List.of(node.toString(), "--version"));
-      int major = Integer.parseInt(version.output().replaceAll("(?s)v(\\d+)\\..*", "$1").strip());
-      TestRequirements.that(
-          major >= oldest, "node " + oldest + " or newer is needed, not " + major);
       copy(source, directory);
       install(directory, npm);
       return new NodeProject(directory, node);

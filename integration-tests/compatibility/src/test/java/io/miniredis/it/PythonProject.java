@@ -1,5 +1,7 @@
 package io.miniredis.it;
 
+import io.miniredis.testkit.Programs;
+import io.miniredis.testkit.TestRequirements;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +28,7 @@ public final class PythonProject {
    * is missing, or the packages are not available.
    */
   public static PythonProject of(Path directory) {
-    Path python = TestRequirements.program("python3");
+    Path python = Programs.require("python3");
     Path root = Path.of(System.getProperty("mini-redis.root", "."));
     Path packages = root.resolve("integration-tests/compatibility/target/python").toAbsolutePath();
     if (!Files.exists(packages)) {

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 
 /** The image of the repository's Dockerfile. */
 public final class ServerImage {
-  private static final String NAME = "mini-redis-test";
+  public static final String NAME = "mini-redis-test";
 
   private static boolean isBuilt;
 
@@ -21,11 +21,13 @@ public final class ServerImage {
 
   /**
    * Builds the image with {@code docker build}, and returns its name. The JVMs of a test run build
-   * one after the other, so all but the first find the image in Docker's cache.
+   * one after the other, so all but the first find the image in Docker's cache. Skips the test
+   * without a Docker engine.
    */
   public static synchronized String build() {
     if (!isBuilt) {
       try {
+        requireEngine();
         buildIn(root());
       } catch (IOException e) {
         throw new UncheckedIOException(e);
@@ -33,6 +35,17 @@ public final class ServerImage {
       isBuilt = true;
     }
     return NAME;
+  }
+
+  private static void requireEngine() throws IOException {
+    Process info =
+        new ProcessBuilder(Programs.require("docker").toString(), "info")
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    TestRequirements.that(
+        info.onExit().join().exitValue() == 0,
+        "no Docker engine answers: start one to test the image");
   }
 
   private static void buildIn(Path root) throws IOException {

@@ -7,9 +7,9 @@ import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.miniredis.it.NodeProject;
-import io.miniredis.it.TestRequirements;
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.MiniRedis;
+import io.miniredis.testkit.Programs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -181,7 +181,7 @@ class ClusterClientsTest {
 
   private static String cli(String arguments) throws Exception {
     List<String> command = new ArrayList<>(List.of(arguments.split(" ")));
-    command.addFirst(TestRequirements.program("redis-cli").toString());
+    command.addFirst(Programs.require("redis-cli").toString());
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
     assertThat(process.waitFor()).as(output).isZero();

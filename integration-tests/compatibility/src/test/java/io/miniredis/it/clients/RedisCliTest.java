@@ -3,7 +3,7 @@ package io.miniredis.it.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.it.MiniRedisProcess;
-import io.miniredis.it.TestRequirements;
+import io.miniredis.testkit.Programs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -23,7 +23,7 @@ class RedisCliTest {
 
   @BeforeAll
   static void start() {
-    program = TestRequirements.program("redis-cli");
+    program = Programs.require("redis-cli");
     server = MiniRedisProcess.start();
   }
 

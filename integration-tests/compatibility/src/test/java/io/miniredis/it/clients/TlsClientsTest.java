@@ -8,8 +8,8 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;
-import io.miniredis.it.TestRequirements;
 import io.miniredis.server.MiniRedis;
+import io.miniredis.testkit.Programs;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.File;
@@ -79,7 +79,7 @@ class TlsClientsTest {
 
   @Test
   void redisCli() throws Exception {
-    Path program = TestRequirements.program("redis-cli");
+    Path program = Programs.require("redis-cli");
     assertThat(cli(program, true, "SET", "cli", "over TLS")).isEqualTo("OK\n");
     assertThat(cli(program, true, "GET", "cli")).isEqualTo("over TLS\n");
     assertThat(cli(program, false, "GET", "cli")).doesNotContain("over TLS");

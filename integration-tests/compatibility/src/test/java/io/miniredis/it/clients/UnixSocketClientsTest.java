@@ -2,8 +2,8 @@ package io.miniredis.it.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.it.TestRequirements;
 import io.miniredis.server.MiniRedis;
+import io.miniredis.testkit.Programs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -44,11 +44,7 @@ class UnixSocketClientsTest {
   void redisCli() throws Exception {
     Process process =
         new ProcessBuilder(
-                TestRequirements.program("redis-cli").toString(),
-                "-s",
-                path.toString(),
-                "CLIENT",
-                "INFO")
+                Programs.require("redis-cli").toString(), "-s", path.toString(), "CLIENT", "INFO")
             .redirectErrorStream(true)
             .start();
     String line = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -1,5 +1,6 @@
 package io.miniredis.it.conformance;
 
+import io.miniredis.testkit.Programs;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,20 +29,7 @@ record Case(
 
   /** Whether a server of {@code version} ("7.0.15") should behave like this. */
   boolean appliesTo(String version) {
-    return (since.isEmpty() || compare(version, since) >= 0)
-        && (before.isEmpty() || compare(version, before) < 0);
-  }
-
-  /** Compares versions up to the length of the shorter one: 7.0.15 equals 7.0. */
-  static int compare(String a, String b) {
-    String[] left = a.split("\\.");
-    String[] right = b.split("\\.");
-    for (int i = 0; i < Math.min(left.length, right.length); i++) {
-      int order = Integer.compare(Integer.parseInt(left[i]), Integer.parseInt(right[i]));
-      if (order != 0) {
-        return order;
-      }
-    }
-    return 0;
+    return (since.isEmpty() || Programs.compareVersions(version, since) >= 0)
+        && (before.isEmpty() || Programs.compareVersions(version, before) < 0);
   }
 }

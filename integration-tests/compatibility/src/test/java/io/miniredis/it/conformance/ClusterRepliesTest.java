@@ -2,9 +2,7 @@ package io.miniredis.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.miniredis.it.TestRequirements;
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.FreePorts;
@@ -12,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,10 +106,6 @@ class ClusterRepliesTest {
     try (RealRedis real = startRedis();
         EmbeddedCluster ours =
             MiniRedis.cluster(1).config("cluster-require-full-coverage", "no").start()) {
-      String version = real.version();
-      assumeTrue(
-          Case.compare(version, RealRedis.REFERENCE) >= 0,
-          "redis-server " + version + " lacks the cluster commands of " + RealRedis.REFERENCE);
       assignAllSlots(real);
       for (String protocol : List.of("2", "3")) {
         List<String> expected = replies(real.port(), protocol);
@@ -131,13 +124,12 @@ class ClusterRepliesTest {
   }
 
   private RealRedis startRedis() {
-    Optional<Path> program = RealRedis.find();
-    TestRequirements.that(program.isPresent(), "no redis-server on the PATH");
+    Path program = RealRedis.program();
     List<String> settings = new ArrayList<>(List.of("--dir", directory.toString()));
     settings.addAll(List.of("--cluster-enabled", "yes", "--cluster-announce-ip", "127.0.0.1"));
     settings.addAll(List.of("--cluster-port", Integer.toString(FreePorts.next())));
     settings.addAll(List.of("--cluster-require-full-coverage", "no"));
-    return RealRedis.start(program.orElseThrow(), settings);
+    return RealRedis.start(program, settings);
   }
 
   /** A new master of Redis waits two seconds before it serves. */

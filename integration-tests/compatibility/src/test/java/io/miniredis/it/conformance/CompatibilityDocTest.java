@@ -3,6 +3,7 @@ package io.miniredis.it.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.it.conformance.CompatibilityNote.Kind;
+import io.miniredis.testkit.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,7 +106,7 @@ class CompatibilityDocTest {
         filesOfCases(
             test ->
                 !test.since().isEmpty()
-                    && Case.compare(RealRedis.REFERENCE, test.since()) < 0
+                    && Programs.compareVersions(RealRedis.REFERENCE, test.since()) < 0
                     && Collections.disjoint(commands(test), newer));
     options.removeAll(newer);
     assertThat(options).isSubsetOf(noted(Kind.NEWER));

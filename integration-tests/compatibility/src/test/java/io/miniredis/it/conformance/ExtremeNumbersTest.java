@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.sun.management.ThreadMXBean;
+import io.miniredis.testkit.Programs;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
@@ -196,8 +197,8 @@ class ExtremeNumbersTest {
 
   private boolean compares(String gate, String gateVersion) {
     return gate == null
-        || (gate.equals("since") && Case.compare(version, gateVersion) >= 0)
-        || (gate.equals("before") && Case.compare(version, gateVersion) < 0);
+        || (gate.equals("since") && Programs.compareVersions(version, gateVersion) >= 0)
+        || (gate.equals("before") && Programs.compareVersions(version, gateVersion) < 0);
   }
 
   /** Returns the commands of the lines {@code PREFIX+ command} whose prefix the template has. */

@@ -3,6 +3,7 @@ package io.miniredis.it.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.miniredis.testkit.Programs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +66,7 @@ class NotificationsTest {
   }
 
   private boolean isOld(String file) {
-    return Case.compare(realVersion, CHANGED.getOrDefault(file, realVersion)) >= 0;
+    return Programs.compareVersions(realVersion, CHANGED.getOrDefault(file, realVersion)) >= 0;
   }
 
   private void check(List<Case> cases) throws IOException {

@@ -2,7 +2,6 @@ package io.miniredis.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.it.TestRequirements;
 import io.miniredis.server.MiniRedis;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +13,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -45,14 +43,13 @@ class RandomAppendOnlyTest {
   @ParameterizedTest
   @MethodSource("kinds")
   void loadedAgainItGivesTheSameData(String kind) throws Exception {
-    Optional<Path> program = RealRedis.find();
-    TestRequirements.that(program.isPresent(), "no redis-server on the PATH");
+    Path program = RealRedis.program();
     long seed = Long.getLong("seed", 1);
     System.out.println("seed " + seed + ": " + kind);
     Random random = new Random(seed);
     for (int i = 0; i < SEQUENCES; i++) {
       Path dir = Files.createDirectory(directory.resolve(kind + i));
-      check(kind, new Random(random.nextLong()), dir, program.orElseThrow());
+      check(kind, new Random(random.nextLong()), dir, program);
     }
   }
 

@@ -2,6 +2,7 @@ package io.miniredis.it.conformance;
 
 import static java.util.stream.Collectors.joining;
 
+import io.miniredis.testkit.Programs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -74,16 +75,16 @@ final class RandomCommands {
     this.kind = kind;
     this.random = random;
     this.templates = templates(kind, version);
-    this.spoils = Case.compare(version, RealRedis.REFERENCE) >= 0;
+    this.spoils = Programs.compareVersions(version, RealRedis.REFERENCE) >= 0;
   }
 
   /** The kinds of commands that a server of {@code version} has. */
   static List<String> kinds(String version) {
     List<String> kinds = new ArrayList<>(KINDS);
-    if (Case.compare(version, "7.4") >= 0) {
+    if (Programs.compareVersions(version, "7.4") >= 0) {
       kinds.addAll(NEWER_KINDS);
     }
-    if (Case.compare(version, "8.8") >= 0) {
+    if (Programs.compareVersions(version, "8.8") >= 0) {
       kinds.addAll(KINDS_OF_8_8);
     }
     return kinds;
@@ -98,8 +99,11 @@ final class RandomCommands {
           .filter(line -> !line.isBlank() && !line.startsWith("#"))
           .map(LINE::matcher)
           .filter(line -> line.matches())
-          .filter(line -> line.group(1) == null || Case.compare(version, line.group(1)) >= 0)
-          .filter(line -> line.group(2) == null || Case.compare(version, line.group(2)) < 0)
+          .filter(
+              line ->
+                  line.group(1) == null || Programs.compareVersions(version, line.group(1)) >= 0)
+          .filter(
+              line -> line.group(2) == null || Programs.compareVersions(version, line.group(2)) < 0)
           .map(line -> line.group(3))
           .toList();
     } catch (IOException e) {

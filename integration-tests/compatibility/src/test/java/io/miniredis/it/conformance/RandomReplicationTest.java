@@ -3,7 +3,6 @@ package io.miniredis.it.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.backport.Threads;
-import io.miniredis.it.TestRequirements;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
@@ -16,7 +15,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
@@ -77,15 +75,14 @@ class RandomReplicationTest {
   @ParameterizedTest
   @EnumSource
   void masterAndReplicaHaveTheSameData(Pair pair) throws Exception {
-    try (TestServer master = pair == Pair.REDIS_TO_OURS ? real() : ours("master", false);
-        TestServer replica = pair == Pair.OURS_TO_REDIS ? real() : ours("replica", true);
+    try (TestServer master =
+            pair == Pair.REDIS_TO_OURS ? RealRedis.start() : ours("master", false);
+        TestServer replica =
+            pair == Pair.OURS_TO_REDIS ? RealRedis.start() : ours("replica", true);
         CuttingProxy proxy = new CuttingProxy(master.port(), new Random(seed));
         TestClient toMaster = new TestClient(master.port()).timeout(PATIENCE);
         TestClient toReplica = new TestClient(replica.port()).timeout(PATIENCE)) {
       String version = (pair == Pair.OURS_TO_REDIS ? replica : master).version();
-      TestRequirements.that(
-          Case.compare(version, RealRedis.REFERENCE) >= 0,
-          "it needs Redis " + RealRedis.REFERENCE + ": set -Dconformance.redis");
       toMaster.call("CONFIG", "SET", "repl-backlog-size", "32mb", "repl-diskless-sync-delay", 0);
       toMaster.call("CONFIG", "SET", "maxmemory-policy", "allkeys-random");
       toReplica.call("REPLICAOF", "127.0.0.1", proxy.port());
@@ -114,12 +111,6 @@ class RandomReplicationTest {
         checkAppendOnlyFile(toMaster, toReplica);
       }
     }
-  }
-
-  private static TestServer real() {
-    Optional<Path> program = RealRedis.find();
-    TestRequirements.that(program.isPresent(), "no redis-server on the PATH");
-    return RealRedis.start(program.orElseThrow());
   }
 
   private TestServer ours(String name, boolean appends) throws IOException {

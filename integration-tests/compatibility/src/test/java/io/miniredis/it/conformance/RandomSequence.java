@@ -1,5 +1,6 @@
 package io.miniredis.it.conformance;
 
+import io.miniredis.testkit.Programs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +35,7 @@ final class RandomSequence {
       boolean transactions) {
     this.servers = servers;
     this.protocol = protocol;
-    anyErrorText = Case.compare(version, RealRedis.REFERENCE) < 0;
+    anyErrorText = Programs.compareVersions(version, RealRedis.REFERENCE) < 0;
     Random random = new Random(seed);
     settings = random.nextBoolean() ? Map.of() : smallLimits();
     RandomCommands generator = new RandomCommands(kind, version, random);

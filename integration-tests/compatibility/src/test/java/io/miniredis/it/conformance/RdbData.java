@@ -1,5 +1,6 @@
 package io.miniredis.it.conformance;
 
+import io.miniredis.testkit.Programs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -166,7 +167,7 @@ final class RdbData {
     run(edges);
     run("HSET", "hash:long", "field", "v".repeat(65), noise(70), "x");
     run(words("HSET", "hash:many", texts(3000)));
-    if (Case.compare(version, "7.4") < 0) {
+    if (Programs.compareVersions(version, "7.4") < 0) {
       return;
     }
     run("HSET", "hash:timed", "a", "1", "b", "2", "c", "3", "never", "4");
@@ -223,7 +224,7 @@ final class RdbData {
   }
 
   private void newerStreams() throws IOException {
-    if (Case.compare(version, "8.8") < 0) {
+    if (Programs.compareVersions(version, "8.8") < 0) {
       return;
     }
     for (String key : List.of("stream:released", "stream:idempotent")) {
@@ -243,7 +244,7 @@ final class RdbData {
   }
 
   private void arrays() throws IOException {
-    if (Case.compare(version, "8.8") < 0) {
+    if (Programs.compareVersions(version, "8.8") < 0) {
       return;
     }
     run(words("ARINSERT", "array:edges", EDGES));

@@ -34,7 +34,7 @@ class RdbExchangeTest {
 
   @BeforeEach
   void start() throws IOException {
-    real = ServerPair.startReal();
+    real = RealRedis.start();
     ours = startOurs();
     toReal = new RawConnection(real.port());
     toOurs = new RawConnection(ours.port());

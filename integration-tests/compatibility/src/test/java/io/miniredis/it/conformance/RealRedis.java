@@ -1,23 +1,22 @@
 package io.miniredis.it.conformance;
 
 import io.miniredis.testkit.FreePorts;
-import java.io.File;
+import io.miniredis.testkit.Programs;
+import io.miniredis.testkit.TestRequirements;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * A real redis-server as a child process, with its own directory and without persistence. {@code
  * -Dconformance.redis=FILE} names the program; by default it is {@code redis-server} on the PATH.
  */
 final class RealRedis implements TestServer {
-  /** The version that the cases are compared with. An older one is compared with some of them. */
+  /** The version that our replies are compared with. */
   static final String REFERENCE = "8.8";
 
   private static final long START_TIMEOUT_NANOS = 10_000_000_000L;
@@ -31,20 +30,23 @@ final class RealRedis implements TestServer {
     this.directory = directory;
   }
 
-  /** Returns the program; empty if it is not installed. */
-  static Optional<Path> find() {
+  /** Returns the program. Skips the test if it is missing, or not of the reference version. */
+  static Path program() {
     String chosen = System.getProperty("conformance.redis", "");
-    if (!chosen.isEmpty()) {
-      return Optional.of(Path.of(chosen)).filter(Files::isExecutable);
+    if (!chosen.isEmpty() && !Files.isExecutable(Path.of(chosen))) {
+      throw new IllegalArgumentException("-Dconformance.redis names no program: " + chosen);
     }
-    return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-        .map(directory -> Path.of(directory, "redis-server"))
-        .filter(Files::isExecutable)
-        .findFirst();
+    Path program = chosen.isEmpty() ? Programs.require("redis-server") : Path.of(chosen);
+    String version = Programs.version(program);
+    TestRequirements.that(
+        Programs.compareVersions(version, REFERENCE) == 0,
+        program + " has version " + version + ": set -Dconformance.redis to Redis " + REFERENCE);
+    return program;
   }
 
-  static RealRedis start(Path program) {
-    return start(program, List.of());
+  /** Starts the reference version, or skips the test: see {@link #program}. */
+  static RealRedis start() {
+    return start(program(), List.of());
   }
 
   /**

@@ -66,7 +66,7 @@ class ReplicationGroupConformanceTest {
 
   @BeforeAll
   void start() throws IOException {
-    real = ServerPair.startReal();
+    real = RealRedis.start();
     group = MiniRedis.replicationGroup(3).eachNode(OurServer::configure).start();
     runner = new CaseRunner(new OurServer(group.leader()), real);
   }

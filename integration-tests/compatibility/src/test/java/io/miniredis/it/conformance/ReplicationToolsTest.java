@@ -2,7 +2,6 @@ package io.miniredis.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.it.TestRequirements;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.FreePorts;
@@ -12,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,10 +23,8 @@ class ReplicationToolsTest {
   @TempDir Path directory;
 
   private ProcessBuilder program(String name, Object... arguments) {
-    Optional<Path> server = RealRedis.find();
-    TestRequirements.that(server.isPresent(), "no redis-server on the PATH");
-    List<String> words =
-        new ArrayList<>(List.of(server.orElseThrow().resolveSibling(name).toString()));
+    Path server = RealRedis.program();
+    List<String> words = new ArrayList<>(List.of(server.resolveSibling(name).toString()));
     Stream.of(arguments).map(Object::toString).forEach(words::add);
     return new ProcessBuilder(words)
         .directory(directory.toFile())

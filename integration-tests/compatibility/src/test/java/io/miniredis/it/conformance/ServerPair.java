@@ -1,9 +1,7 @@
 package io.miniredis.it.conformance;
 
 import java.nio.file.Path;
-import java.util.Optional;
-import org.junit.jupiter.api.Assertions;
-import org.junit.jupiter.api.Assumptions;
+import java.util.List;
 
 /**
  * Our server and a real one, both empty.
@@ -12,22 +10,10 @@ import org.junit.jupiter.api.Assumptions;
  * of a redis-server, which checks the cases themselves.
  */
 record ServerPair(TestServer ours, TestServer real) implements AutoCloseable {
-  /** Starts both. Without a redis-server the test is skipped; with CI=true it fails. */
+  /** Starts both. Skips the test without {@linkplain RealRedis#program the reference}. */
   static ServerPair start() {
-    return new ServerPair(startOurs(), startReal());
-  }
-
-  /** Starts a real server. Without a redis-server the test is skipped; with CI=true it fails. */
-  static RealRedis startReal() {
-    Optional<Path> program = RealRedis.find();
-    if (program.isEmpty()) {
-      String message = "no redis-server to compare with: install it or set -Dconformance.redis";
-      if ("true".equals(System.getenv("CI"))) {
-        Assertions.fail(message);
-      }
-      Assumptions.abort(message);
-    }
-    return RealRedis.start(program.orElseThrow());
+    RealRedis real = RealRedis.start();
+    return new ServerPair(startOurs(), real);
   }
 
   /** Starts our server or its replacement. */
@@ -36,7 +22,7 @@ record ServerPair(TestServer ours, TestServer real) implements AutoCloseable {
     if (chosen.matches("\\d+")) {
       return new RunningServer(Integer.parseInt(chosen));
     }
-    return chosen.isEmpty() ? OurServer.start() : RealRedis.start(Path.of(chosen));
+    return chosen.isEmpty() ? OurServer.start() : RealRedis.start(Path.of(chosen), List.of());
   }
 
   @Override

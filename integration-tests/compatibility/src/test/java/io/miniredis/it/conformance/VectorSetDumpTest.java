@@ -1,7 +1,6 @@
 package io.miniredis.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,12 +21,8 @@ class VectorSetDumpTest {
   private ServerPair servers;
 
   @BeforeAll
-  void start() throws IOException {
+  void start() {
     servers = ServerPair.start();
-    String version = servers.real().version();
-    assumeTrue(
-        Case.compare(version, RealRedis.REFERENCE) >= 0,
-        "redis-server " + version + " lacks the vector sets of " + RealRedis.REFERENCE);
   }
 
   @AfterAll

@@ -2,7 +2,6 @@ package io.miniredis.it.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.it.TestRequirements;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.ServerImage;
 import io.miniredis.testkit.TestClient;
@@ -15,7 +14,6 @@ import java.util.function.IntPredicate;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.testcontainers.DockerClientFactory;
 
 /** Starts the compose files of a group and of a cluster, and kills the leader's container. */
 @SuppressWarnings("NullAway.Init") // each test starts its project
@@ -32,9 +30,6 @@ class ComposeFilesTest {
 
   @BeforeAll
   static void findImage() {
-    TestRequirements.that(
-        DockerClientFactory.instance().isDockerAvailable(),
-        "no Docker engine answers: start one to test the image");
     image = ServerImage.build();
   }
 

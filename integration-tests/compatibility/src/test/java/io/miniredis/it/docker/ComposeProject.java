@@ -3,8 +3,8 @@ package io.miniredis.it.docker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.it.TestRequirements;
 import io.miniredis.testkit.FreePorts;
+import io.miniredis.testkit.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ final class ComposeProject implements AutoCloseable {
     program.addAll(
         hasPlugin
             ? List.of("docker", "compose")
-            : List.of(TestRequirements.program("docker-compose").toString()));
+            : List.of(Programs.require("docker-compose").toString()));
     program.addAll(List.of("-p", name, "-f", "" + copy, "--project-directory", "" + FILES));
   }
 

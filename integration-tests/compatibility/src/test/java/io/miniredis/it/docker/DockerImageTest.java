@@ -9,7 +9,6 @@ import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Volume;
-import io.miniredis.it.TestRequirements;
 import io.miniredis.testkit.ServerImage;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,9 +39,6 @@ class DockerImageTest {
 
   @BeforeAll
   static void build() {
-    TestRequirements.that(
-        DockerClientFactory.instance().isDockerAvailable(),
-        "no Docker engine answers: start one to test the image");
     image = ServerImage.build();
     server = container();
     server.start();

@@ -8,7 +8,6 @@ import com.github.dockerjava.api.model.Capability;
 import com.github.dockerjava.api.model.HealthCheck;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Volume;
-import io.miniredis.it.TestRequirements;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.ServerImage;
 import java.io.IOException;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.yaml.snakeyaml.Yaml;
@@ -47,9 +45,6 @@ class RedisImageReplacementTest {
 
   @BeforeAll
   static void build() {
-    TestRequirements.that(
-        DockerClientFactory.instance().isDockerAvailable(),
-        "no Docker engine answers: start one to test the image");
     image = ServerImage.build();
   }
 

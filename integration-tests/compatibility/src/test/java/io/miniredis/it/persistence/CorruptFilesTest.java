@@ -3,8 +3,8 @@ package io.miniredis.it.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.it.MiniRedisProcess;
-import io.miniredis.it.TestRequirements;
 import io.miniredis.testkit.FreePorts;
+import io.miniredis.testkit.TestRequirements;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

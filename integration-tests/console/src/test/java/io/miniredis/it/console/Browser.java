@@ -2,6 +2,7 @@ package io.miniredis.it.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.miniredis.testkit.Programs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -46,7 +47,7 @@ final class Browser {
     logs.enable(LogType.BROWSER, Level.SEVERE);
     ChromeOptions options =
         new ChromeOptions()
-            .setBinary(Programs.find("chromium"))
+            .setBinary(Programs.require("chromium").toFile())
             .addArguments(
                 "--headless",
                 "--no-sandbox",
@@ -60,7 +61,7 @@ final class Browser {
     driver =
         new ChromeDriver(
             new ChromeDriverService.Builder()
-                .usingDriverExecutable(Programs.find("chromedriver"))
+                .usingDriverExecutable(Programs.require("chromedriver").toFile())
                 .build(),
             options);
     driver.manage().timeouts().scriptTimeout(PATIENCE.multipliedBy(2));

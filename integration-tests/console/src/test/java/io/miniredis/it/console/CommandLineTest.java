@@ -3,6 +3,7 @@ package io.miniredis.it.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.testkit.Programs;
 import io.miniredis.testkit.TestClient;
 import java.io.OutputStream;
 import java.util.List;
@@ -31,7 +32,7 @@ class CommandLineTest extends BrowserTestBase {
 
   @Test
   void aUserGetsExactlyWhatRedisCliPrints() throws Exception {
-    String redisCli = Programs.find("redis-cli").getPath();
+    String redisCli = Programs.require("redis-cli").toString();
     given(
         "ACL SETUSER clerk on >pw %R~cart:* +@all",
         "MSET cart:1 apples secret x",

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.ServerImage;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.TestConfiguration;
@@ -14,17 +14,15 @@ import org.springframework.boot.testcontainers.service.connection.ServiceConnect
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
-import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.Wait;
 
 /** Runs the server in a container instead of in the tests' JVM. */
 @SpringBootTest
 @Tag("docker")
-@EnabledIf("canRun")
 class ShopContainersBoot4Test {
   /** The image of {@code docker build -t mini-redis .}. */
-  static final String IMAGE = ServerImage.build();
+  static final String IMAGE = ServerImage.NAME;
 
   @TestConfiguration(proxyBeanMethods = false)
   static class Containers {
@@ -35,9 +33,9 @@ class ShopContainersBoot4Test {
     }
   }
 
-  /** Without a Docker engine the test is skipped; with CI=true it fails. */
-  static boolean canRun() {
-    return DockerClientFactory.instance().isDockerAvailable() || "true".equals(System.getenv("CI"));
+  @BeforeAll
+  static void buildImage() {
+    ServerImage.build();
   }
 
   @Autowired Shop.Cart cart;
