@@ -1,6 +1,6 @@
 """Rate and latency of reads on a replica: current ones, and those with cluster-stale-reads.
 
-A group of three without slots runs on this machine, with 100,000 keys and values of 64 bytes. Rates are those of
+A replication group of three nodes runs on this machine, with 100,000 keys and values of 64 bytes. Rates are those of
 50 connections. Latencies are those of one connection, which sends each GET just after an INCR on the leader; the last
 row counts how often it has missed that write. Reads on the leader are shown for comparison.
 """

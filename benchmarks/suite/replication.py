@@ -1,4 +1,4 @@
-"""The cost of a replica for its master, its lag under full load, and the pause of a move into a group.
+"""The cost of a replica for its master, its lag under full load, and the pause of a move into a replication group.
 
 Each server has a replica of its own kind on this machine. The master has keys of 10 bytes with values of 32.
 - Delays: a client sends a read and a write every millisecond, during BGSAVE, and during a full synchronization until the
@@ -6,7 +6,7 @@ Each server has a replica of its own kind on this machine. The master has keys o
 - Load: redis-benchmark overwrites the keys as fast as it can, from 50 connections, without and with a replica. The
   lag is the difference of both offsets, sampled ten times a second, and expressed as the time that the master needs
   for so many bytes. The catch-up time begins when the load ends.
-- The move: the steps of docs/migrating.md, from CLIENT PAUSE on Redis to the first write that a group of three commits.
+- The move: the steps of docs/migrating.md, from CLIENT PAUSE on Redis to the first write that a replication group of three commits.
 """
 import concurrent.futures, contextlib, itertools, pathlib, shutil, tempfile, time
 
@@ -98,7 +98,7 @@ def catch_up(master):
     return time.perf_counter() - begin
 
 
-def move_into_group(options, redis, snapshot):
+def move_into_replication_group(options, redis, snapshot):
     """Returns the seconds without writes."""
     ports = list(itertools.islice(node_ports(), 3))
     addresses = ",".join(f"127.0.0.1:{port}" for port in ports)
@@ -115,7 +115,7 @@ def move_into_group(options, redis, snapshot):
         serving = until("a leader", lambda: next((node for node in nodes if accepts_write(node)), None))
         seconds = time.perf_counter() - begin
         if serving.connect().call("DBSIZE") != redis.client.call("DBSIZE"):
-            raise Failure("the group lacks keys")
+            raise Failure("the replication group lacks keys")
         redis.client.call("CLIENT", "UNPAUSE")
         return seconds
 
@@ -138,8 +138,8 @@ def measure(options, figures):
             master.client.load(strings(options.keys))
             rounds(name, lambda: delays(options, master))
             if name == REDIS:
-                seconds = move_into_group(options, master, pathlib.Path(folder, "dump.rdb"))
-                figures.add("pause of a move from Redis into a group, s", OURS, seconds)
+                seconds = move_into_replication_group(options, master, pathlib.Path(folder, "dump.rdb"))
+                figures.add("pause of a move from Redis into a replication group, s", OURS, seconds)
         with Server(name, program, *THROUGH_A_FILE) as master:
             master.client.load(command("SET", b"key:%012d" % key, b"v" * 32) for key in range(options.keys))
             rounds(name, lambda: load(options, master, None))

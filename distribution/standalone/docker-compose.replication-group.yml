@@ -1,4 +1,4 @@
-# docker compose -f distribution/standalone/docker-compose.replication-group.yml up: one server in three containers (docs/high-availability.md)
+# docker compose -f distribution/standalone/docker-compose.replication-group.yml up: a replication group of three containers (docs/high-availability.md)
 #
 #   from another container   redis://redis:6379       the name has the addresses of all running nodes
 #   from this machine        redis-cli -p 7100        7100 to 7102 serve the leader's data

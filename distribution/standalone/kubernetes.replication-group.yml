@@ -1,4 +1,4 @@
-# One server in three pods (docs/high-availability-deployment.md). Clients use redis://:PASSWORD@mini-redis:6379.
+# A replication group of three pods (docs/high-availability-deployment.md). Clients use redis://:PASSWORD@mini-redis:6379.
 #
 #   kubectl create secret generic mini-redis --from-literal password=... --from-literal cluster-secret=...
 #   kubectl apply -f kubernetes.replication-group.yml        after you have set the image
@@ -53,7 +53,7 @@ spec:
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 60
       affinity:
-        podAntiAffinity: # delete this to try the group on fewer than three machines
+        podAntiAffinity: # delete this to try it on fewer than three machines
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:

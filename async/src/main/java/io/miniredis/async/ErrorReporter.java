@@ -142,10 +142,11 @@ final class ErrorReporter {
   void warnStarved(@Nullable Thread running, long nanos) {
     write(
         Level.WARN,
-        "the event loop has got no processor for "
+        "the event loop has had no carrier thread for "
             + nanos / 1_000_000
-            + " ms: virtual threads that calculate, or that wait in a static initialiser, keep them"
-            + " all. Calculate in cpuPool(), or use EventLoop.newPlatformEventLoop()",
+            + " ms: all are held by virtual threads that are CPU-bound"
+            + " or wait in a static initializer. Run CPU-bound work in"
+            + " cpuPool(), or use EventLoop.newPlatformEventLoop()",
         stackOf(running));
   }
 

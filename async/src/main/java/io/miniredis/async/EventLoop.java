@@ -416,7 +416,7 @@ public final class EventLoop implements AutoCloseable {
       Awaitable<T> coroutine, @Nullable String name, @Nullable Context context) {
     if (coroutine instanceof Future<?>) {
       throw new IllegalArgumentException(
-          "a coroutine was expected, got " + coroutine + ", which runs already: await it");
+          "a coroutine was expected, got " + coroutine + ", which is already running: await it");
     }
     return newTask(coroutine, name, context);
   }
@@ -587,7 +587,7 @@ public final class EventLoop implements AutoCloseable {
         && runner.get() != Thread.currentThread()) {
       throw new RuntimeError(
           what
-              + " is not thread-safe and was called in another thread than the loop's: use"
+              + " is not thread-safe and was called outside the loop's thread: use"
               + " callSoonThreadsafe");
     }
   }

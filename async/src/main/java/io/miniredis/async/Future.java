@@ -98,7 +98,7 @@ public class Future<T extends @Nullable Object> implements Awaitable<T>, Waitabl
         throw new InvalidStateError(
             (this instanceof Task ? "result is not ready: " : "result is not set: ")
                 + this
-                + "; await it, or look at done() before");
+                + "; await it, or check done() first");
       case CANCELLED:
         throw cancelledError();
       case FAILED:
@@ -255,7 +255,7 @@ public class Future<T extends @Nullable Object> implements Awaitable<T>, Waitabl
   private void checkPending() {
     if (state != PENDING) {
       throw new InvalidStateError(
-          "this future is done already: " + this + "; a result is set only once");
+          "this future is already done: " + this + "; a result is set only once");
     }
   }
 

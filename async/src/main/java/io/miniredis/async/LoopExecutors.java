@@ -74,9 +74,9 @@ final class LoopExecutors {
                 .await();
         if (!ended) {
           loop.errorReporter.warn(
-              "threads of the event loop still work after "
+              "threads of the event loop are still running after "
                   + limit.toSeconds()
-                  + " s; they are left alone: "
+                  + " s and are abandoned: "
                   + pool);
         }
       }

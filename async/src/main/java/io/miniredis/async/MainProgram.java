@@ -38,7 +38,7 @@ final class MainProgram {
         runner
             .getLoop()
             .errorReporter
-            .log(new Problem("the program failed at its end", problem, null));
+            .log(new Problem("the program failed during shutdown", problem, null));
       }
     } finally {
       ended.countDown();
@@ -66,9 +66,9 @@ final class MainProgram {
       if (endsAfterInterrupt(patience)) {
         return;
       }
-      log.warn("the program has not ended yet; its loop is stopped");
+      log.warn("the program has not exited yet; stopping its event loop");
       if (!endsAfterInterrupt(MAX_SHUTDOWN_TIME.minus(patience))) {
-        log.warn("the program ends although its coroutines still run");
+        log.warn("exiting although coroutines are still running");
       }
     } catch (InterruptedException hurry) {
       Thread.currentThread().interrupt();

@@ -96,7 +96,7 @@ public class Queue<T> implements AsyncIterable<T> {
   public final void putNowait(T item) {
     Objects.requireNonNull(item, "item");
     if (shutDown) {
-      throw new QueueShutDown("the queue was shut down: it takes no items any more");
+      throw new QueueShutDown("the queue was shut down: it no longer accepts items");
     }
     if (full()) {
       throw new QueueFull(

@@ -39,7 +39,7 @@ public final class TaskGroup implements AsyncContext<TaskGroup> {
   @Override
   public TaskGroup aenter() {
     if (loop != null) {
-      throw new RuntimeError("this task group has been entered already: make a new one");
+      throw new RuntimeError("this task group has already been entered: create a new one");
     }
     EventLoop running = EventLoop.getRunningLoop();
     Task<?> current = running.scheduler.currentTask("TaskGroup");
@@ -76,7 +76,7 @@ public final class TaskGroup implements AsyncContext<TaskGroup> {
     EventLoop running = loop;
     String why = null;
     if (running == null) {
-      why = "has not been entered: use it by Async.with";
+      why = "has not been entered: use it with Async.with";
     } else if (exiting && tasks.isEmpty()) {
       why = "is finished";
     } else if (aborting) {
@@ -181,7 +181,7 @@ public final class TaskGroup implements AsyncContext<TaskGroup> {
   private Task<?> parent() {
     Task<?> owner = parent;
     if (owner == null) {
-      throw new RuntimeError("this task group has not been entered: use it by Async.with");
+      throw new RuntimeError("this task group has not been entered: use it with Async.with");
     }
     return owner;
   }

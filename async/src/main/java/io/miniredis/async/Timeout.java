@@ -55,7 +55,7 @@ public final class Timeout implements AsyncContext<Timeout> {
    */
   public void reschedule(long newWhen) {
     if (state == State.CREATED) {
-      throw new RuntimeError("this timeout has not been entered: use it by Async.with");
+      throw new RuntimeError("this timeout has not been entered: use it with Async.with");
     }
     if (state != State.ENTERED) {
       throw new RuntimeError("cannot change the time of a timeout that is " + state.text);
@@ -83,7 +83,7 @@ public final class Timeout implements AsyncContext<Timeout> {
   @Override
   public Timeout aenter() {
     if (state != State.CREATED) {
-      throw new RuntimeError("this timeout has been entered already: make a new one");
+      throw new RuntimeError("this timeout has already been entered: create a new one");
     }
     Task<?> current = EventLoop.getRunningLoop().scheduler.currentTask("a timeout");
     task = current;
@@ -97,7 +97,7 @@ public final class Timeout implements AsyncContext<Timeout> {
   private Task<?> owner() {
     Task<?> owner = task;
     if (owner == null) {
-      throw new RuntimeError("this timeout has not been entered: use it by Async.with");
+      throw new RuntimeError("this timeout has not been entered: use it with Async.with");
     }
     return owner;
   }

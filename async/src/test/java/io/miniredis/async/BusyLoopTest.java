@@ -86,7 +86,7 @@ class BusyLoopTest {
     }
 
     private static void awaitWarning(LogCapture log) {
-      while (!log.text().contains("no processor")) {
+      while (!log.text().contains("no carrier thread")) {
         Thread.onSpinWait();
       }
     }

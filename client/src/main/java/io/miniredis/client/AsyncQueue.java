@@ -380,7 +380,7 @@ public final class AsyncQueue<T> {
 
   private JobInfo<T> followed(String id, @Nullable Object reply) {
     if (reply == null) {
-      throw new QueueTimeoutException("the wait for job " + id + " was ended");
+      throw new QueueTimeoutException("the wait for job " + id + " was aborted");
     }
     return JobInfo.read(reply, codec);
   }

@@ -135,7 +135,7 @@ final class Connector implements AutoCloseable {
   void closeAll(Node node) {
     for (Handshake handshake : opening) {
       if (handshake.node.equals(node)) {
-        handshake.fail.accept(new RedisConnectionException(node + " is no master"));
+        handshake.fail.accept(new RedisConnectionException(node + " is not a master"));
       }
     }
     open.forEach(

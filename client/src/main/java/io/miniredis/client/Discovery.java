@@ -87,7 +87,8 @@ final class Discovery {
         .thenApply(
             reply -> {
               if (reply.size() < 2) {
-                throw new QueueException("the Sentinel " + sentinel + " knows no master " + name);
+                throw new QueueException(
+                    "the Sentinel " + sentinel + " does not know the master " + name);
               }
               return Answer.of(node(sentinel, reply, 0));
             })

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param put time of the put, in whole milliseconds
  * @param dueIn time until a delayed job is ready, or until the lease of a leased one expires
  * @param error the error of the last failed attempt
- * @param group the group, whose jobs are delivered one at a time
+ * @param group the job group, whose jobs are delivered one at a time
  * @param origin the queue from which a dead letter comes
  * @param consumer the consumer that holds the lease, or has held it until the job's end
  * @param progress the last report of its consumer

@@ -181,7 +181,7 @@ final class LeasedJobs {
       return "it was cancelled, purged or done elsewhere";
     }
     QueueInfo.Facts job = new QueueInfo.Facts(reply);
-    return (job.get("finished") == null ? "its lease has ended" : "it is " + job.text("state"))
+    return (job.get("finished") == null ? "its lease has expired" : "it is " + job.text("state"))
         + job.optional("error").map(error -> ", " + error).orElse("");
   }
 }

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A client for the queues of a server, a group or a cluster. It is thread-safe; a program needs
- * only one.
+ * A client for the queues of a server, a replication group or a cluster. It is thread-safe; a
+ * program needs only one.
  *
  * <pre>{@code
  * try (MiniRedisQueues queues = MiniRedisQueues.connect("redis://localhost")) {
@@ -41,7 +41,7 @@ public final class MiniRedisQueues implements AutoCloseable {
   }
 
   /**
-   * Connects to a server, a group or a cluster.
+   * Connects to a server, a replication group or a cluster.
    *
    * @param uri a URI as for Lettuce: {@code redis://user:password@host:port/database}, or {@code
    *     rediss://} for TLS. Its parameter {@code timeout} is the time limit for replies, by default
@@ -63,8 +63,8 @@ public final class MiniRedisQueues implements AutoCloseable {
   }
 
   /**
-   * Connects to a group or a cluster by several of its nodes, of which one must answer. Nodes that
-   * are not listed get the credentials and settings of the first URI.
+   * Connects to a replication group or a cluster by several of its nodes, of which one must answer.
+   * Nodes that are not listed get the credentials and settings of the first URI.
    *
    * @throws IllegalArgumentException if the list is empty, or has a Sentinel URI among others
    * @throws QueueConnectionException if no node answers

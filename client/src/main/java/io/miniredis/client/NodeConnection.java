@@ -272,7 +272,7 @@ final class NodeConnection implements Request.Sender {
     request.result.completeExceptionally(
         new QueueTimeoutException(
             last == null
-                ? "no reply to " + request.keyword + " in time"
+                ? "timed out waiting for the reply to " + request.keyword
                 : "no node accepted " + request.keyword + " in time: " + last.message()));
   }
 

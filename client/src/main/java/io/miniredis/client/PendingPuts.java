@@ -80,7 +80,7 @@ final class PendingPuts {
   }
 
   static QueueFullException noRoom() {
-    return new QueueFullException("QUEUEFULL no room within the timeout");
+    return new QueueFullException("QUEUEFULL the queue was still full at the timeout");
   }
 
   private void dropIfUnused() {

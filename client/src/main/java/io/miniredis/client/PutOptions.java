@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     automatically after a lost connection, because the queue accepts each ID once.
  * @param replace whether the job takes the place of a job with the same ID
  * @param ttl time after which the job is dropped unless it was delivered, null for no limit
- * @param group the group, whose jobs are delivered one at a time and in order; null for none
+ * @param group the job group, whose jobs are delivered one at a time and in order; null for none
  * @param headers texts that travel with the job, apart from its payload
  */
 public record PutOptions(
@@ -70,7 +70,9 @@ public record PutOptions(
     return new PutOptions(priority, delay, id, replace, ttl, group, headers);
   }
 
-  /** Sets the group, whose jobs are delivered one at a time and in order. Groups take turns. */
+  /**
+   * Sets the job group, whose jobs are delivered one at a time and in order. Job groups take turns.
+   */
   public PutOptions group(String group) {
     return new PutOptions(priority, delay, id, replace, ttl, group, headers);
   }

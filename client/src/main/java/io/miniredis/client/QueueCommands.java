@@ -59,7 +59,7 @@ final class QueueCommands {
   static PendingPuts.PutCommand<List<String>> putAll(
       byte[] key, List<byte[]> payloads, PutOptions options) {
     if (options.id() != null) {
-      throw new IllegalArgumentException("several jobs cannot have one id, was " + options.id());
+      throw new IllegalArgumentException("several jobs cannot share an id, was " + options.id());
     }
     return new PendingPuts.PutCommand<>(
         Keyword.MPUT,

@@ -284,13 +284,16 @@ public final class QueueOptions {
     return time("RATEWINDOW");
   }
 
-  /** The maximum number of deliveries of one group in each {@link #groupRateWindow}; default 0. */
+  /**
+   * The maximum number of deliveries of one job group in each {@link #groupRateWindow}; default 0.
+   */
   public int groupRateLimit() {
     return (int) number("GROUPRATE");
   }
 
   /**
-   * Like {@link #rateLimit(int, Duration)}, for each {@linkplain PutOptions#group group} by itself.
+   * Like {@link #rateLimit(int, Duration)}, for each {@linkplain PutOptions#group job group} by
+   * itself.
    *
    * @param jobs at most 100,000; 0 for no limit
    */

@@ -31,7 +31,7 @@ final class RateLimitedLog {
     } else if (before == 0) {
       log.warn(message, thrown);
     } else {
-      log.warn("{} ({} warnings before it were omitted)", message, before, thrown);
+      log.warn("{} ({} earlier warnings were suppressed)", message, before, thrown);
     }
   }
 

@@ -137,7 +137,7 @@ final class Topology {
         });
   }
 
-  /** Asks the master of a group first: others may know it by another name, which is no change. */
+  /** Asks the master of a shard first: others may know it by another name, which is no change. */
   private CompletableFuture<Discovery.Answer> ask() {
     if (owners != null || seeds.masterName() != null) {
       return discovery.ask(candidates());

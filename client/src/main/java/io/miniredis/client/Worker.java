@@ -215,7 +215,7 @@ public final class Worker implements AutoCloseable {
         starting = thread;
       } catch (RuntimeException | OutOfMemoryError e) {
         // the jobs wait for a running thread, or are released
-        options.warnings().warn("A thread for a handler cannot be started", e);
+        options.warnings().warn("cannot start a handler thread", e);
       }
     }
   }

@@ -48,7 +48,7 @@ class ReplicationGroupTest {
   void aWrongNameOfTheMasterIsReported() {
     assertThatThrownBy(() -> MiniRedisQueues.connect(group.sentinelUri() + "-typo"))
         .isInstanceOf(QueueConnectionException.class)
-        .hasMessageEndingWith("knows no master mymaster-typo");
+        .hasMessageEndingWith("does not know the master mymaster-typo");
   }
 
   @Test

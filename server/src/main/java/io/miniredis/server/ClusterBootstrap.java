@@ -16,11 +16,11 @@ import java.util.ServiceLoader;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a server a member of a group, with slots or without. */
+/** Makes a server a member of a replication group or of a cluster's shard. */
 final class ClusterBootstrap {
   private ClusterBootstrap() {}
 
-  /** Whether the settings describe a member of a group. */
+  /** Whether the settings describe such a member. */
   static boolean isWanted(Config config) {
     return config.isOn(Settings.CLUSTER_ENABLED)
         || !config.get(Settings.CLUSTER_NODES).isEmpty()
@@ -28,7 +28,7 @@ final class ClusterBootstrap {
   }
 
   /**
-   * Checks that only a group without slots has the ports of one.
+   * Checks that only a replication group has the ports of one.
    *
    * @throws ConfigException if another server has them, or two ports are equal
    */
@@ -40,7 +40,7 @@ final class ClusterBootstrap {
       if (port != 0 && (!isMember || config.isOn(Settings.CLUSTER_ENABLED))) {
         throw new ConfigException(
             own.name()
-                + " is for a group without slots: set cluster-nodes, but not cluster-enabled");
+                + " requires a replication group: set cluster-nodes, but not cluster-enabled");
       }
       for (Setting<Integer> other : ports) {
         if (port != 0 && !other.equals(own) && config.integer(other) == port) {
@@ -61,7 +61,8 @@ final class ClusterBootstrap {
       @Nullable EmbeddedCluster cluster)
       throws IOException {
     if (!builder.seeds.isEmpty()) {
-      throw new ConfigException("load(...) is not for the nodes of a cluster or a group");
+      throw new ConfigException(
+          "load(...) is not supported for the nodes of a cluster or a replication group");
     }
     Config config = server.engine().config();
     server.persistence().useGroupLog(builder.keepsData());

@@ -108,20 +108,20 @@ public final class EmbeddedCluster implements AutoCloseable {
         MiniRedis.builder().config("io-threads", "1").config("cluster-snapshot-log-size", "4mb");
     settings.accept(builder);
     if (builder.freeTlsPort) {
-      throw new ConfigException("an embedded " + kind() + " has no TLS");
+      throw new ConfigException("an embedded " + kind() + " does not support TLS");
     }
     return builder.config("cluster-enabled", hasSlots ? "yes" : "no");
   }
 
   private String kind() {
-    return hasSlots ? "cluster" : "group";
+    return hasSlots ? "cluster" : "replication group";
   }
 
   private String shape() {
     return hasSlots
         ? "a cluster with masters=%d and replicas=%d"
             .formatted(groups.size(), size / groups.size() - 1)
-        : "a group of " + size + " nodes";
+        : "a replication group of " + size + " nodes";
   }
 
   /** Makes the server with this port a node. */
@@ -552,7 +552,7 @@ public final class EmbeddedCluster implements AutoCloseable {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "the server on port " + port + " is no node of this " + kind()));
+                    "the server on port " + port + " is not a node of this " + kind()));
   }
 
   private static ClusterNode clusterNode(MiniRedis node) {

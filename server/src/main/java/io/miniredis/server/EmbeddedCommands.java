@@ -74,7 +74,7 @@ final class EmbeddedCommands {
       reply = hasEnded.getAsBoolean() ? new byte[0] : await(() -> attempt(client, words));
     }
     if (!client.awaitCommit()) {
-      throw new IllegalStateException("the node is no master any more; the outcome is unknown");
+      throw new IllegalStateException("the node is no longer the master; the outcome is unknown");
     }
     awaitDurability();
     return Reply.read(reply);
@@ -90,7 +90,8 @@ final class EmbeddedCommands {
     try {
       while (!durable.await(END_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
         if (hasEnded.getAsBoolean() && !engine.durability().isDurable()) {
-          throw new IllegalStateException("the server has ended before its changes were on disk");
+          throw new IllegalStateException(
+              "the server stopped before the changes were written to disk");
         }
       }
     } catch (InterruptedException e) {
@@ -121,7 +122,7 @@ final class EmbeddedCommands {
       eventLoop.execute(task);
       return task.get();
     } catch (RejectedExecutionException e) {
-      throw new IllegalStateException("the server has ended", e);
+      throw new IllegalStateException("the server is closed", e);
     } catch (ExecutionException e) {
       Throwable cause = e.getCause();
       throw cause instanceof IOException io
@@ -134,6 +135,6 @@ final class EmbeddedCommands {
 
   private static IllegalStateException interrupted(InterruptedException e) {
     Thread.currentThread().interrupt();
-    return new IllegalStateException("interrupted while the server was at work", e);
+    return new IllegalStateException("interrupted while waiting for the server", e);
   }
 }

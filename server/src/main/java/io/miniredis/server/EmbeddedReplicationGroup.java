@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * One server on several nodes within this JVM, for tests of failover. Its nodes are ordinary
- * servers that replicate as those of a real group do; only their logs are in memory. Clients need
- * no cluster mode: there are all databases, and a command may name any keys.
+ * A replication group within this JVM, for tests of failover. Its nodes are ordinary servers that
+ * replicate as those of a real replication group do; only their logs are in memory. Clients need no
+ * cluster mode: there are all databases, and a command may name any keys.
  *
  * <pre>{@code
  * try (EmbeddedReplicationGroup group = MiniRedis.replicationGroup(3).start()) {
@@ -18,12 +18,12 @@ import java.util.function.Consumer;
  * }
  * }</pre>
  *
- * <p>The group has a leader while a majority of its nodes is running and connected. No acknowledged
- * write is lost, whatever happens to the nodes.
+ * <p>The replication group has a leader while a majority of its nodes is running and connected. No
+ * acknowledged write is lost, whatever happens to the nodes.
  *
- * <p>A method that changes the group returns when all nodes know the change. One thread at a time
- * may call these, while any number of clients work. They throw {@link IllegalArgumentException} for
- * a server that is no node of this group.
+ * <p>A method that changes the replication group returns when all nodes know the change. One thread
+ * at a time may call these, while any number of clients work. They throw {@link
+ * IllegalArgumentException} for a server that is not a node of this replication group.
  */
 public final class EmbeddedReplicationGroup implements AutoCloseable {
   private final EmbeddedCluster shard;
@@ -45,7 +45,7 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
   /**
    * The node that accepts writes.
    *
-   * @throws IllegalStateException if the group has lost its majority
+   * @throws IllegalStateException if the replication group has lost its majority
    */
   public MiniRedis leader() {
     return shard.masters().stream()
@@ -53,7 +53,7 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
         .orElseThrow(
             () ->
                 new IllegalStateException(
-                    "the group has no leader: most of its nodes are stopped or cut off"));
+                    "the replication group has no leader: a majority of its nodes is stopped or partitioned"));
   }
 
   /** The running nodes beside the leader, also those that are cut off. */
@@ -63,7 +63,7 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
   }
 
   /**
-   * The one address, for a plain client: {@code redis://127.0.0.1:41234}, with the password if
+   * The single endpoint, for a plain client: {@code redis://127.0.0.1:41234}, with the password if
    * there is one. It is the {@link #leaderPort} of the last running node, so it stays valid through
    * failovers as long as that node runs and is not cut off.
    *
@@ -106,7 +106,7 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
   }
 
   /**
-   * The Sentinels as a URI in Lettuce's form: {@code
+   * The Sentinels as a URI in Lettuce's format: {@code
    * redis-sentinel://:password@host:port,host:port,host:port#mymaster}. The password is that of the
    * data, if there is one.
    */
@@ -135,7 +135,8 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
   /**
    * The commands that clients have sent to any node, in one order.
    *
-   * @throws IllegalStateException if the group has no {@linkplain Builder#journal journal}
+   * @throws IllegalStateException if the replication group has no {@linkplain Builder#journal
+   *     journal}
    */
   public Journal journal() {
     return shard.journal();
@@ -173,7 +174,7 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
   }
 
   /**
-   * Starts a stopped node on its old ports, with the data of the group.
+   * Starts a stopped node on its old ports, with the replicated data.
    *
    * @return the new server, which replaces the stopped one in {@link #nodes}
    * @throws IllegalStateException if the node is running
@@ -196,11 +197,11 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
   }
 
   /**
-   * Resets the group for the next test: it {@linkplain #restore restores} its {@linkplain
-   * #setBaseline baseline}. Without one all nodes run, the first one leads, and each is reset as by
-   * {@link MiniRedis#reset()}.
+   * Resets the replication group for the next test: it {@linkplain #restore restores} its
+   * {@linkplain #setBaseline baseline}. Without one all nodes run, the first one leads, and each is
+   * reset as by {@link MiniRedis#reset()}.
    *
-   * @throws IllegalStateException if the group is closed
+   * @throws IllegalStateException if the replication group is closed
    */
   public void reset() {
     shard.reset();
@@ -209,7 +210,7 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
   /**
    * Captures the roles of the nodes, and the state of each as {@link MiniRedis#snapshot} does.
    *
-   * @throws IllegalStateException if the group is closed, or has no leader
+   * @throws IllegalStateException if the replication group is closed, or has no leader
    */
   public ServerSnapshot snapshot() {
     return shard.snapshot();
@@ -219,9 +220,9 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
    * Returns to the state of a snapshot: all nodes run, with the roles of that moment, and each is
    * restored as by {@link MiniRedis#restore}.
    *
-   * @throws IllegalArgumentException if the snapshot is not of a group of this size; nothing
-   *     changes then
-   * @throws IllegalStateException if the group is closed
+   * @throws IllegalArgumentException if the snapshot is not of a replication group of this size;
+   *     nothing changes then
+   * @throws IllegalStateException if the replication group is closed
    */
   public void restore(ServerSnapshot snapshot) {
     shard.restore(snapshot);
@@ -247,7 +248,7 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
     shard.close();
   }
 
-  /** Configures and starts a group. Each node has one event loop and free ports. */
+  /** Configures and starts a replication group. Each node has one event loop and free ports. */
   public static final class Builder {
     private static final int MAX_NODES = 11;
 
@@ -275,7 +276,7 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
       return eachNode(MiniRedis.Builder::journal);
     }
 
-    /** Configures all nodes: password, clock, settings. The group chooses their ports. */
+    /** Configures all nodes: password, clock, settings. Their ports are chosen automatically. */
     public Builder eachNode(Consumer<MiniRedis.Builder> more) {
       shard.eachNode(more);
       return this;

@@ -71,7 +71,8 @@ public final class MiniRedis implements AutoCloseable {
     boolean isMember = cluster != null || ClusterBootstrap.isWanted(config);
     if (isMember && !config.get(Settings.REPLICAOF).isEmpty()) {
       throw new ConfigException(
-          "replicaof is not allowed for a node of a group or a cluster: only elections decide its role");
+          "replicaof is not allowed for a node of a replication"
+              + " group or a cluster: its role is decided by elections");
     }
     ClusterBootstrap.checkGroupPorts(config, isMember);
     if (config.isOn(Settings.CLUSTER_ENABLED)) {
@@ -228,8 +229,8 @@ public final class MiniRedis implements AutoCloseable {
   }
 
   /**
-   * Configures a group in this JVM: one server on 1 to 11 nodes, which survives the loss of a
-   * minority. Three nodes are usual.
+   * Configures a replication group in this JVM: one server on 1 to 11 nodes, which survives the
+   * loss of a minority. Three nodes are usual.
    */
   public static EmbeddedReplicationGroup.Builder replicationGroup(int nodes) {
     return new EmbeddedReplicationGroup.Builder(nodes);
@@ -393,7 +394,8 @@ public final class MiniRedis implements AutoCloseable {
       throw new IllegalStateException(
           parts.cluster().hasSlots()
               ? "this server is a node of a cluster: call EmbeddedCluster." + method
-              : "this server is a node of a group: call EmbeddedReplicationGroup." + method);
+              : "this server is a node of a replication group: call EmbeddedReplicationGroup."
+                  + method);
     }
   }
 
@@ -500,7 +502,7 @@ public final class MiniRedis implements AutoCloseable {
 
   private void requireRunning() {
     if (shutdownSequence.hasEnded()) {
-      throw new IllegalStateException("the server has ended");
+      throw new IllegalStateException("the server is closed");
     }
     if (network.isSuspended()) {
       throw new IllegalStateException("the server is stopped: call start(Data) first");
@@ -571,7 +573,7 @@ public final class MiniRedis implements AutoCloseable {
    */
   public String tlsUri() {
     if (tlsPort() == 0) {
-      throw new IllegalStateException("the server has no port for TLS: call tls() on the builder");
+      throw new IllegalStateException("the server has no TLS port: call tls() on the builder");
     }
     return ConnectionUri.of(engine.config(), 0, tlsPort());
   }
@@ -600,7 +602,7 @@ public final class MiniRedis implements AutoCloseable {
     Config config = engine.config();
     if (!config.isOn(Settings.TLS_SELF_SIGNED) || !config.get(Settings.TLS_CERT_FILE).isEmpty()) {
       throw new IllegalStateException(
-          "the server has made no certificate: call tls() on the builder, without tls-cert-file");
+          "the server has no self-signed certificate: call tls() on the builder, without tls-cert-file");
     }
     return SelfSignedCertificate.ofThisJvm();
   }

@@ -78,7 +78,7 @@ public final class ReplicationLag {
     while (true) {
       MasterLink link = replica.link();
       if (link == null) {
-        throw new IllegalStateException("the server is no replica any more");
+        throw new IllegalStateException("the server is no longer a replica");
       }
       if (link.isUp() && replica.id().equals(master.id()) && replica.offset() >= offset) {
         return;

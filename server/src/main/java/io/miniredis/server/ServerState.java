@@ -74,7 +74,7 @@ record ServerState(
     }
     if (!settings.renamedCommands().equals(engine.config().renamedCommands())) {
       throw new IllegalArgumentException(
-          "the snapshot is of a server with other names of commands (rename-command)");
+          "the snapshot is of a server with different command names (rename-command)");
     }
     if (data != null && data.heapBytes() > engine.memory().hardLimit()) {
       throw new IllegalArgumentException(

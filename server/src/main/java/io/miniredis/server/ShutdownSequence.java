@@ -106,8 +106,8 @@ final class ShutdownSequence {
     Outcome end(boolean quiet, boolean stuck) {
       if (!quiet) {
         LOG.error(
-            "A script with writes did not end within shutdown-timeout: its changes are lost,"
-                + " and all others since the last save");
+            "A script that has written did not finish within"
+                + " shutdown-timeout: all changes since the last save are lost");
         persistence.abandon(diskTimeoutMillis());
       }
       ClusterNode node = cluster.node();

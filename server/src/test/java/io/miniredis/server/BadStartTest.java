@@ -71,7 +71,7 @@ class BadStartTest {
       String line =
           "cannot listen on 127.0.0.1 port "
               + port
-              + ": another program listens there (Address already in use): end it, or choose another port";
+              + ": another process is listening on it (Address already in use): stop it, or choose another port";
       refused(builder().port(port), line);
       refused(tls().tlsPort(port), line);
     }
@@ -85,9 +85,9 @@ class BadStartTest {
         builder().port(free).config("unixsocket", missing.resolve("x.sock").toString()),
         "cannot listen on unixsocket "
             + missing.resolve("x.sock")
-            + ": there is no directory "
+            + ": the directory "
             + missing
-            + ": make it first");
+            + " does not exist: create it first");
     try (ServerSocket socket = new ServerSocket()) {
       socket.bind(new InetSocketAddress("127.0.0.1", free));
       assertThat(socket.isBound()).isTrue();
@@ -99,7 +99,7 @@ class BadStartTest {
     refused(
         builder().port(7777).config("bind", "203.0.113.1"),
         "cannot listen on 203.0.113.1 port 7777: this machine has no such address: correct 'bind',"
-            + " or put a minus before the address");
+            + " or prefix the address with '-' to make it optional");
   }
 
   @Test
@@ -115,7 +115,7 @@ class BadStartTest {
         builder().tlsPort(0), "No tls-cert-file configured! TLS needs tls-cert-file, tls-key-file");
     refused(
         builder().tlsPort(0).config("tls-cert-file", own.cert().toString()),
-        "No tls-key-file configured! It belongs to tls-cert-file");
+        "No tls-key-file configured! Set it to the private key of tls-cert-file");
   }
 
   @Test

@@ -122,7 +122,7 @@ class DataImportTest {
     assertRefused(file("SET a \"1"), ":1: unbalanced quotes");
     assertRefused(file("LPUSH a 1\nMULTI\nGET a\nEXEC"), ":4: WRONGTYPE");
     assertRefused(file("MULTI\nGET a\n"), ":2: MULTI without EXEC");
-    assertRefused(file("BLPOP a 0"), ":1: ERR it would wait");
+    assertRefused(file("BLPOP a 0"), ":1: ERR the command would block");
     assertRefused(directory.resolve("nothing"), ": there is no such file");
     assertRefused(
         Files.createDirectory(directory.resolve("empty")), ": there is no append-only file in");
@@ -146,7 +146,7 @@ class DataImportTest {
   @Test
   @Timeout(60)
   void aFileWithShutdownIsRejected() throws IOException {
-    assertRefused(file("SET k v\nSHUTDOWN\n"), ":2: ERR it would wait");
+    assertRefused(file("SET k v\nSHUTDOWN\n"), ":2: ERR the command would block");
   }
 
   private static void assertRefused(Path path, String message) {

@@ -49,7 +49,7 @@ class EmbeddedReplicationGroupTest {
             "role:master");
     assertThat(client.send("CLUSTER", "SLOTS")).contains("cluster support disabled");
     assertThat(client.send("DEBUG", "RELOAD"))
-        .isEqualTo("-ERR DEBUG RELOAD is not allowed in a group");
+        .isEqualTo("-ERR DEBUG RELOAD is not allowed in a replication group");
     assertEqualData(group);
   }
 
@@ -182,12 +182,12 @@ class EmbeddedReplicationGroupTest {
     assertThat(fixture.client(group.leader()).pipeline("SELECT 2", "GET k")).endsWith("baseline");
     assertEqualData(group);
     assertThatThrownBy(() -> group.restore(empty))
-        .hasMessageEndingWith("cannot be restored on a group of 3 nodes");
+        .hasMessageEndingWith("cannot be restored on a replication group of 3 nodes");
   }
 
   @ParameterizedTest
   @CsvSource({"false, 4", "true, 16"})
-  void aMemberOfAnotherFormEnds(boolean hasSlots, String databases) throws IOException {
+  void aMemberWithOtherSettingsExits(boolean hasSlots, String databases) throws IOException {
     LocalNetwork network = new LocalNetwork();
     try (MiniRedis founder = MiniRedis.start();
         MiniRedis other = MiniRedis.builder().config("databases", databases).build()) {
@@ -204,11 +204,11 @@ class EmbeddedReplicationGroupTest {
                   : ClusterLayout.withoutSlots(members.get(1), members, null),
               network);
 
-      Await.until("the node has ended", () -> !other.isRunning());
+      Await.until("the node has shut down", () -> !other.isRunning());
       assertThat(TestLogs.takeErrors())
           .singleElement()
           .asString()
-          .contains("founded with 'cluster-enabled no, databases 16', but this node has");
+          .contains("bootstrapped with 'cluster-enabled no, databases 16', but this node has");
       assertThat(fixture.client(founder).pipeline("SELECT 9", "GET k")).endsWith("v");
     }
   }

@@ -103,7 +103,7 @@ class ExecuteTest {
       assertThatThrownBy(calls::get)
           .extracting(Throwable::getCause)
           .asString()
-          .containsAnyOf("the server has ended", "it would wait");
+          .containsAnyOf("the server is closed", "the command would block");
     }
   }
 }

@@ -104,7 +104,7 @@ class MiniRedisTest {
     assertThat(redis.isRunning()).isFalse();
     assertThatThrownBy(redis::reset)
         .isInstanceOf(IllegalStateException.class)
-        .hasMessage("the server has ended");
+        .hasMessage("the server is closed");
     assertThatThrownBy(() -> redis.execute("PING")).isInstanceOf(IllegalStateException.class);
   }
 

@@ -155,7 +155,7 @@ class ServerRestartTest {
     server.stop();
     server.close();
     assertThat(server.isStopped()).isFalse();
-    assertThatThrownBy(() -> server.start(Data.KEEP)).hasMessage("the server has ended");
-    assertThatThrownBy(server::stop).hasMessage("the server has ended");
+    assertThatThrownBy(() -> server.start(Data.KEEP)).hasMessage("the server is closed");
+    assertThatThrownBy(server::stop).hasMessage("the server is closed");
   }
 }

@@ -355,8 +355,8 @@ class ServerSnapshotTest {
   void aClosedServerRefuses() {
     ServerSnapshot snapshot = server.snapshot();
     server.close();
-    assertThatThrownBy(() -> server.restore(snapshot)).hasMessage("the server has ended");
-    assertThatThrownBy(server::snapshot).hasMessage("the server has ended");
+    assertThatThrownBy(() -> server.restore(snapshot)).hasMessage("the server is closed");
+    assertThatThrownBy(server::snapshot).hasMessage("the server is closed");
   }
 
   @Test

@@ -79,7 +79,7 @@ class ShutdownSequenceTest {
         assertThat(server.shutDown(Set.of())).isTrue();
       }
       assertThat(failed[0]).isTrue();
-      assertThat(TestLogs.takeErrors()).anyMatch(line -> line.contains("did not end"));
+      assertThat(TestLogs.takeErrors()).anyMatch(line -> line.contains("did not finish"));
       try (MiniRedis again = server("appendonly", append);
           TestClient client = client(again)) {
         assertThat(client.send("EXISTS", "half")).isEqualTo(":0");

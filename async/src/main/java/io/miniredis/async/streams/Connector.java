@@ -77,7 +77,7 @@ final class Connector implements Transport.Listener {
       Transport.await(loop, connecting);
       Transport transport = initializer.transport;
       if (transport == null) {
-        throw new IOException("the connection was closed while it was made");
+        throw new IOException("the connection was closed while connecting");
       }
       SslHandler tls = transport.tls();
       if (tls != null) {

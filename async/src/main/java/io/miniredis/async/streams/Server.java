@@ -227,7 +227,7 @@ public final class Server implements AsyncContext<Server>, AutoCloseable, Transp
    */
   public void serveForever() {
     if (serving != null) {
-      throw new RuntimeError("serveForever() is being awaited already: one coroutine is enough");
+      throw new RuntimeError("serveForever() is already being awaited by another coroutine");
     }
     startServing();
     Future<@Nullable Void> forever = loop.createFuture();

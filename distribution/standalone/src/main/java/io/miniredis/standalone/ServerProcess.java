@@ -65,7 +65,7 @@ final class ServerProcess {
   }
 
   private void run(List<String> warnings) {
-    Thread hook = new Thread(() -> end("the JVM's end"), "shutdown");
+    Thread hook = new Thread(() -> end("JVM shutdown"), "shutdown");
     Runtime.getRuntime().addShutdownHook(hook); // in case signals cannot be handled
     MiniRedis started = start();
     Thread.setDefaultUncaughtExceptionHandler(this::threadFailed);
@@ -94,7 +94,7 @@ final class ServerProcess {
     if (cause instanceof OutOfMemoryError) {
       heapExhausted();
     }
-    log.error("The thread {} has failed", thread.getName(), cause);
+    log.error("Uncaught exception in thread {}", thread.getName(), cause);
   }
 
   private void heapExhausted() {
@@ -155,7 +155,8 @@ final class ServerProcess {
     try {
       Files.deleteIfExists(TemporarySnapshots.of(snapshot));
     } catch (IOException e) {
-      log.warn("The unfinished snapshot stays until the next start: {}", e.toString());
+      log.warn(
+          "Could not delete the incomplete snapshot; the next start deletes it: {}", e.toString());
     }
   }
 

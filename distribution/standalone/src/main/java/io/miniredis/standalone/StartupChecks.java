@@ -68,7 +68,7 @@ final class StartupChecks {
           + mib(heap)
           + " and about "
           + mib(BESIDE_HEAP)
-          + " beside it do not fit the "
+          + " of off-heap memory exceed the "
           + mib(machine)
           + " of this machine or container: give it "
           + mib(heap + BESIDE_HEAP)
@@ -106,7 +106,8 @@ final class StartupChecks {
         + directory
         + " as "
         + user()
-        + ": make it writable for that user, name another with --dir, or keep no data with --save"
+        + ": make it writable for that user, choose another"
+        + " directory with --dir, or disable persistence with --save"
         + " \"\" --appendonly no";
   }
 

@@ -36,7 +36,7 @@ class StartupChecksTest {
   void aHeapWithoutRoomForOtherMemory() {
     assertThat(memory(240, 256))
         .isEqualTo(
-            "a heap of 240 MiB and about 64 MiB beside it do not fit the 256 MiB of this machine or"
+            "a heap of 240 MiB and about 64 MiB of off-heap memory exceed the 256 MiB of this machine or"
                 + " container: give it 304 MiB, or a smaller -Xmx");
   }
 

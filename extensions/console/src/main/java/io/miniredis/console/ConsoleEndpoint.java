@@ -62,8 +62,8 @@ final class ConsoleEndpoint implements ConsoleProvider.Running {
       } catch (Refusal refusal) {
         exchange.refuse(refusal);
       } catch (RuntimeException e) {
-        LOG.error("a request of the console failed", e);
-        exchange.refuse(new Refusal(500, "The request failed. The server's log has the cause."));
+        LOG.error("A console request failed", e);
+        exchange.refuse(new Refusal(500, "The request failed. See the server log for the cause."));
       }
     }
   }

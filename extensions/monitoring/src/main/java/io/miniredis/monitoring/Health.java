@@ -29,7 +29,7 @@ final class Health {
             .toList();
     return stuck.isEmpty()
         ? Reply.line(200, "healthy")
-        : Reply.line(503, "event loops that do not answer: " + stuck);
+        : Reply.line(503, "unresponsive event loops: " + stuck);
   }
 
   /**

@@ -118,10 +118,10 @@ final class HttpEndpoint implements AutoCloseable {
   private Reply reply(String path, String method) {
     Supplier<Reply> page = pages.get(path);
     if (page == null) {
-      return Reply.line(404, "there are /health, /ready and /metrics");
+      return Reply.line(404, "not found: use /health, /ready or /metrics");
     }
     if (!method.equals("GET")) {
-      return Reply.line(405, "only GET is answered");
+      return Reply.line(405, "only GET is allowed");
     }
     try {
       return page.get();

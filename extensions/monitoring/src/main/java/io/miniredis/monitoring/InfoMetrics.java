@@ -22,56 +22,56 @@ final class InfoMetrics {
   private static final String TABLE =
       """
       gauge event_loops event_loops Threads that run commands.
-      gauge connections connected_clients Clients connected now.
-      gauge connections_limit maxclients Clients that may be connected at a time (maxclients).
-      gauge clients_blocked blocked_clients Clients that wait for keys, or are held back by CLIENT PAUSE.
-      gauge pubsub_clients pubsub_clients Clients that are subscribed to anything.
+      gauge connections connected_clients Connected clients.
+      gauge connections_limit maxclients Maximum number of connected clients (maxclients).
+      gauge clients_blocked blocked_clients Clients in a blocking command, or paused by CLIENT PAUSE.
+      gauge pubsub_clients pubsub_clients Clients with at least one subscription.
       gauge pubsub_topics{kind="channel"} pubsub_channels Channels and patterns that have subscribers.
       gauge pubsub_topics{kind="pattern"} pubsub_patterns
       gauge pubsub_topics{kind="shard"} pubsubshard_channels
       gauge memory_used_bytes used_memory Memory in use, as maxmemory counts it.
-      gauge memory_limit_bytes maxmemory Memory that may be used (maxmemory); 0 is no limit.
-      gauge memory_peak_bytes used_memory_peak The most memory that was in use at a time.
+      gauge memory_limit_bytes maxmemory Memory limit (maxmemory); 0 means no limit.
+      gauge memory_peak_bytes used_memory_peak Peak memory usage.
       gauge memory_clients_bytes mem_clients_normal Memory of clients and their buffers.
-      gauge network_direct_memory_bytes network_direct_memory Network buffers outside the heap, in the whole JVM.
+      gauge network_direct_memory_bytes network_direct_memory Off-heap network buffers of the whole JVM.
       gauge keys{db="*"} db*.keys Keys, by database.
       gauge queues queues Queues in all databases.
       gauge keys_expiring{db="*"} db*.expires Keys that have an expiry.
-      counter keyspace_lookups_total{result="hit"} keyspace_hits Lookups of keys, found or not.
+      counter keyspace_lookups_total{result="hit"} keyspace_hits Key lookups, by result.
       counter keyspace_lookups_total{result="miss"} keyspace_misses
       counter expired_keys_total expired_keys Keys that expired.
       counter expired_fields_total expired_subkeys Hash fields that expired.
-      counter evicted_keys_total evicted_keys Keys removed for want of memory.
-      counter connections_received_total total_connections_received Clients admitted.
-      counter connections_rejected_total rejected_connections Clients refused.
+      counter evicted_keys_total evicted_keys Keys evicted because of maxmemory.
+      counter connections_received_total total_connections_received Connections accepted.
+      counter connections_rejected_total rejected_connections Connections rejected.
       counter network_input_bytes_total total_net_input_bytes Bytes received from clients.
       counter network_output_bytes_total total_net_output_bytes Bytes sent to clients.
       counter buffer_limit_reached_total{buffer="input"} client_query_buffer_limit_disconnections Clients disconnected because a buffer was full.
       counter buffer_limit_reached_total{buffer="output"} client_output_buffer_limit_disconnections
-      counter authentications_failed_total acl_access_denied_auth Wrong names and passwords.
-      counter acl_denied_total{reason="command"} acl_access_denied_cmd Commands refused for want of permissions.
+      counter authentications_failed_total acl_access_denied_auth Failed authentication attempts.
+      counter acl_denied_total{reason="command"} acl_access_denied_cmd Commands denied by ACL rules.
       counter acl_denied_total{reason="key"} acl_access_denied_key
       counter acl_denied_total{reason="channel"} acl_access_denied_channel
-      counter commands_failed_total{command="*"} cmdstat_*.failed_calls Commands that ran and ended in an error.
-      counter commands_rejected_total{command="*"} cmdstat_*.rejected_calls Commands that were refused before they ran.
-      counter error_replies_total{code="*"} errorstat_*.count Error replies, by the code in front of them.
-      counter stalls_total{cause="*"} stall_*.count Events of latency-monitor-threshold or longer, by their name in LATENCY.
-      counter stall_seconds_total{cause="*"} stall_*.seconds Duration of these events.
+      counter commands_failed_total{command="*"} cmdstat_*.failed_calls Commands that failed during execution.
+      counter commands_rejected_total{command="*"} cmdstat_*.rejected_calls Commands rejected before execution.
+      counter error_replies_total{code="*"} errorstat_*.count Error replies, by error code.
+      counter stalls_total{cause="*"} stall_*.count Latency spikes of at least latency-monitor-threshold, by LATENCY event.
+      counter stall_seconds_total{cause="*"} stall_*.seconds Total duration of latency spikes, by LATENCY event.
       counter log_lines_lost_total log_lines_lost Log lines that could not be written.
       gauge cluster_up cluster_up 1 if cluster_state is ok.
-      gauge cluster_nodes cluster_known_nodes Nodes of all groups.
-      gauge cluster_slots cluster_own_slots Slots of this node's group.
-      gauge cluster_replicas_connected cluster_connected_replicas Replicas of this node's group that answer.
-      gauge cluster_migrations cluster_slot_migration_active_tasks Running moves of slots.
-      gauge cluster_leader cluster_raft_leader 1 if this node leads its group.
-      gauge cluster_caught_up cluster_raft_caught_up 0 until the node has met a leader and refilled an emptied disk.
+      gauge cluster_nodes cluster_known_nodes Nodes known to this node, including itself.
+      gauge cluster_slots cluster_own_slots Hash slots served by this node's shard.
+      gauge cluster_replicas_connected cluster_connected_replicas Reachable replicas in this node's shard or replication group.
+      gauge cluster_migrations cluster_slot_migration_active_tasks Slot migrations in progress.
+      gauge cluster_leader cluster_raft_leader 1 if this node is the Raft leader.
+      gauge cluster_caught_up cluster_raft_caught_up 0 until the node has contacted a leader and, after a loss of its data, caught up.
       gauge cluster_term cluster_raft_term The Raft term.
       gauge cluster_applied_index cluster_raft_applied_index The last entry of the Raft log that this node has applied.
-      counter cluster_leader_changes_total cluster_raft_leader_changes Leaders that this node has seen.
+      counter cluster_leader_changes_total cluster_raft_leader_changes Leader changes seen by this node.
       counter cluster_snapshots_total{event="saved"} cluster_raft_snapshots_saved Snapshots of the Raft log.
       counter cluster_snapshots_total{event="loaded"} cluster_raft_snapshots_loaded
-      counter cluster_reloads_total cluster_reloads Reloads of the data after this node was deposed.
-      counter cluster_bus_refused_total cluster_bus_refused_connections Connections of strangers to the cluster bus.
+      counter cluster_reloads_total cluster_reloads Reloads of the data after this node lost leadership.
+      counter cluster_bus_refused_total cluster_bus_refused_connections Unauthorized connections refused by the cluster bus.
       """;
 
   /**
@@ -83,8 +83,8 @@ final class InfoMetrics {
       gauge queue_jobs{state="delayed"} delayed
       gauge queue_jobs{state="leased"} leased
       gauge queue_jobs{state="dead"} dead
-      gauge queue_oldest_waiting_seconds oldest_waiting_ms Time since the first of the waiting jobs became ready.
-      counter queue_jobs_total{event="put"} total_put Jobs of a queue, by what happened to them.
+      gauge queue_oldest_waiting_seconds oldest_waiting_ms Time since the oldest waiting job became ready.
+      counter queue_jobs_total{event="put"} total_put Jobs of a queue, by event.
       counter queue_jobs_total{event="done"} total_done
       counter queue_jobs_total{event="failed"} total_failed
       counter queue_jobs_total{event="expired"} total_expired

@@ -83,13 +83,13 @@ public final class MetricsEndpoint implements AutoCloseable {
     }
     timer.scheduleAtFixedRate(
         () -> lags.forEach(EventLoopLag::send), 0, PROBE_MILLIS, TimeUnit.MILLISECONDS);
-    LOG.info("Health and metrics over HTTP on port {}", http.port());
+    LOG.info("Serving health checks and metrics over HTTP on port {}", http.port());
   }
 
   private EventLoopLag lag(Executor loop, int index) {
     Timer lag =
         Timer.builder("miniredis.event.loop.lag")
-            .description("How long a task given to the event loop waited.")
+            .description("Time that a task submitted to the event loop waited before it ran.")
             .tag("loop", Integer.toString(index))
             .register(registry);
     return new EventLoopLag(

@@ -90,7 +90,7 @@ class HealthTest {
     clock.addAndGet(BOUND);
     assertThat(text(health.health())).isEqualTo("200 healthy");
     clock.addAndGet(1);
-    assertThat(text(health.health())).isEqualTo("503 event loops that do not answer: [1]");
+    assertThat(text(health.health())).isEqualTo("503 unresponsive event loops: [1]");
     second.remove().run();
     assertThat(text(health.health())).isEqualTo("200 healthy");
   }
@@ -122,7 +122,7 @@ class HealthTest {
   void itIsNotReadyWhileALoopDoesNotAnswer() {
     firstProbe.send();
     clock.addAndGet(BOUND + 1);
-    assertThat(text(health.ready())).isEqualTo("503 event loops that do not answer: [0]");
+    assertThat(text(health.ready())).isEqualTo("503 unresponsive event loops: [0]");
     first.remove().run();
     assertThat(text(health.ready())).isEqualTo("200 ready");
   }

@@ -11,7 +11,7 @@ class InfoMetricsTest {
     assertThat(InfoMetrics.of("# Clients\r\nconnected_clients:3\r\n"))
         .contains(
             """
-            # HELP miniredis_connections Clients connected now.
+            # HELP miniredis_connections Connected clients.
             # TYPE miniredis_connections gauge
             miniredis_connections 3.0
             """);

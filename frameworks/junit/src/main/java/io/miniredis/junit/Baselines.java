@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 
 /**
- * The states to which a server, a group or a cluster returns before classes and tests.
+ * The states to which a server, a replication group or a cluster returns before classes and tests.
  *
  * <p>The first baseline is the state in which the first class finds the server: after its start, or
  * after that of its Spring context. Each class begins with it, and a nested class with the baseline

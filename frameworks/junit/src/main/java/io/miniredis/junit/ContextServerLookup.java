@@ -42,7 +42,7 @@ final class ContextServerLookup {
     return new SpringExtension().supportsParameter(parameter, context);
   }
 
-  /** Returns the cluster or the group that {@link NodesContextCustomizer} added. */
+  /** Returns the cluster or the replication group that {@link NodesContextCustomizer} added. */
   static RunningNodes nodes(ExtensionContext context) {
     return SpringExtension.getApplicationContext(context).getBean(RunningNodes.class);
   }

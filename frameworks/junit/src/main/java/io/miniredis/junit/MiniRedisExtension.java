@@ -202,7 +202,7 @@ public final class MiniRedisExtension
     ServerHandle serverHandle = early ? null : find(context);
     if (serverHandle == null) {
       throw new ParameterResolutionException(
-          "a server with scope METHOD does not run yet: only tests, @BeforeEach and @AfterEach can take"
+          "a server with scope METHOD is not running yet: only tests, @BeforeEach and @AfterEach can take"
               + " it as a parameter");
     }
     return serverHandle.server();

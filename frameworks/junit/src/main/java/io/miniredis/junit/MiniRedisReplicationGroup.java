@@ -12,14 +12,14 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 
 /**
- * Gives a test class a group in this JVM: one server on several nodes, with Sentinels and failover.
- * It is reset before each test. Tests, constructors and life-cycle methods can take an {@code
- * EmbeddedReplicationGroup} as a parameter. Nested classes share the group unless they have the
- * annotation themselves. Tests with a group run one after the other.
+ * Gives a test class a replication group in this JVM: a highly available server, with Sentinels and
+ * failover. It is reset before each test. Tests, constructors and life-cycle methods can take an
+ * {@code EmbeddedReplicationGroup} as a parameter. Nested classes share it unless they have the
+ * annotation themselves. Tests with a replication group run one after the other.
  *
- * <p>In a test with a Spring context the group is a bean and stops with the context. The properties
- * {@code spring.data.redis.sentinel.*} name its Sentinels, so Spring Boot connects to it; host,
- * port and URL name its one address.
+ * <p>In a test with a Spring context the replication group is a bean and stops with the context.
+ * The properties {@code spring.data.redis.sentinel.*} name its Sentinels, so Spring Boot connects
+ * to it; host, port and URL name its single endpoint.
  */
 @Target({ElementType.TYPE, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
@@ -62,10 +62,10 @@ public @interface MiniRedisReplicationGroup {
   boolean reset() default true;
 
   /**
-   * Properties of the Spring context or, without one, system properties while the group runs:
-   * {@code "app.redis={sentinelUri}"}. {@code {sentinels}} stands for {@code host:port} of all
-   * Sentinels with commas between them, and {@code {masterName}} for the name that they know;
-   * {@code {uri}}, {@code {host}} and {@code {port}} for the one address.
+   * Properties of the Spring context or, without one, system properties while the nodes run: {@code
+   * "app.redis={sentinelUri}"}. {@code {sentinels}} stands for {@code host:port} of all Sentinels
+   * with commas between them, and {@code {masterName}} for the name that they know; {@code {uri}},
+   * {@code {host}} and {@code {port}} for the single endpoint.
    */
   String[] properties() default {};
 }

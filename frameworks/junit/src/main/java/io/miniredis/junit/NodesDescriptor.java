@@ -41,7 +41,9 @@ sealed interface NodesDescriptor permits ClusterDescriptor, ReplicationGroupDesc
             .orElse(null);
   }
 
-  /** {@code Cluster} or {@code Group}, as in the names of the annotation and of the bean. */
+  /**
+   * {@code Cluster} or {@code ReplicationGroup}, as in the names of the annotation and of the bean.
+   */
   String kind();
 
   /** The type of the parameter that gets the nodes. */

@@ -43,7 +43,7 @@ record ReplicationGroupDescriptor(
         group,
         Baselines.of(group),
         properties(group),
-        () -> "the group after the failure\n" + group.report(),
+        () -> "the replication group after the failure\n" + group.report(),
         group::close);
   }
 

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * A cluster or a group that an annotation has started.
+ * A cluster or a replication group that an annotation has started.
  *
  * @param nodes the {@code EmbeddedCluster} or {@code EmbeddedReplicationGroup}
  * @param properties those of the annotation, with the addresses filled in

@@ -90,8 +90,8 @@ final class RunningServer implements AutoCloseable {
               + other
               + " and "
               + id
-              + ". Let each test have its own (scope METHOD, or a field that is not static),"
-              + " let them take turns (@ResourceLock, @Execution), or leave out the reset.");
+              + ". Give each test its own server (scope METHOD, or an instance field),"
+              + " run them sequentially (@ResourceLock, @Execution), or disable the reset.");
     }
     baselines.beginTest(context);
   }

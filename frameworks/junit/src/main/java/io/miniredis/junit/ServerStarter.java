@@ -15,7 +15,7 @@ final class ServerStarter {
       throw new ExtensionConfigurationException(
           "the Mini-Redis server of "
               + context.getRequiredTestClass().getName()
-              + " does not start: "
+              + " failed to start: "
               + e.getMessage(),
           e);
     }

@@ -23,7 +23,7 @@ class ErrorsTest {
   void anUnknownSettingIsNamed() {
     assertThat(failureOf(AnUnknownSetting.class))
         .contains(AnUnknownSetting.class.getName())
-        .contains("does not start")
+        .contains("failed to start")
         .contains("maxmemroy");
   }
 
@@ -84,7 +84,7 @@ class ErrorsTest {
 
   @Test
   void theServerOfATestIsNotThereBeforeIt() {
-    assertThat(failureOf(TooEarly.class)).contains("a server with scope METHOD does not run yet");
+    assertThat(failureOf(TooEarly.class)).contains("a server with scope METHOD is not running yet");
   }
 
   /** The extension without the annotation, which uses the defaults. */

@@ -75,9 +75,9 @@ public final class RedisPropertySource extends EnumerablePropertySource<Object> 
   }
 
   /**
-   * The properties for a group. The application keeps its database.
+   * The properties for a replication group. The application keeps its database.
    *
-   * @param group the one address, with the Sentinels as its nodes
+   * @param group the single endpoint, with the Sentinels as its nodes
    * @param sentinelPassword empty for none
    */
   public static RedisPropertySource ofReplicationGroup(

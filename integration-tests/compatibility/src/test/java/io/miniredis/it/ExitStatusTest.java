@@ -103,7 +103,7 @@ class ExitStatusTest {
       CompletableFuture<Void> script =
           spin(server, "redis.call('set', 'half', '1') while true do end");
       assertThat(server.terminate()).isEqualTo(1);
-      assertThat(server.log()).contains("A script with writes did not end");
+      assertThat(server.log()).contains("A script that has written did not finish");
       assertThat(server.directory().resolve("dump.rdb")).doesNotExist();
       script.join();
     }
@@ -172,7 +172,7 @@ class ExitStatusTest {
   @Test
   void aHeapThatDoesNotFitIsOneLineAndStatusOne() {
     refused("too little to run", "-Xmx8m");
-    refused("do not fit", "-Xmx900g");
+    refused("of off-heap memory exceed", "-Xmx900g");
   }
 
   private static void refused(String line, String flag) {

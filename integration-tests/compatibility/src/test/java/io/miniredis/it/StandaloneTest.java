@@ -96,7 +96,10 @@ class StandaloneTest {
   void anAddressThatCannotBeBoundIsOneClearLine() {
     isRefused("No tls-cert-file configured!", "--tls-port", "7");
     isRefused("/nowhere.pem: no such file", tls("/nowhere.pem"));
-    isRefused("there is no directory /no/such: make it first", "--unixsocket", "/no/such/x.sock");
+    isRefused(
+        "the directory /no/such does not exist: create it first",
+        "--unixsocket",
+        "/no/such/x.sock");
     isRefused("Configured to not listen anywhere", "--port", "0");
     isRefused("Configured to not listen anywhere", "--bind", "");
   }

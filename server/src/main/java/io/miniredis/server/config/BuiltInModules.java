@@ -65,7 +65,7 @@ final class BuiltInModules {
           load.shownName()
               + ": modules are not supported, and "
               + file
-              + " is none of those built in");
+              + " is not a built-in module");
     }
     notes.accept(file + " is not loaded: the module is built in");
     List<ConfigDirective> settings = new ArrayList<>();

@@ -102,7 +102,7 @@ public final class ConfigFile {
       throw directive.errorWithText("wrong number of arguments");
     }
     if (depth == MAX_INCLUDE_DEPTH) {
-      throw directive.errorWithText("files include each other more than " + depth + " deep");
+      throw directive.errorWithText("includes are nested more than " + depth + " levels deep");
     }
     for (Path file : files(directive)) {
       if (!Files.isReadable(file) || Files.isDirectory(file)) {

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 public final class AcrossGroups {
   private static final CommandError NESTED =
       CommandError.of(
-          "ERR This command asks all shards of the cluster, which a transaction or script cannot do");
+          "ERR This command runs on all shards of the cluster,"
+              + " so it is not allowed in a transaction or script");
 
   private volatile @Nullable OtherGroups others;
 

@@ -218,8 +218,7 @@ public final class BlockedClientRunner {
         sendReply(blockedClient);
       }
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-      LOG.error(
-          "closing client {}, which waited and cannot be served", blockedClient.session.id(), e);
+      LOG.error("Closing blocked client {}, which cannot be served", blockedClient.session.id(), e);
       sessionRegistry.kill(blockedClient.session); // it would stay blocked for ever
     } finally {
       finish();
@@ -289,7 +288,8 @@ public final class BlockedClientRunner {
     try {
       undo.run(call);
     } catch (CommandError e) {
-      LOG.debug("what {} took has no place any more", blockedClient.command.spec().name(), e);
+      LOG.debug(
+          "Could not put back the element that {} removed", blockedClient.command.spec().name(), e);
     }
   }
 }

@@ -182,7 +182,7 @@ public final class CommandTable {
   private static void rename(Map<String, Row> named, String from, String to) {
     Row row = named.remove(from);
     if (row == null) {
-      throw new IllegalArgumentException("rename-command " + from + ": there is no such command");
+      throw new IllegalArgumentException("rename-command " + from + ": no such command");
     }
     if (!to.isEmpty() && named.putIfAbsent(to.toLowerCase(Locale.ROOT), row) != null) {
       throw new IllegalArgumentException(

@@ -158,7 +158,7 @@ final class ValueTimerRunner {
     try {
       return work.work.run(call, max);
     } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-      LOG.error("what is due of a {} failed", entry.value.type().name(), e);
+      LOG.error("A timer of a {} failed", entry.value.type().name(), e);
       return max;
     } finally {
       call.resized(1); // files it again

@@ -18,10 +18,12 @@ final class AdmissionControl {
   static final String TOO_MANY = "-ERR max number of clients reached";
 
   static final String PROTECTED =
-      "-DENIED Redis is running in protected mode: it asks for no password, so it talks to its own"
-          + " machine only. To let others in, do one of these on the server's machine: 1) set a"
+      "-DENIED Redis is running in protected mode: no password is set, so"
+          + " it only accepts connections from the loopback interface. To accept"
+          + " other clients, do one of these on the server's machine: 1) set a"
           + " password with 'CONFIG SET requirepass <password>', or the setting 'requirepass'; 2)"
-          + " where no stranger can reach the server, 'CONFIG SET protected-mode no', or start it"
+          + " if the server is only reachable from a trusted"
+          + " network, 'CONFIG SET protected-mode no', or start it"
           + " with '--protected-mode no'.";
 
   private AdmissionControl() {}

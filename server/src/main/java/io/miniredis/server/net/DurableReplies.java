@@ -122,7 +122,7 @@ final class DurableReplies {
     try {
       channel.eventLoop().execute(task);
     } catch (RejectedExecutionException e) {
-      LOG.debug("nobody is there any more to be sent anything", e);
+      LOG.debug("Dropping replies: the event loop has shut down", e);
     }
   }
 }

@@ -37,7 +37,7 @@ final class IncrementalTask {
     try {
       underWay = step.getAsBoolean() && !loop.isShuttingDown();
     } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-      LOG.error("the server's regular work failed", e);
+      LOG.error("A periodic server task failed", e);
     }
     if (underWay) {
       loop.schedule(this::step, 1, TimeUnit.MILLISECONDS);

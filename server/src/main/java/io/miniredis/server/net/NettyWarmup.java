@@ -68,7 +68,8 @@ public final class NettyWarmup {
         initialize(new NioSocketChannel());
         PlatformDependent.newMpscQueue();
       } catch (RuntimeException | LinkageError e) {
-        LoggerFactory.getLogger(NettyWarmup.class).debug("The start will report this", e);
+        LoggerFactory.getLogger(NettyWarmup.class)
+            .debug("Preloading Netty failed; startup will report the cause", e);
       }
     }
 

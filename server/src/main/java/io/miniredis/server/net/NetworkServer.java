@@ -195,7 +195,7 @@ public final class NetworkServer implements AutoCloseable {
       engine.serverCron().tick();
       cronSlices.start();
     } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-      LOG.error("the server's regular work failed", e);
+      LOG.error("A periodic server task failed", e);
     } finally {
       if (!loop.isShuttingDown()) {
         scheduleTick(loop);
@@ -252,7 +252,7 @@ public final class NetworkServer implements AutoCloseable {
   }
 
   /**
-   * Opens {@code sentinel-port} and {@code leader-port} of a group without slots.
+   * Opens {@code sentinel-port} and {@code leader-port} of a replication group.
    *
    * @param node null until the server has joined its group
    * @param freePorts whether port 0 selects a free port; otherwise it disables the port
@@ -328,7 +328,7 @@ public final class NetworkServer implements AutoCloseable {
     ConsoleChannel channel = new ConsoleChannel(browser);
     channel.pipeline().addLast(new AcceptedConsole());
     if (loops.isShuttingDown() || loops.register(channel).cause() != null) {
-      throw new IOException("the server has ended");
+      throw new IOException("the server is closed");
     }
     return channel.peer();
   }
@@ -367,7 +367,7 @@ public final class NetworkServer implements AutoCloseable {
     if (!loops
         .shutdownGracefully(0, 2, TimeUnit.SECONDS)
         .awaitUninterruptibly(STUCK_SECONDS, TimeUnit.SECONDS)) {
-      LOG.warn("An event loop is stuck in a command: it is not waited for any longer");
+      LOG.warn("An event loop is stuck in a command: shutting down without waiting for it");
     } else {
       engine.timerQueue().runDue(engine.clock().nanos()); // the remaining work of a killed script
     }

@@ -83,7 +83,7 @@ final class ReentrantEventLoop extends SingleThreadIoEventLoop {
   /** Keeps the loop running for its other clients; Netty would end it. */
   private static void logAndContinue(Error error) {
     try {
-      LOG.error("memory or the stack has run out on an event loop, which goes on", error);
+      LOG.error("Out of memory or stack overflow on an event loop; the loop continues", error);
     } catch (OutOfMemoryError | StackOverflowError e) {
       // not even enough memory to log
     }

@@ -33,7 +33,9 @@ final class RejectionLog {
         why,
         SocketAddresses.peer(channel),
         SocketAddresses.own(channel),
-        w.count == 1 && w.unlogged > 0 ? ", and " + w.unlogged + " more before" : "");
+        w.count == 1 && w.unlogged > 0
+            ? ", and " + w.unlogged + " earlier ones that were not logged"
+            : "");
   }
 
   private static Window next(Window before, long now) {

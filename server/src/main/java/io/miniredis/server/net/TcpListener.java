@@ -114,13 +114,14 @@ final class TcpListener {
   private static String reason(IOException e) {
     String text = String.valueOf(e.getMessage());
     if (isTaken(e)) {
-      return "another program listens there (Address already in use): end it, or choose another port";
+      return "another process is listening on it (Address already in use): stop it, or choose another port";
     }
     if (isForbidden(e)) {
-      return "the system forbids this port: choose one from 1024 on, or give the program the right";
+      return "permission denied: choose a port of 1024 or higher, or grant the process CAP_NET_BIND_SERVICE";
     }
     if (text.contains("ssign requested address")) {
-      return "this machine has no such address: correct 'bind', or put a minus before the address";
+      return "this machine has no such address: correct 'bind',"
+          + " or prefix the address with '-' to make it optional";
     }
     return e instanceof UnknownHostException ? "no such address: correct 'bind'" : text;
   }

@@ -21,7 +21,7 @@ final class TlsOnPlainPortCheck extends ChannelInboundHandlerAdapter {
     ByteBuf in = (ByteBuf) message;
     if (TlsDetector.begins(in)) {
       in.release();
-      rejectionLog.log(ctx.channel(), "TLS on a port without it");
+      rejectionLog.log(ctx.channel(), "TLS handshake on a plaintext port");
       ctx.close();
       return;
     }

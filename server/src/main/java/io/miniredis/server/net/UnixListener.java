@@ -71,22 +71,23 @@ final class UnixListener {
     int length = path.toString().getBytes(java.nio.charset.StandardCharsets.UTF_8).length;
     if (length > MAX_BYTES) {
       throw new IOException(
-          "the path has %d bytes, the system takes %d: choose a shorter one"
+          "the path has %d bytes, the system's limit is %d: choose a shorter one"
               .formatted(length, MAX_BYTES));
     }
     Path directory = path.toAbsolutePath().getParent();
     if (directory != null && !Files.isDirectory(directory)) {
-      throw new IOException("there is no directory " + directory + ": make it first");
+      throw new IOException("the directory " + directory + " does not exist: create it first");
     }
     if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
       return;
     }
     if (!Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
         .isOther()) {
-      throw new IOException("the file is there and is no socket: choose another path");
+      throw new IOException("the file exists and is not a socket: choose another path");
     }
     if (answers(path)) {
-      throw new IOException("another server listens on it: end that one, or choose another path");
+      throw new IOException(
+          "another server is listening on it: stop that server, or choose another path");
     }
     Files.delete(path);
   }

@@ -76,7 +76,7 @@ public final class AofCheck {
     } catch (NoSuchFileException e) {
       lines.accept(e.getFile() + " does not exist");
     } catch (FileAlreadyExistsException e) {
-      lines.accept(e.getFile() + " is there already and is not overwritten");
+      lines.accept(e.getFile() + " already exists and is not overwritten");
     } catch (IOException e) {
       lines.accept(e.getMessage());
     }
@@ -121,7 +121,7 @@ public final class AofCheck {
         return false;
       }
       if (!outcome.isLater() && !isLast && isMarked && !outcome.isMarked()) {
-        lines.accept("DAMAGED: " + file + ": something is missing at its end");
+        lines.accept("DAMAGED: " + file + ": the file is truncated");
         return false;
       }
       return outcome.isLater() ? truncate(channel, file, outcome.end(), isLast) : whole(file);
@@ -129,7 +129,7 @@ public final class AofCheck {
   }
 
   private boolean whole(Path file) {
-    lines.accept("The file is whole.");
+    lines.accept("The file is valid.");
     if (task.truncates()) {
       lines.accept("Nothing in " + file + " is later than " + task.until + ".");
     }
@@ -163,8 +163,8 @@ public final class AofCheck {
               + end
               + ": the rest is later than "
               + task.until
-              + ", but it is not the last file, so it is not truncated. Take the files after it"
-              + " out of the manifest first");
+              + ", but it is not the last file, so it is not truncated."
+              + " Remove the later files from the manifest first");
       return false;
     }
     Path truncated = copy(channel, file, end, ".truncated");

@@ -49,7 +49,7 @@ public final class Backups {
   void end() {
     Backup current = backup;
     if (current != null) {
-      current.abort("the server ended");
+      current.abort("the server shut down");
       current.unlock();
     }
   }

@@ -63,7 +63,7 @@ public final class DataReplacement implements AutoCloseable {
     if (failed != null) {
       throw new UncheckedIOException(
           "the server has the new data, but its append-only file could not be written; writes get"
-              + " -MISCONF until it can. The log has the cause",
+              + " -MISCONF until it can. See the log for the cause",
           failed);
     }
   }

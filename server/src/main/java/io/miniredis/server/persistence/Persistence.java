@@ -156,7 +156,7 @@ public final class Persistence {
       throw new ConfigException(
           engine.cluster() == null
               ? "this server keeps its data in memory only"
-              : "a cluster node keeps its data in the log of its shard");
+              : "a node of a cluster or a replication group keeps its data in the Raft log");
     }
   }
 

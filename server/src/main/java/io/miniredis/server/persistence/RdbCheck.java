@@ -78,7 +78,7 @@ public final class RdbCheck implements RdbVisitor {
       }
       channel.position(in.offset());
       whole = true;
-      lines.accept(isAll ? "The file is whole." : "The snapshot is whole.");
+      lines.accept(isAll ? "The file is valid." : "The snapshot is valid.");
     } catch (RdbException e) {
       damage(new DataException(file, e));
     }
@@ -130,7 +130,7 @@ public final class RdbCheck implements RdbVisitor {
   @Override
   public void skipped(String what) {
     if (skipped.add(what)) {
-      lines.accept("Loading leaves out " + what);
+      lines.accept("Loading skips " + what);
     }
   }
 
@@ -141,7 +141,7 @@ public final class RdbCheck implements RdbVisitor {
 
   @Override
   public void emptyKey(Slice key) {
-    lines.accept("The key " + KeyFormatter.of(key) + " is empty: loading leaves it out");
+    lines.accept("The key " + KeyFormatter.of(key) + " is empty: loading skips it");
   }
 
   @Override

@@ -33,7 +33,7 @@ public final class SyncFile implements AutoCloseable {
       try {
         return open(Files.createTempFile(directory, "temp-sync-", ".rdb"));
       } catch (IOException e) {
-        LOG.debug("{} takes no temporary file", directory, e);
+        LOG.debug("Cannot create a temporary file in {}", directory, e);
       }
     }
     return open(Files.createTempFile("mini-redis-sync-", ".rdb"));

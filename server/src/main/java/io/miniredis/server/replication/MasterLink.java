@@ -242,7 +242,7 @@ public final class MasterLink {
       if (!stopped) {
         connect(current);
       }
-      return down(current, "the connection was closed here", false);
+      return down(current, "the connection was closed by this replica", false);
     } catch (UnusableDataException e) {
       return down(current, String.valueOf(e.getMessage()), true);
     } catch (IOException e) {
@@ -358,7 +358,7 @@ public final class MasterLink {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
       }
     } catch (IOException e) {
-      LOG.debug("The master has left during the load", e);
+      LOG.debug("The master disconnected while its snapshot was loading", e);
     }
   }
 

@@ -167,7 +167,8 @@ public final class Replication implements ReplicationRole {
         throw CommandError.of("ERR A node of a cluster sends snapshots only: use redis-cli --rdb");
       }
       if (engine.conditions().has(ServerConditions.REPLICA)) {
-        throw CommandError.of("NOMASTERLINK Only the leader of a group can have replicas");
+        throw CommandError.of(
+            "NOMASTERLINK Only the leader of a replication group can have replicas");
       }
     }
     feeds.attach(session, id, offset);

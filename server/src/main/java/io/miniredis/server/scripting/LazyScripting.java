@@ -86,7 +86,7 @@ public final class LazyScripting implements FunctionStore {
     try {
       get().cache().load(Slice.of(source));
     } catch (CommandError e) {
-      LOG.warn("A script of the log is not cached: {}", e.line());
+      LOG.warn("Could not cache a replicated script: {}", e.line());
     }
   }
 

@@ -55,7 +55,7 @@ final class PrivateKeyReader {
       case "EC PRIVATE KEY" -> ofPkcs8(DerEncoder.pkcs8OfEc(plain));
       default ->
           throw new IOException(
-              "a key of the form '"
+              "a key in the format '"
                   + block.type()
                   + "' cannot be read: convert it with 'openssl pkcs8 -topk8'");
     };

@@ -67,7 +67,7 @@ public final class SelfSignedCertificate {
               + "\n-----END CERTIFICATE-----\n";
       keyManagers = TlsKeyMaterial.managers(keys.getPrivate(), List.of(certificate));
     } catch (GeneralSecurityException | IOException e) {
-      throw new IllegalStateException("this JVM cannot make a certificate", e);
+      throw new IllegalStateException("this JVM cannot generate a certificate", e);
     }
   }
 

@@ -44,7 +44,8 @@ public final class TlsContext {
       throw new TlsException("No tls-cert-file configured! TLS needs tls-cert-file, tls-key-file");
     }
     if (key.isEmpty() && !selfSigned) {
-      throw new TlsException("No tls-key-file configured! It belongs to tls-cert-file");
+      throw new TlsException(
+          "No tls-key-file configured! Set it to the private key of tls-cert-file");
     }
     String caFile = config.path(Settings.TLS_CA_CERT_FILE);
     String caDirectory = config.path(Settings.TLS_CA_CERT_DIR);
@@ -152,7 +153,7 @@ public final class TlsContext {
     String forbidden = String.valueOf(Security.getProperty("jdk.tls.disabledAlgorithms"));
     if (List.of(forbidden.split(",\\s*")).containsAll(wanted)) {
       throw new TlsException(
-          "tls-protocols '%s' has only what this JVM forbids (jdk.tls.disabledAlgorithms)"
+          "tls-protocols '%s' contains only protocols that this JVM disables (jdk.tls.disabledAlgorithms)"
               .formatted(setting));
     }
     return wanted.toArray(String[]::new);

@@ -133,7 +133,7 @@ class CommandLineTest {
     refused("--requirepass: wrong number of arguments", "--requirepass", "a", "b");
     refused("--rename-command a: wrong number of arguments", "--rename-command", "a");
     refused(
-        "--loadmodule: modules are not supported, and x.so is none of those built in",
+        "--loadmodule: modules are not supported, and x.so is not a built-in module",
         "--loadmodule",
         "x.so");
     refused("unexpected argument '-x', see --help", "-x");

@@ -137,7 +137,7 @@ class ConfigFileTest {
   @Test
   void unsupportedDirectivesAreRejectedByName() {
     refused(
-        "redis.conf:1: loadmodule: modules are not supported, and x.so is none of those built in",
+        "redis.conf:1: loadmodule: modules are not supported, and x.so is not a built-in module",
         "loadmodule x.so");
     refused("redis.conf:1: sentinel: this server cannot be a Sentinel", "sentinel monitor m 1 2 3");
   }
@@ -218,7 +218,7 @@ class ConfigFileTest {
     Files.writeString(main, "include " + main);
     assertThatExceptionOfType(ConfigException.class)
         .isThrownBy(() -> ConfigFile.read(main))
-        .withMessageContaining("more than 16 deep");
+        .withMessageContaining("more than 16 levels deep");
   }
 
   @Test

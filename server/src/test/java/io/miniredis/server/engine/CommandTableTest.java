@@ -68,7 +68,7 @@ class CommandTableTest {
   void refusesToRenameACommandThatItDoesNotHave() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> table(Map.of("nope", "")))
-        .withMessage("rename-command nope: there is no such command");
+        .withMessage("rename-command nope: no such command");
   }
 
   @Test

@@ -56,7 +56,8 @@ class LeaderRelayTest {
 
     group.start(group.node(1));
     group.partition(group.node(2));
-    assertThat(reconnected(client).read()).startsWith("-MASTERDOWN No majority");
+    assertThat(reconnected(client).read())
+        .startsWith("-MASTERDOWN The replication group has no quorum");
     assertThat(through(1).send("INCR", "n")).isEqualTo(":4");
   }
 
@@ -142,8 +143,8 @@ class LeaderRelayTest {
 
   @ParameterizedTest
   @CsvSource({
-    "leader-port, cluster-enabled, no, is for a group without slots",
-    "sentinel-port, cluster-enabled, yes, is for a group without slots",
+    "leader-port, cluster-enabled, no, requires a replication group",
+    "sentinel-port, cluster-enabled, yes, requires a replication group",
     "leader-port, cluster-nodes, 127.0.0.1:7000, and port are both 7000"
   })
   void wrongPortsEndTheStart(String port, String setting, String value, String error) {

@@ -105,7 +105,7 @@ class TcpListenerTest {
       int port = taken.getLocalPort();
       MiniRedis.Builder builder = MiniRedis.builder().port(port);
       assertThatThrownBy(() -> builder.config("bind", "127.0.0.1", "-127.0.0.2").build())
-          .hasMessageContaining("cannot listen on 127.0.0.2 port " + port + ": another program");
+          .hasMessageContaining("cannot listen on 127.0.0.2 port " + port + ": another process");
       try (MiniRedis other = builder.config("bind", "127.0.0.1", "-203.0.113.1").build()) {
         assertThat(other.port()).isEqualTo(port);
       }

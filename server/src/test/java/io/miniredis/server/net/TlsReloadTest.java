@@ -114,7 +114,7 @@ class TlsReloadTest {
     refused(client, "tls-ca-cert-dir", "/nowhere", "no such directory");
     refused(client, "tls-auth-clients", "yes", "Either tls-ca-cert-file or tls-ca-cert-dir");
     refused(client, "tls-protocols", "SSLv3", "Invalid tls-protocols specified.");
-    refused(client, "tls-protocols", "TLSv1.1", "has only what this JVM forbids");
+    refused(client, "tls-protocols", "TLSv1.1", "contains only protocols that this JVM disables");
     refused(client, "tls-ciphers", "NOSUCH", "Failed to configure ciphers: NOSUCH");
     refused(client, "tls-ciphersuites", "NOSUCH", "Failed to configure ciphersuites: NOSUCH");
     refused(client, "tls-dh-params-file", "/nowhere/dh.pem", "Failed to load /nowhere/dh.pem");

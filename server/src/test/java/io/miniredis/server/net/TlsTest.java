@@ -214,7 +214,7 @@ class TlsTest {
           "it is logged",
           () ->
               TestLogs.takeAll().stream()
-                  .anyMatch(l -> l.contains("no TLS: a client without TLS on the port for TLS")));
+                  .anyMatch(l -> l.contains("plaintext connection on the TLS port")));
     }
   }
 
@@ -230,7 +230,9 @@ class TlsTest {
       assertThatThrownBy(socket::startHandshake).isInstanceOf(IOException.class);
       Await.until(
           "it is logged",
-          () -> TestLogs.takeAll().stream().anyMatch(l -> l.contains("TLS on a port without it")));
+          () ->
+              TestLogs.takeAll().stream()
+                  .anyMatch(l -> l.contains("TLS handshake on a plaintext port")));
       assertThat(server.client().send("PING")).isEqualTo("+PONG");
     }
   }

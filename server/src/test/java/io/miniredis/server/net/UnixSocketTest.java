@@ -101,7 +101,7 @@ class UnixSocketTest {
   void theSocketOfALivingServerStays() {
     try (TestServer first = server();
         UnixClient client = new UnixClient(path())) {
-      assertRefused("another server listens on it: end that one, or choose another path");
+      assertRefused("another server is listening on it: stop that server, or choose another path");
       assertThat(client.send("PING")).isEqualTo("+PONG");
       assertThat(first.client().send("PING")).isEqualTo("+PONG");
     }
@@ -110,21 +110,22 @@ class UnixSocketTest {
   @Test
   void aFileThatIsNoSocketStays() throws IOException {
     Files.writeString(path(), "precious");
-    assertRefused("the file is there and is no socket: choose another path");
+    assertRefused("the file exists and is not a socket: choose another path");
     assertThat(path()).hasContent("precious");
   }
 
   @Test
   void anAbsentDirectoryIsReported() {
     directory = directory.resolve("missing");
-    assertRefused("there is no directory " + directory + ": make it first");
+    assertRefused("the directory " + directory + " does not exist: create it first");
   }
 
   @Test
   void anOverlongPathIsReported() {
     directory = directory.resolve("d".repeat(100));
     int bytes = path().toString().length();
-    assertRefused("the path has " + bytes + " bytes, the system takes 107: choose a shorter one");
+    assertRefused(
+        "the path has " + bytes + " bytes, the system's limit is 107: choose a shorter one");
   }
 
   private void assertRefused(String why) {

@@ -33,7 +33,7 @@ class AofCheckTest {
   @Test
   void describesTheContents() throws Exception {
     assertThat(check(file("x.aof", SET + SET + DEL), false)).isTrue();
-    assertThat(lines).contains("  SET: 2", "  DEL: 1", "The file is whole.");
+    assertThat(lines).contains("  SET: 2", "  DEL: 1", "The file is valid.");
   }
 
   @ParameterizedTest
@@ -49,7 +49,7 @@ class AofCheckTest {
     assertThat(Files.readString(fixed)).isEqualTo(SET + DEL);
     assertThat(check(fixed, false)).isTrue();
     assertThat(check(file, true)).isFalse();
-    assertThat(lines).last().asString().contains("is there already");
+    assertThat(lines).last().asString().contains("already exists");
   }
 
   private boolean truncate(Path file, long seconds) {
@@ -87,7 +87,7 @@ class AofCheckTest {
   void aFileMayBeginWithASnapshot() throws Exception {
     String empty = "REDIS0010\u00ff" + "\0".repeat(8);
     assertThat(check(file("x.aof", empty + SET), false)).isTrue();
-    assertThat(lines).contains("The snapshot is whole.", "  SET: 1");
+    assertThat(lines).contains("The snapshot is valid.", "  SET: 1");
     assertThat(check(file("y.aof", empty + SET + "*"), true)).isFalse();
     assertThat(Files.size(directory.resolve("y.aof.fixed"))).isEqualTo(18 + SET.length());
     assertThat(check(file("z.aof", "REDIS0010\u0000"), false)).isFalse();

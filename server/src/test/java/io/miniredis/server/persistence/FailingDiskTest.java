@@ -95,7 +95,7 @@ class FailingDiskTest {
     disk.broken(true);
     client.send("SET a 1");
     awaitFailure();
-    Await.until("the server is ending", () -> local.failures() == 1);
+    Await.until("the server is exiting", () -> local.failures() == 1);
     assertThat(local.engine.durability().isDurable()).isFalse();
 
     disk.broken(false);
@@ -114,7 +114,7 @@ class FailingDiskTest {
     client.send("SET a 1");
     awaitFailure();
     client.send("CONFIG SET appendfsync always");
-    Await.until("the server is ending", () -> local.failures() == 1);
+    Await.until("the server is exiting", () -> local.failures() == 1);
   }
 
   @Test

@@ -158,7 +158,7 @@ abstract class FullHeapSnapshotCases {
   private void assertIsGivenUp(Runnable whileStuck) {
     assertThatThrownBy(() -> write(whileStuck)).isInstanceOf(SnapshotGivenUpException.class);
     assertThat(TestLogs.takeWarnings())
-        .filteredOn(line -> line.contains("given up"))
+        .filteredOn(line -> line.contains("snapshot was aborted"))
         .singleElement()
         .asString()
         .contains("" + budget.hardLimit(), budget.setting());

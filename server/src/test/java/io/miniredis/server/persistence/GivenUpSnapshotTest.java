@@ -77,7 +77,7 @@ class GivenUpSnapshotTest {
     }
     local.advance(Duration.ofSeconds(1));
     local.engine.serverCron().tick();
-    assertThat(TestLogs.takeWarnings()).anyMatch(line -> line.contains("given up"));
+    assertThat(TestLogs.takeWarnings()).anyMatch(line -> line.contains("snapshot was aborted"));
   }
 
   private void awaitInfo(String line) {

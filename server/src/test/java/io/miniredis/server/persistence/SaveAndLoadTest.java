@@ -232,8 +232,8 @@ class SaveAndLoadTest {
 
   @Test
   void anInvalidFileIsRejectedWithOneLineAndNotChanged() throws IOException {
-    refuse("What is this?", ", byte 0: no RDB file: it does not begin with REDIS");
-    refuse("REDIS", ", byte 0: no RDB file: it is too short for a header");
+    refuse("What is this?", ", byte 0: not an RDB file: it does not begin with REDIS");
+    refuse("REDIS", ", byte 0: not an RDB file: it is too short for a header");
     refuse("REDIS00x1", ", byte 5: an invalid version number");
     refuse("REDIS0099", ", byte 5: the version 99 of the format, where 1 to 17 are known");
     refuse("REDIS0009\376\020\000\001k\001v", "keys of database 16, but there are only 16");

@@ -58,7 +58,7 @@ class BadMasterTest extends ReplicationTestBase {
         new Case(HANDSHAKE + "-ERR unknown command\r\n", "", "the reply to PSYNC is '-ERR", "old"),
         new Case(HANDSHAKE + "+CONTINUE\r\n", "", "the reply to PSYNC is '+CONTINUE", "old"),
         new Case(FULL + "$-5\r\n", "", "'$-5' in place of its snapshot", "old"),
-        new Case(FULL + bulk("garbage, and more of it"), "", "no RDB file", "old"),
+        new Case(FULL + bulk("garbage, and more of it"), "", "not an RDB file", "old"),
         new Case(FULL + bulk(RDB.substring(0, 14)), "", "a string of 3 bytes", "old"),
         new Case(FULL + bulk(RDB.substring(0, RDB.length() - 1) + "x"), "", "CRC error", "old"),
         new Case(FULL + bulk(RDB.replace("0009", "0099")), "", "the version 99", "old"),

@@ -303,7 +303,7 @@ class ReplicaFeedsTest extends ReplicationTestBase {
     Await.patiently("the replica has the write", () -> run(replica, "GET b").equals("2"));
     assertThat(digest(replica)).isEqualTo(digest(second));
     assertThat(run(second, "REPLICAOF 127.0.0.1 1"))
-        .isEqualTo("-ERR REPLICAOF is not allowed in a group");
+        .isEqualTo("-ERR REPLICAOF is not allowed in a replication group");
   }
 
   @Test

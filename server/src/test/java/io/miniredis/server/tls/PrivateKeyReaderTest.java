@@ -194,7 +194,7 @@ class PrivateKeyReaderTest {
         .isInstanceOf(IOException.class);
     assertThatThrownBy(() -> read("DSA PRIVATE KEY", "", new byte[] {0x30, 1}, ""))
         .hasMessage(
-            "a key of the form 'DSA PRIVATE KEY' cannot be read: convert it with 'openssl pkcs8"
+            "a key in the format 'DSA PRIVATE KEY' cannot be read: convert it with 'openssl pkcs8"
                 + " -topk8'");
   }
 }

@@ -144,7 +144,7 @@ final class AsyncLogWriter {
         AsyncLogWriter.class.getName(),
         Thread.currentThread().getName(),
         lines
-            + " lines of the log are lost: they could not be written"
+            + " log lines were dropped: they could not be written"
             + (why == null ? "" : " (" + why.getMessage() + ")"),
         null);
   }

@@ -44,10 +44,10 @@ interface LogSink {
         throw new ConfigException("can't open the log file '" + name + "': invalid path");
       } catch (NoSuchFileException e) {
         throw new ConfigException(
-            "can't open the log file " + name + ": its directory is not there; make it first");
+            "can't open the log file " + name + ": its directory does not exist; create it first");
       } catch (AccessDeniedException e) {
         throw new ConfigException(
-            "can't open the log file " + name + ": user " + user() + " may not write it");
+            "can't open the log file " + name + ": user " + user() + " has no write permission");
       } catch (IOException e) {
         throw new ConfigException("can't open the log file " + name + ": " + e.getMessage());
       }

@@ -85,7 +85,7 @@ class AsyncLogWriterTest {
     writer.flush(LONG);
 
     assertThat(String.join("", written))
-        .contains("# 2 lines of the log are lost", "No space left on device", "* three")
+        .contains("# 2 log lines were dropped", "No space left on device", "* three")
         .doesNotContain("one", "two");
     writer.enqueue(event("four"));
     writer.flush(LONG);
@@ -112,7 +112,7 @@ class AsyncLogWriterTest {
     writer.enqueue(event("two"));
     writer.flush(LONG);
     assertThat(String.join("", written))
-        .contains("# 1 lines of the log are lost", "(Java heap space)", "* two");
+        .contains("# 1 log lines were dropped", "(Java heap space)", "* two");
   }
 
   @Test
@@ -138,7 +138,7 @@ class AsyncLogWriterTest {
     writer.enqueue(event("last"));
     writer.flush(LONG);
     long reported =
-        Pattern.compile("# (\\d+) lines of the log are lost")
+        Pattern.compile("# (\\d+) log lines were dropped")
             .matcher(String.join("", written))
             .results()
             .mapToLong(match -> Long.parseLong(match.group(1)))
@@ -170,7 +170,9 @@ class AsyncLogWriterTest {
     assertThatThrownBy(() -> LogSink.File.open(absent.toString()))
         .isInstanceOf(ConfigException.class)
         .hasMessage(
-            "can't open the log file " + absent + ": its directory is not there; make it first");
+            "can't open the log file "
+                + absent
+                + ": its directory does not exist; create it first");
     assertThatThrownBy(() -> LogSink.File.open(directory.toString()))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("can't open the log file " + directory);

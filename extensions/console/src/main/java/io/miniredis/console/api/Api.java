@@ -87,7 +87,7 @@ public final class Api {
       throws IOException {
     Handler handler = handlers.get(name);
     if (handler == null) {
-      throw new Refusal(404, "There is no such request.");
+      throw new Refusal(404, "Unknown API endpoint.");
     }
     try (UserClient client = UserClient.ofView(server, exchange.peer(), credentials)) {
       var request =

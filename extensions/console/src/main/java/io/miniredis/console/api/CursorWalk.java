@@ -42,7 +42,7 @@ final class CursorWalk {
     do {
       RespValue page = request.client().call(step.apply(cursor)).orRefuse();
       if (page.omitted() + page.get(1).omitted() > 0) {
-        throw new Refusal(422, "A step of the scan is too large for the console.");
+        throw new Refusal(422, "A batch of the scan is too large for the console.");
       }
       cursor = page.get(0).text();
       visitor.visit(page.get(1).elements());

@@ -28,7 +28,7 @@ final class RequestLimits {
     Kind kind = new Kind(user, isLarge);
     if (open.getOrDefault(kind, 0)
         >= (kind.isLarge ? MAX_LARGE_REQUESTS_PER_USER : MAX_REQUESTS_PER_USER)) {
-      throw new Refusal(503, "This user has too many open requests. Close a tab of the console.");
+      throw new Refusal(503, "This user has too many open requests. Close a console tab.");
     }
     open.merge(kind, 1, Integer::sum);
     return () -> release(kind);

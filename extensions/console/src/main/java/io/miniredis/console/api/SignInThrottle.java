@@ -50,7 +50,7 @@ final class SignInThrottle {
     Guesser guesser = Guesser.of(address, user);
     long time = forgivenAt.getOrDefault(guesser, now) + INTERVAL_NANOS;
     if (time - now > BURST * INTERVAL_NANOS || forgivenAt.size() >= MAX_ENTRIES) {
-      throw new Refusal(429, "There were too many wrong passwords. Try again in five seconds.");
+      throw new Refusal(429, "Too many failed sign-in attempts. Try again in five seconds.");
     }
     forgivenAt.put(guesser, time);
   }

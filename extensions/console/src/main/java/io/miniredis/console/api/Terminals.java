@@ -50,7 +50,7 @@ final class Terminals {
   void type(Exchange exchange, String token, Parameters parameters) throws IOException {
     UserClient client = open.get(new Address(token, parameters.number("id")));
     if (client == null) {
-      throw new Refusal(410, "The connection of this command line has ended.");
+      throw new Refusal(410, "The connection of this command line was closed.");
     }
     List<String> command = parameters.command("command");
     String user = SignInThrottle.userTriedBy(command);

@@ -60,7 +60,7 @@ public final class Exchange {
   public void requireMethod(String method) {
     if (!http.getRequestMethod().equals(method)) {
       http.getResponseHeaders().set("Allow", method);
-      throw new Refusal(405, "This path takes only " + method + ".");
+      throw new Refusal(405, "This path only accepts " + method + ".");
     }
   }
 

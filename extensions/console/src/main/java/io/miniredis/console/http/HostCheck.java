@@ -41,7 +41,8 @@ public final class HostCheck {
           || !(origin.group(1).equals(host) || allowed.contains(origin.group(1)))) {
         throw new Refusal(
             403,
-            "Requests of other sites are refused. Add a proxy's host to the setting console-hosts.");
+            "Cross-origin requests are refused. Behind a proxy,"
+                + " add its host name to the setting console-hosts.");
       }
     }
   }

@@ -47,7 +47,7 @@ public final class ServerTls extends SSLContextSpi {
 
   @Override
   protected SSLEngine engineCreateSSLEngine() {
-    return Objects.requireNonNull(engines.get(), "the server no longer has a port for TLS");
+    return Objects.requireNonNull(engines.get(), "the server no longer has a TLS port");
   }
 
   @Override

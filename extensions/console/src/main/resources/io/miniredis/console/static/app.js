@@ -32,7 +32,7 @@ function App() {
   return [
     div(
       { role: 'status' },
-      offline && div({ class: 'offline' }, 'The server does not answer. The console keeps trying.'),
+      offline && div({ class: 'offline' }, 'The server is not responding. Retrying…'),
     ),
     token ? h(Frame, { key: user, user }) : started && h(SignIn),
   ];
@@ -54,7 +54,7 @@ function Frame({ user }) {
     { class: 'frame' },
     header(
       { class: 'sidebar' },
-      button({ class: 'skip', onClick: focusContent }, 'Skip to the content'),
+      button({ class: 'skip', onClick: focusContent }, 'Skip to content'),
       div({ class: 'brand' }, img({ src: 'static/logo.svg', alt: '' }), 'Mini-Redis'),
       nav(
         { class: 'views', 'aria-label': 'Views' },

@@ -19,11 +19,11 @@ class SignInThrottleTest {
   @Test
   void afterFiveAttemptsThereIsOneInFiveSeconds() {
     IntStream.range(0, 5).forEach(i -> attempt());
-    assertThatThrownBy(this::attempt).hasMessageContaining("too many");
+    assertThatThrownBy(this::attempt).hasMessageContaining("Too many");
 
     nanos.addAndGet(TimeUnit.SECONDS.toNanos(5));
     attempt();
-    assertThatThrownBy(this::attempt).hasMessageContaining("too many");
+    assertThatThrownBy(this::attempt).hasMessageContaining("Too many");
   }
 
   @Test
@@ -34,7 +34,7 @@ class SignInThrottleTest {
       throttle.succeeded(ADDRESS, "anna");
     }
     attempt();
-    assertThatThrownBy(this::attempt).hasMessageContaining("too many");
+    assertThatThrownBy(this::attempt).hasMessageContaining("Too many");
   }
 
   @Test

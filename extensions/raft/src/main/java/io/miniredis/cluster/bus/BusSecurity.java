@@ -42,7 +42,7 @@ final class BusSecurity {
     if (config.get(Settings.TLS_CA_CERT_FILE).isEmpty()
         && config.get(Settings.TLS_CA_CERT_DIR).isEmpty()) {
       throw new IOException(
-          "A cluster with TLS needs tls-ca-cert-file or tls-ca-cert-dir, to check the other nodes");
+          "TLS on the cluster bus needs tls-ca-cert-file or tls-ca-cert-dir to verify the other nodes");
     }
     TlsContextHolder holder = new TlsContextHolder(config);
     try {

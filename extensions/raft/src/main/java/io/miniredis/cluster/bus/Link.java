@@ -20,7 +20,7 @@ import java.util.List;
  */
 abstract class Link extends ByteToMessageDecoder {
   static final String PROTOCOL = "mini-redis-bus/1";
-  static final String STRANGER = "it is no node of this cluster, or differs in its TLS settings";
+  static final String STRANGER = "it is not a node of this deployment, or its TLS settings differ";
   static final String WRONG_SECRET = "its cluster-secret differs";
   private static final int HEADER_BYTES = Integer.BYTES + Long.BYTES;
   private static final int MAX_HANDSHAKE_BYTES = 512;

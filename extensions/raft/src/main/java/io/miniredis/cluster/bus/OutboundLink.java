@@ -102,7 +102,7 @@ final class OutboundLink extends Link {
     String[] words = challenge.split(" ", 2);
     reachesOtherNode = words.length > 1 && !words[1].equals(node.endpoint());
     if (reachesOtherNode && service != BusService.NODE) {
-      throw new IOException("its address leads to the node " + words[1]);
+      throw new IOException("its address resolves to the node " + words[1]);
     }
   }
 
@@ -123,11 +123,11 @@ final class OutboundLink extends Link {
             .filter(entry -> now - entry.getValue().deadline > 0)
             .map(Map.Entry::getKey)
             .toList();
-    overdue.forEach(id -> remove(id).completeExceptionally(failure("no response in time")));
+    overdue.forEach(id -> remove(id).completeExceptionally(failure("the request timed out")));
     if (!overdue.isEmpty() && now - lastEvent > MAX_SILENCE_NANOS) {
-      close("no response in time");
+      close("the request timed out");
     } else if (reachesOtherNode && (pending.isEmpty() || now - created > MAX_DETOUR_NANOS)) {
-      close("its address leads to another node"); // the next request looks the name up again
+      close("its address resolves to another node"); // the next request looks the name up again
     }
   }
 

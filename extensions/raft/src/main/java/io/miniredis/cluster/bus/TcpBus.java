@@ -118,7 +118,8 @@ public final class TcpBus implements ClusterBus {
     LOG.info("The cluster bus listens on {}:{}", address.getHostString(), port);
     if (!security.authenticates() && !address.getAddress().isLoopbackAddress()) {
       LOG.warn(
-          "The cluster bus trusts every program on the hosts of the nodes. Set cluster-secret");
+          "The cluster bus has no authentication: any process on"
+              + " the host of a node can connect. Set cluster-secret");
     }
   }
 
@@ -191,7 +192,7 @@ public final class TcpBus implements ClusterBus {
   public CompletableFuture<byte[]> request(NodeAddress node, byte[] message) {
     if (quarantined) {
       return CompletableFuture.failedFuture(
-          new IOException("this node has not found its group yet"));
+          new IOException("this node has not joined the other members yet"));
     }
     CompletableFuture<byte[]> response = new CompletableFuture<>();
     send(node, BusService.NODE, message, REQUEST_MILLIS, response);

@@ -79,7 +79,7 @@ final class Admission {
     List<NodeAddress> silent =
         witnesses().stream().filter(node -> !reports.containsKey(node)).toList();
     if (!silent.isEmpty()) {
-      return new Wait("no answer from " + silent);
+      return new Wait("no response from " + silent);
     }
     List<String> groups =
         reports.values().stream()
@@ -99,7 +99,7 @@ final class Admission {
     return founder.equals(self)
         ? new Enter(
             new MemberIdentity(self, "group-" + UUID.randomUUID(), configured, new LogId()), 0)
-        : new Wait(founder + " has not founded the group yet");
+        : new Wait(founder + " has not bootstrapped the Raft log yet");
   }
 
   private Decision join(String groupId, boolean forceRecovery) {
@@ -121,7 +121,8 @@ final class Admission {
             .count();
     if (floor.getIndex() > 0 && members.size() - intact > members.size() / 2 && !forceRecovery) {
       return new Wait(
-          "a majority of the group has lost its data. 'cluster-force-recovery yes' goes on with the remaining copy, which may lack acknowledged writes");
+          "a majority of the members has lost its data. 'cluster-force-recovery yes'"
+              + " continues with the remaining copy, which may lack acknowledged writes");
     }
     return new Enter(new MemberIdentity(self, groupId, members, floor), term);
   }

@@ -41,14 +41,14 @@ final class BusRpcClient implements RpcClient {
       throws RemotingException {
     MemberOptions member = requireNonNull(options);
     if (request instanceof ReadIndexRequest) {
-      throw new RemotingException("this node does not lead");
+      throw new RemotingException("this node is not the leader");
     }
     if (request instanceof RequestVoteRequest vote && !member.maySupport(vote)) {
       throw new RemotingException("this node has not caught up");
     }
     if (request instanceof TimeoutNowRequest handover
         && !member.lease.surrender(handover.getTerm())) {
-      throw new RemotingException("the lease of this node's predecessor may still hold");
+      throw new RemotingException("the previous leader's lease may still be valid");
     }
     CompletableFuture<byte[]> response = new CompletableFuture<>();
     response

@@ -136,7 +136,7 @@ public final class RaftGroupLog implements GroupLog {
         part
             + " is missing. Delete "
             + directory
-            + ": the node then copies the data from its group");
+            + ": the node then resynchronizes from the leader");
   }
 
   private void enterGroup(StateMachine machine) {
@@ -154,7 +154,7 @@ public final class RaftGroupLog implements GroupLog {
           return;
         }
         if (decision instanceof Admission.Wait wait && polls >= QUIET_POLLS) {
-          warnings.warn("This node has no data and cannot enter its group yet: " + wait.reason());
+          warnings.warn("This node has no data and cannot join yet: " + wait.reason());
         }
         Thread.sleep(POLL_MILLIS);
       }
@@ -183,13 +183,14 @@ public final class RaftGroupLog implements GroupLog {
     startMember(file, machine);
     if (identity.initialMembers().isEmpty()) {
       LOG.warn(
-          "The other nodes of cluster-nodes do not name this one as a member. To add it, send their leader CLUSTER MEET {} {} {}",
+          "The other nodes in cluster-nodes do not list this node as a"
+              + " member. To add it, send their leader CLUSTER MEET {} {} {}",
           self.host(),
           self.port(),
           self.busPort());
     } else {
       LOG.info(
-          "Entered {} with an empty disk, {} entries behind",
+          "Joined {} with an empty disk, {} entries behind",
           identity.groupId(),
           identity.voteFloor().getIndex());
     }
@@ -211,12 +212,14 @@ public final class RaftGroupLog implements GroupLog {
     member = starting;
     if (!starting.start()) {
       throw new IOException(
-          failure.getNow("The log and the snapshot in " + directory + " do not fit together"));
+          failure.getNow("The log and the snapshot in " + directory + " are inconsistent"));
     }
     List<NodeAddress> members = starting.status().members();
     if (!members.isEmpty() && !Set.copyOf(members).equals(Set.copyOf(configured))) {
       LOG.warn(
-          "cluster-nodes names {}, but the members in the Raft log count: {}", configured, members);
+          "cluster-nodes lists {}, but the membership in the Raft log takes precedence: {}",
+          configured,
+          members);
     }
   }
 

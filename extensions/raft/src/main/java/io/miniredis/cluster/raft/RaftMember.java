@@ -193,7 +193,7 @@ final class RaftMember {
     try {
       var unused = options.bus.executor().schedule(task, millis, MILLISECONDS);
     } catch (RejectedExecutionException e) {
-      LOG.trace("the bus has ended", e);
+      LOG.trace("the cluster bus is closed", e);
     }
   }
 
@@ -211,7 +211,7 @@ final class RaftMember {
     silent.removeAll(node.listAlivePeers());
     silent.retainAll(next.getPeers());
     if (2 * silent.size() >= members.size()) {
-      done.run(new Status(RaftError.EPERM, "no majority of the remaining members answers"));
+      done.run(new Status(RaftError.EPERM, "no majority of the remaining members is reachable"));
     } else {
       node.changePeers(next, done);
       // SOFAJRaft may notice only with the next entry that a new member has caught up.
@@ -221,7 +221,7 @@ final class RaftMember {
 
   private static Status unreachable(NodeAddress member) {
     return new Status(
-        RaftError.EHOSTDOWN, "%s is no member, or does not answer", member.endpoint());
+        RaftError.EHOSTDOWN, "%s is not a member, or is unreachable", member.endpoint());
   }
 
   long heapBytes() {

@@ -80,7 +80,7 @@ final class RaftRequestHandler {
     } else if (message instanceof GetFileRequest request) {
       return FileService.getInstance().handleGetFile(request, response);
     }
-    throw new IOException("the message is no request");
+    throw new IOException("the message is not a request");
   }
 
   private void checkRoom(AppendEntriesRequest request) throws IOException {

@@ -181,7 +181,7 @@ final class RaftStateMachine extends StateMachineAdapter {
       writer.addFile(SNAPSHOT_FILE);
       return Status.OK();
     } catch (IOException | RuntimeException e) {
-      LOG.warn("A snapshot was not saved, so the Raft log keeps its entries: {}", e.getMessage());
+      LOG.warn("Could not save a snapshot, so the Raft log is not compacted: {}", e.getMessage());
       return new Status(RaftError.ECANCELED, "not saved");
     }
   }
@@ -225,7 +225,8 @@ final class RaftStateMachine extends StateMachineAdapter {
   @Override
   public void onLeaderStop(Status status) {
     if (status.getRaftError() == RaftError.ERAFTTIMEDOUT) {
-      LOG.warn("No majority of the group answers: this node stops leading");
+      LOG.warn(
+          "Lost quorum: a majority of the members is unreachable, stepping down as the leader");
     }
     deliver(machine::leaderLost);
   }

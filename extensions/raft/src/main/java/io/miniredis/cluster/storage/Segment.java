@@ -151,6 +151,6 @@ final class Segment {
             + offset
             + " of "
             + file
-            + ". Delete this node's raft directory: it then copies the data from its group");
+            + ". Delete this node's raft directory: the node then resynchronizes from the leader");
   }
 }

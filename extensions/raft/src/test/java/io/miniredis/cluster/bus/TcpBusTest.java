@@ -104,7 +104,7 @@ class TcpBusTest {
     bus.serve(BusService.RAFT, message -> new CompletableFuture<>());
     CompletableFuture<byte[]> response = new CompletableFuture<>();
     bus.send(address, BusService.RAFT, MESSAGE, 1, response);
-    assertThatThrownBy(response::join).hasMessageContaining("no response in time");
+    assertThatThrownBy(response::join).hasMessageContaining("the request timed out");
   }
 
   @Test

@@ -22,12 +22,12 @@ class AdmissionTest {
   @Test
   void onlyTheFirstNodeFoundsAGroup() {
     assertThat(decide(A, Map.of(B, EMPTY, C, EMPTY))).isInstanceOf(Admission.Enter.class);
-    assertWaits(decide(B, Map.of(A, EMPTY, C, EMPTY)), "has not founded");
+    assertWaits(decide(B, Map.of(A, EMPTY, C, EMPTY)), "has not bootstrapped");
   }
 
   @Test
   void anEmptyMajorityFoundsNothingWhileAMemberIsSilent() {
-    assertWaits(decide(A, Map.of(B, EMPTY)), "no answer from [c:7000@17000]");
+    assertWaits(decide(A, Map.of(B, EMPTY)), "no response from [c:7000@17000]");
   }
 
   @Test
@@ -54,7 +54,7 @@ class AdmissionTest {
   void anEmptiedMemberAsksTheMembersOfTheLogRatherThanOfItsSettings() {
     assertWaits(
         new Admission(A, List.of(A, B), FORM, Map.of(B, CURRENT)).decide(false),
-        "no answer from [c:");
+        "no response from [c:");
   }
 
   @Test
@@ -62,7 +62,7 @@ class AdmissionTest {
     var catchingUp = new MemberStatus("g", 4, new LogId(7, 1), new LogId(95, 4), GROUP, "");
     for (MemberStatus lost : List.of(EMPTY, catchingUp)) {
       Admission admission = new Admission(A, GROUP, FORM, Map.of(B, CURRENT, C, lost));
-      assertWaits(admission.decide(false), "a majority of the group has lost its data");
+      assertWaits(admission.decide(false), "a majority of the members has lost its data");
       assertThat(admission.decide(true))
           .isEqualTo(
               new Admission.Enter(new MemberIdentity(A, "g", GROUP, CURRENT.lastEntry()), 4));

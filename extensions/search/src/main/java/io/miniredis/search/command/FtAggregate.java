@@ -120,7 +120,7 @@ final class FtAggregate implements Query, Pipeline.Rows, Cursors.Pages {
           .docs(
               "1.1.0",
               "O(N) for N hits and each step",
-              "Groups, transforms and sorts the hits of a query.");
+              "Groups, transforms and sorts the results of a query.");
 
   static void execute(Call call) {
     QueryRunner.execute(

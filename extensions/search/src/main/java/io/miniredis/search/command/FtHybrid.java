@@ -35,7 +35,8 @@ final class FtHybrid implements Query {
     query = parsed;
     cursors = Indexes.of(call).cursors();
     if (parsed.cursor().isWanted() && parsed.options().isPart()) {
-      throw CommandError.of("ERR FT.HYBRID has no cursors in a cluster with several shards");
+      throw CommandError.of(
+          "ERR FT.HYBRID does not support cursors in a cluster with several shards");
     }
     paged =
         parsed.cursor().isWanted()
@@ -56,7 +57,10 @@ final class FtHybrid implements Query {
                   + FtAggregate.STEPS)
           .acl(AclCategory.SEARCH, AclCategory.READ)
           .tips("dont_cache")
-          .docs("8.4.4", "That of the two queries", "Combines a text search with a vector search.");
+          .docs(
+              "8.4.4",
+              "Depends on the two queries",
+              "Combines a text search with a vector search.");
 
   static void execute(Call call) {
     QueryRunner.execute(call, SearchCommands.text(call, 1), index -> new FtHybrid(call, index));

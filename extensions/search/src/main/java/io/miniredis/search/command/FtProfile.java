@@ -69,7 +69,7 @@ final class FtProfile {
               "FT.PROFILE", -5, "index_name <SEARCH | AGGREGATE | HYBRID> [LIMITED] QUERY query")
           .acl(AclCategory.SEARCH, AclCategory.READ)
           .tips("dont_cache")
-          .docs("2.2.0", "That of the query", "Runs a query and reports its work.");
+          .docs("2.2.0", "Depends on the query", "Runs a query and returns its profile.");
 
   static void execute(Call call) {
     if (call.session().cluster().step() instanceof GatherStep.Part) {

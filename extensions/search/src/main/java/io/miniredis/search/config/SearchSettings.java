@@ -243,7 +243,7 @@ public interface SearchSettings {
   Setting<Boolean> SEARCH_FREE_RESOURCE_ON_THREAD =
       SEARCH.bool("search-_free-resource-on-thread", true).with(HARMLESS);
 
-  /** Whether INFO has all figures without an index. */
+  /** Whether INFO has all statistics without an index. */
   Setting<Boolean> SEARCH_INFO_ON_ZERO_INDEXES =
       SEARCH.bool("search-_info-on-zero-indexes", false).with(HARMLESS);
 

@@ -117,7 +117,9 @@ final class HeldQuery implements Callable<HeldQuery> {
     } catch (RejectedExecutionException | OutOfMemoryError e) {
       release();
       throw SearchError.LIMIT_OVER.of(
-          "Too many queries at once: " + workers.getQueue().size() + " wait for a worker");
+          "Too many concurrent queries: "
+              + workers.getQueue().size()
+              + " are waiting for a worker");
     }
     if (timeoutMillis > 0 && timeoutMillis < MAX_TIMER_MILLIS) {
       timer =

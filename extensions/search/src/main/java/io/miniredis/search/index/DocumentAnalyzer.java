@@ -316,7 +316,7 @@ final class DocumentAnalyzer {
           ? areFinite(floats)
           : Arrays.stream((double[]) vector).allMatch(type::holds))) {
         throw SearchError.VALUE_BAD.of(
-            "Could not add vector with a component that is no finite " + type);
+            "Could not add vector with a component that is not a finite " + type);
       }
     }
     vectors.add(new FieldVectors(field, all));

@@ -329,7 +329,7 @@ final class Indexer {
     }
     contents.applyBackpressure();
     if (update != null && engine.memory().stored() > heapLimit) {
-      LOG.warn("Index {} does not fit the heap; the next query builds it again", index.name());
+      LOG.warn("Index {} does not fit in the heap; the next query rebuilds it", index.name());
       index.discard(this);
     }
     return steps(update);
@@ -413,8 +413,7 @@ final class Indexer {
   private void fail(Throwable cause) {
     if (!closed) {
       index.discard(this);
-      LOG.error(
-          "Index {} could not be updated; the next query builds it again", index.name(), cause);
+      LOG.error("Index {} could not be updated; the next query rebuilds it", index.name(), cause);
     }
   }
 

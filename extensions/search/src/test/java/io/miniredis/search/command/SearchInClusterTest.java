@@ -192,9 +192,9 @@ class SearchInClusterTest extends SearchTestBase {
 
   @Test
   void aTransactionAScriptAndATemporaryIndexAreRefused() {
-    assertThat(onFirst("MULTI", COUNT, "EXEC")).contains("-ERR This command asks all shards");
+    assertThat(onFirst("MULTI", COUNT, "EXEC")).contains("-ERR This command runs on all shards");
     assertThat(onFirst("EVAL \"return redis.call('TS.QUERYINDEX', 'kind=cpu')\" 0"))
-        .contains("asks all shards");
+        .contains("runs on all shards");
     assertThat(onFirst("FT.CREATE temp TEMPORARY 10 SCHEMA t TEXT")).contains("several shards");
   }
 

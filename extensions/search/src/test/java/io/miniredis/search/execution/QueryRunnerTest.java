@@ -226,7 +226,7 @@ class QueryRunnerTest extends SearchTestBase {
         others.add(sending(LONG));
       }
       awaitHeld(others.size());
-      assertThat(send(LONG)).startsWith("-SEARCH_LIMIT_OVER Too many queries at once");
+      assertThat(send(LONG)).startsWith("-SEARCH_LIMIT_OVER Too many concurrent queries");
     } finally {
       others.forEach(TestClient::close);
     }

@@ -71,7 +71,7 @@ class RedisDefinitionsTest extends SearchTestBase {
     restart("dbfilename redis.rdb");
     List<String> lines = new ArrayList<>();
     assertThat(RdbCheck.check(file, lines::add)).isTrue();
-    return lines.stream().filter(line -> line.startsWith("Loading leaves out")).toList();
+    return lines.stream().filter(line -> line.startsWith("Loading skips")).toList();
   }
 
   private void assertDefinedAs(String arguments) {

@@ -254,7 +254,7 @@ final class BloomCommands {
           .acl(AclCategory.BLOOM, AclCategory.FAST)
           .reads(1)
           .tips("dont_cache")
-          .docs("1.0.0", "O(1)", "Returns the figures of a Bloom filter.");
+          .docs("1.0.0", "O(1)", "Returns information about a Bloom filter.");
 
   /** Replies with a map of figures. A single figure has no name in RESP2. */
   static void info(Call call) {

@@ -293,7 +293,7 @@ final class CuckooCommands {
           .acl(AclCategory.CUCKOO, AclCategory.FAST)
           .reads(1)
           .tips("dont_cache")
-          .docs("1.0.0", "O(1)", "Returns the figures of a cuckoo filter.");
+          .docs("1.0.0", "O(1)", "Returns information about a cuckoo filter.");
 
   static void info(Call call) {
     CuckooFilter filter = MembershipFilters.existing(call, CuckooFilter.TYPE);

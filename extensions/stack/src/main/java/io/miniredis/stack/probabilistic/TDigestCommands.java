@@ -370,7 +370,7 @@ final class TDigestCommands {
           .acl(AclCategory.TDIGEST, AclCategory.FAST)
           .reads(1)
           .tips("dont_cache")
-          .docs("2.4.0", "O(1)", "Returns the figures of a t-digest.");
+          .docs("2.4.0", "O(1)", "Returns information about a t-digest.");
 
   static void info(Call call) {
     TDigest digest = existing(call, 1);

@@ -47,7 +47,11 @@ interface TimeSeriesSettings {
   /** Default value difference of IGNORE. */
   Setting<String> TS_IGNORE_MAX_VAL_DIFF =
       TIME_SERIES
-          .text("ts-ignore-max-val-diff", "0", "a number from 0 on", TimeSeriesSettings::difference)
+          .text(
+              "ts-ignore-max-val-diff",
+              "0",
+              "a non-negative number",
+              TimeSeriesSettings::difference)
           .with(EFFECTIVE);
 
   /** Threads for queries across a cluster; a query stays on its node here. */
@@ -74,7 +78,7 @@ interface TimeSeriesSettings {
   /** Checks a decimal number that is not negative. */
   private static String difference(String number) {
     if (!number.matches("\\d+(\\.\\d+)?([eE][-+]?\\d+)?")) {
-      throw new ConfigException("argument must be a number from 0 on");
+      throw new ConfigException("argument must be a non-negative number");
     }
     return number;
   }

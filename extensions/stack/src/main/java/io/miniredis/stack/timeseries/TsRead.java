@@ -56,7 +56,7 @@ final class TsRead {
           .docs(
               "8.10.0",
               TsSpecs.BY_SAMPLES,
-              "Returns the samples from a time on, or waits for them.");
+              "Returns the samples since a timestamp, or blocks until there are any.");
 
   static void execute(Call call) {
     new TsRead(call).run();

@@ -27,7 +27,7 @@ record QueueHealth(boolean up, Map<String, Object> details) {
                     queue,
                     worker.terminated().isDone()
                         ? CompletableFuture.failedFuture(
-                            new IllegalStateException("the worker has ended"))
+                            new IllegalStateException("the worker has stopped"))
                         : size(queues, queue)));
     if (sizes.isEmpty()) {
       return checkConnection(queues);

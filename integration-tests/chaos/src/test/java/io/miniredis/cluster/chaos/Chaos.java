@@ -24,7 +24,7 @@ public final class Chaos {
   }
 
   public static void main(String[] args) throws IOException {
-    boolean hasSlots = !args[0].equals("group");
+    boolean hasSlots = !args[0].equals("replication-group");
     int size = hasSlots ? Integer.parseInt(args[0]) : ChaosCluster.GROUP_SIZE;
     String named = System.getenv("FAULTS");
     List<Fault> kinds =

@@ -46,8 +46,9 @@ import redis.clients.jedis.UnifiedJedis;
 
 /**
  * Clients without cluster mode go on through a handover and a {@code kill -9} of the leader, by
- * Sentinel and by the one address. Each adds numbers to a set of its own, directly or by a job; no
- * acknowledged number may be missing at the end. All share one run, since processes start slowly.
+ * Sentinel and by the single endpoint. Each adds numbers to a set of its own, directly or by a job;
+ * no acknowledged number may be missing at the end. All share one run, since processes start
+ * slowly.
  */
 @Timeout(600)
 class ReplicationGroupClientsTest {
@@ -59,7 +60,7 @@ class ReplicationGroupClientsTest {
   private final Deque<AutoCloseable> resources = new ArrayDeque<>();
   private final List<Writer> writers = new ArrayList<>();
   private ReplicationGroupProcesses group;
-  private Node entry; // its leader-port is the one address
+  private Node entry; // its leader-port is the single endpoint
 
   private enum Route {
     SENTINEL,

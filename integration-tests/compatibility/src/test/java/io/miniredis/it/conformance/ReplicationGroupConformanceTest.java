@@ -53,7 +53,8 @@ class ReplicationGroupConformanceTest {
           Map.entry("queue/queue: a queue is made with options, once", "a crash loses no job"),
           Map.entry("server/debug: POPULATE", BYPASSES_THE_LOG),
           Map.entry("server/info: sections begin with a headline", HAS_REPLICAS),
-          Map.entry("server/info: some sections", "INFO cluster has the state of the group"),
+          Map.entry(
+              "server/info: some sections", "INFO cluster has the state of the replication group"),
           Map.entry("server/info: INFO counts blocked clients", HAS_REPLICAS),
           Map.entry("server/replication: a master stays one", "only an election changes a role"),
           Map.entry("server/replication: there is nobody to fail over to", HAS_REPLICAS),

@@ -100,9 +100,9 @@ class CorruptFilesTest {
     write("dump.rdb", "what is this? not a snapshot".getBytes(StandardCharsets.US_ASCII));
     assertThat(refusal())
         .isEqualTo(
-            file("dump.rdb") + ", byte 0: no RDB file: it does not begin with REDIS or VALKEY");
+            file("dump.rdb") + ", byte 0: not an RDB file: it does not begin with REDIS or VALKEY");
     write("dump.rdb", new byte[0]);
-    assertThat(refusal()).startsWith(file("dump.rdb") + ", byte 0: no RDB file");
+    assertThat(refusal()).startsWith(file("dump.rdb") + ", byte 0: not an RDB file");
   }
 
   /** Damages a snapshot in every way that has its own message. */

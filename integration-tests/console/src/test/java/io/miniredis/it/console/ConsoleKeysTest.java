@@ -139,7 +139,7 @@ class ConsoleKeysTest extends BrowserTestBase {
     given("SET k theirs KEEPTTL");
 
     browser.click("Save");
-    browser.sees("The key has changed", "The server has now: theirs");
+    browser.sees("The key has changed", "Current value: theirs");
     assertThat(reply("GET k")).isEqualTo("theirs");
 
     browser.confirm("Save");
@@ -169,7 +169,7 @@ class ConsoleKeysTest extends BrowserTestBase {
         "[ true, -1 ]");
     shows(latin1("\u00ff\u00feAB"), "binary", "ff fe 41 42");
     shows(latin1("\u00dd\u007f\u00ff\u00ff\u00ff"), "binary", "dd 7f ff ff ff");
-    shows(gzip(new byte[50_000_000]), "unpacks to more than 1 MB");
+    shows(gzip(new byte[50_000_000]), "decompresses to more than 1 MB");
   }
 
   @Test

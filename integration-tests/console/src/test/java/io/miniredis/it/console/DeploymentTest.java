@@ -135,10 +135,10 @@ class DeploymentTest extends BrowserTestBase {
     signIn("clerk", "pw");
 
     browser.sees("2 keys", "apples");
-    assertThat(buttons()).containsExactly("Count again", "Load again", "3");
+    assertThat(buttons()).containsExactly("Recount", "Reload", "3");
     open("queues?queue=cart:jobs");
     browser.sees("Ready 1", "Deliveries");
-    assertThat(buttons()).containsExactly("Load again");
+    assertThat(buttons()).containsExactly("Reload");
     open("overview");
     browser.sees("may not run INFO");
 
@@ -168,12 +168,12 @@ class DeploymentTest extends BrowserTestBase {
 
     server.close();
     browser.click("Save");
-    browser.sees("The console keeps trying");
+    browser.sees("Retrying…");
     server = builder.build();
     given("MSET k old fresh x");
 
     browser.sees("fresh");
-    browser.seesNo("The console keeps trying");
+    browser.seesNo("Retrying…");
     browser.confirm("Save");
     assertThat(reply("GET k")).isEqualTo("draft");
   }

@@ -208,7 +208,7 @@ public final class Coordinator implements OtherGroups {
     }
     byte[] reply = runner.run(request, GatherStep.NONE);
     if (!definitions.isHome()) {
-      throw CommandError.of("CLUSTERDOWN The slot 0 has moved; the outcome is unknown");
+      throw CommandError.of("CLUSTERDOWN Slot 0 has moved; the outcome is unknown");
     }
     return reply;
   }
@@ -266,7 +266,7 @@ public final class Coordinator implements OtherGroups {
       Thread.currentThread().interrupt();
     }
     throw CommandError.of(
-        "CLUSTERDOWN The shard of " + group.leader().endpoint() + " does not answer");
+        "CLUSTERDOWN The shard of " + group.leader().endpoint() + " is unreachable");
   }
 
   /**

@@ -77,7 +77,7 @@ public final class GroupStateCopy implements ReplicatedState {
     GroupState committed = GroupState.read(in);
     if (!committed.form.equals(unfounded.form)) {
       throw new IOException(
-          "the group was founded with '%s', but this node has '%s'"
+          "the members were bootstrapped with '%s', but this node has '%s'"
               .formatted(committed.form, unfounded.form));
     }
     gossip.learn(committed.metadata.merge(ClusterMetadata.of(committed.group)));

@@ -92,7 +92,7 @@ public final class GroupStateEditor {
     Path file = layout.initialData();
     if (file != null && Files.exists(file)) {
       if (layout.hasSlots()) {
-        LOG.warn("Importing {}; keys outside the slots {} are left out", file, layout.slots());
+        LOG.warn("Importing {}; keys outside the slots {} are skipped", file, layout.slots());
       } else {
         LOG.info("Importing {}", file);
       }
@@ -106,7 +106,7 @@ public final class GroupStateEditor {
           if (layout.cofounders().isEmpty()) {
             state.addSlots(layout.slots(), layout.epoch());
           } else {
-            LOG.info("This shard takes its slots when it has met {}", layout.cofounders());
+            LOG.info("This shard claims its slots once it has contacted {}", layout.cofounders());
           }
           state.garbage = keyspace.isEmpty() ? SlotSet.EMPTY : SlotSet.ALL.minus(layout.slots());
         });

@@ -72,9 +72,9 @@ public final class SharedSettings {
     }
     try {
       config.set(List.of(new Config.Pair(setting.name(), value)), true, false);
-      LOG.info("CONFIG SET in this group has changed {} to '{}'", setting, value);
+      LOG.info("CONFIG SET on another member has changed {} to '{}'", setting, value);
     } catch (ConfigException e) {
-      LOG.error("The group's value of {} is invalid on this node: {}", setting, e.getMessage());
+      LOG.error("The replicated value of {} is invalid on this node: {}", setting, e.getMessage());
     }
   }
 

@@ -34,7 +34,8 @@ public final class Failover {
       throw CommandError.of("ERR You should send CLUSTER FAILOVER to a replica");
     }
     if (leader == null) {
-      throw CommandError.of("CLUSTERDOWN The shard has no master; only a majority can elect one");
+      throw CommandError.of(
+          "CLUSTERDOWN There is no master; electing one needs a majority of the members");
     }
     rpc.call(leader, ClusterRpc.Request.FAILOVER, out -> out.text(self));
     if (!member.awaitServing()) {

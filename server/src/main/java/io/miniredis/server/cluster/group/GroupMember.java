@@ -40,8 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private static final Logger LOG = LoggerFactory.getLogger(GroupMember.class);
-  private static final CommandError NOT_LEADER =
-      CommandError.of("ERR This node is not the master of its shard");
+  private static final CommandError NOT_LEADER = CommandError.of("ERR This node is not the master");
   private static final CommandError DEPOSED =
       CommandError.of("CLUSTERDOWN The master has changed; the outcome is unknown");
   private static final byte[] NOTHING = {};
@@ -256,7 +255,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     requireServing();
     ClusterThreads.await(log.changeMembers(next));
     maintain();
-    LOG.info("The members of this shard are now {}", next);
+    LOG.info("Raft membership changed; the members are now {}", next);
   }
 
   /** Waits until the changes of this node are committed, if it leads. */
@@ -372,7 +371,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   @Override
   public void failed(String reason) {
     if (failed.compareAndSet(false, true)) {
-      LOG.error("This node cannot go on: {}", reason);
+      LOG.error("Fatal error, this node exits: {}", reason);
       missed();
       listener.failed();
     }

@@ -26,7 +26,7 @@ public final class ReadIndex {
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final long MAX_WAIT_MILLIS = 5000;
-  private static final CommandError NOT_LEADER = CommandError.of("ERR This node does not lead");
+  private static final CommandError NOT_LEADER = CommandError.of("ERR This node is not the leader");
 
   private record Round(long number, NodeAddress leader, long askedNanos) {}
 

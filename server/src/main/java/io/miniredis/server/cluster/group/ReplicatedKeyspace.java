@@ -75,7 +75,7 @@ public final class ReplicatedKeyspace {
   void replay(ByteBuffer effects) throws IOException {
     String error = replay.runAll(effects, false);
     if (error != null) {
-      throw new IOException("a change of the leader fails on this node: " + error);
+      throw new IOException("a command replicated from the leader failed on this node: " + error);
     }
   }
 

@@ -37,7 +37,7 @@ record ReplicationEntry(Kind kind, long leadership, long sequence, ByteBuffer pa
     int kind = in.remaining() < HEADER_BYTES ? -1 : in.get();
     if (kind < 0 || kind >= KINDS.size()) {
       throw new IOException(
-          "the group's log has an entry of an unknown kind; a newer version may have written it");
+          "the Raft log has an entry of an unknown type; a newer version may have written it");
     }
     return new ReplicationEntry(KINDS.get(kind), in.getLong(), in.getLong(), in.slice());
   }

@@ -21,7 +21,8 @@ public final class SlotLinks {
           (linked, reads) -> {
             if (HashSlot.of(linked) != HashSlot.of(key)) {
               throw CommandError.of(
-                  "CROSSSLOT '%s' is linked to '%s' in another slot; give both the same hash tag, or use a group without slots"
+                  ("CROSSSLOT '%s' is linked to '%s' in another slot; give"
+                          + " both the same hash tag, or use a replication group")
                       .formatted(key, linked));
             }
           });

@@ -90,7 +90,7 @@ final class LocalGroup {
     try {
       part.close();
     } catch (IOException e) {
-      LOG.warn("A temporary file of the cluster cannot be closed: {}", e.toString());
+      LOG.warn("Could not close a temporary file of the Raft log: {}", e.toString());
     }
   }
 
@@ -193,7 +193,7 @@ final class LocalGroup {
           snapshot = written;
         }
       } catch (IOException e) {
-        LOG.warn("A snapshot was not saved, so the log keeps its entries: {}", e.getMessage());
+        LOG.warn("Could not save a snapshot, so the Raft log is not compacted: {}", e.getMessage());
       } finally {
         close(unused);
       }
@@ -267,7 +267,7 @@ final class LocalGroup {
     @Override
     public CompletableFuture<Void> changeMembers(List<NodeAddress> next) {
       return CompletableFuture.failedFuture(
-          new UnsupportedOperationException("The nodes of an embedded cluster are fixed"));
+          new UnsupportedOperationException("The membership of embedded nodes cannot be changed"));
     }
 
     @Override

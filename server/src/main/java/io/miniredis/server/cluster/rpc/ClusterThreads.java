@@ -56,7 +56,7 @@ public final class ClusterThreads implements AutoCloseable {
     try {
       return CompletableFuture.supplyAsync(task, workers);
     } catch (RejectedExecutionException e) {
-      return CompletableFuture.failedFuture(CommandError.of("ERR The node has ended"));
+      return CompletableFuture.failedFuture(CommandError.of("ERR The node has shut down"));
     }
   }
 
@@ -80,7 +80,7 @@ public final class ClusterThreads implements AutoCloseable {
     try {
       executor.execute(() -> run(task));
     } catch (RejectedExecutionException e) {
-      LOG.trace("the node has ended", e);
+      LOG.trace("the node has shut down", e);
     }
   }
 
@@ -88,7 +88,7 @@ public final class ClusterThreads implements AutoCloseable {
     try {
       task.run();
     } catch (CommandError | RejectedExecutionException e) {
-      LOG.debug("A cluster task was given up: {}", e.getMessage()); // a node is away or was deposed
+      LOG.debug("A cluster task was aborted: {}", e.getMessage()); // a node is away or was deposed
     } catch (RuntimeException | OutOfMemoryError e) {
       LOG.error("A cluster task failed", e);
     }

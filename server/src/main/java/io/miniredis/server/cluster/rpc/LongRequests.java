@@ -157,7 +157,7 @@ public final class LongRequests {
   private void respond(String id, int offset, WireWriter out) {
     Job job = jobs.get(id);
     if (job == null) {
-      throw CommandError.of("TRYAGAIN Another node has given up the request");
+      throw CommandError.of("TRYAGAIN Another node has aborted the request");
     }
     job.askedNanos = System.nanoTime();
     if (!ClusterThreads.await(

@@ -81,7 +81,7 @@ final class SentinelReplies {
   void quorum() {
     long usable = sentinel.nodes().stream().filter(Node::up).count();
     if (usable < sentinel.quorum()) {
-      throw CommandError.of("NOQUORUM " + usable + " usable Sentinels, which is no majority");
+      throw CommandError.of("NOQUORUM " + usable + " usable Sentinels, which is not a majority");
     }
     out.simple("OK " + usable + " usable Sentinels, which is a majority");
   }

@@ -212,7 +212,9 @@ public final class SentinelSession {
       case "MYID" -> out.bulk(sentinel.self().id());
       default ->
           throw CommandError.of(
-              "ERR unknown subcommand '" + echo(1) + "': the group elects its master by itself");
+              "ERR unknown subcommand '"
+                  + echo(1)
+                  + "': a replication group elects its own master");
     }
   }
 
@@ -252,7 +254,7 @@ public final class SentinelSession {
     } else if (failure.getCause() instanceof CommandError error) {
       out.error(error.line());
     } else {
-      out.error("ERR The master does not answer");
+      out.error("ERR The master is unreachable");
     }
     waitsForFailover = false;
     runInput();

@@ -84,7 +84,8 @@ public final class SlotAssignment {
             state.garbage = state.garbage.plus(busy); // of the initial data
             if (!busy.isEmpty()) {
               LOG.warn(
-                  "cluster-nodes gives this shard the slots {}, but they stay with their owner. CLUSTER MIGRATION IMPORT moves them",
+                  "cluster-nodes assigns the slots {} to this shard, but another"
+                      + " shard already owns them. Use CLUSTER MIGRATION IMPORT to move them",
                   busy);
             }
           }

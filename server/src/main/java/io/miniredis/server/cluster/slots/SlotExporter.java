@@ -42,7 +42,7 @@ public final class SlotExporter {
   private static final int SPARE_BATCHES = 64;
   private static final long IDLE_NANOS = 60_000_000_000L;
   private static final CommandError GONE =
-      CommandError.of("ERR the source has given up the migration");
+      CommandError.of("ERR the source has aborted the migration");
 
   private final ClusterView view;
   private final GroupMember member;
@@ -166,7 +166,9 @@ public final class SlotExporter {
     boolean hasKeys = export == null || export.withKeys;
     if (handoff.equals(view.state().handoff)) {
       LOG.info(
-          "The slots {} {}", handoff.slots(), taken ? "have moved to another shard" : "stay here");
+          "The slots {} {}",
+          handoff.slots(),
+          taken ? "have moved to another shard" : "remain on this shard");
       editor.update(
           state -> {
             state.handoff = null;

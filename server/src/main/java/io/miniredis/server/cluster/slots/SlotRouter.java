@@ -292,8 +292,8 @@ public final class SlotRouter implements ClusterRouting {
                 || TimeUnit.NANOSECONDS.toMillis(now - leaderSeenNanos) > MAX_START_MILLIS);
     if (warns && !warned) {
       LOG.warn(
-          "The {} is down here: no majority of {} has elected a master",
-          hasSlots() ? "cluster" : "group",
+          "The {} is down as seen from this node: no majority of {} has elected a master",
+          hasSlots() ? "cluster" : "replication group",
           member.members());
     }
     warned = warns;

@@ -48,7 +48,8 @@ public final class SlotTrimmer {
                   // an import may add keys after the cursor, or make the slots this group's again
                   if (!slots.minus(migrations.garbage()).isEmpty()
                       || !migrations.all().equals(before)) {
-                    throw CommandError.of("ERR the garbage has changed; the next run begins anew");
+                    throw CommandError.of(
+                        "ERR the slots to trim have changed; the next run starts over");
                   }
                   work.run();
                 });

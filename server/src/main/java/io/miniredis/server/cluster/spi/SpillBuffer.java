@@ -68,7 +68,7 @@ public final class SpillBuffer implements WritableByteChannel {
     SeekableByteChannel in = open().position(from);
     while (copy.hasRemaining()) {
       if (in.read(copy) < 0) {
-        throw new EOFException("the temporary file of a group's log is truncated");
+        throw new EOFException("the temporary file of the Raft log is truncated");
       }
     }
     return copy.flip();

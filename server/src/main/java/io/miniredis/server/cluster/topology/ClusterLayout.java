@@ -87,7 +87,8 @@ public record ClusterLayout(
     if (!config.isOn(Settings.CLUSTER_ENABLED)) {
       if (groups.size() != 1 || !join.isEmpty()) {
         throw new ConfigException(
-            "cluster-join and several groups in cluster-nodes need cluster-enabled yes; commas separate the members of one group");
+            "cluster-join and several shards in cluster-nodes need cluster-enabled"
+                + " yes; separate the members of a replication group with commas");
       }
       return withoutSlots(findSelf(groups.get(0), announced, own), groups.get(0), initialData);
     }
@@ -166,7 +167,7 @@ public record ClusterLayout(
       }
       if (seconds == 0) {
         LOG.info(
-            "Waiting up to {} seconds until one of {} has an address of this machine",
+            "Waiting up to {} seconds until one of {} resolves to an address of this machine",
             MAX_NAME_SECONDS,
             names);
       }

@@ -40,7 +40,7 @@ final class ClusterRefusals {
               -3,
               "<SYNC task-id start-slot end-slot [start-slot end-slot ...] | RDBCHANNEL task-id | SNAPSHOT-EOF | STREAM-EOF | ACK state offset | FAIL error | CONF option [option ...] value [value ...]>")
           .tips("nondeterministic_output")
-          .docs("8.4.0", "O(1)", "Transfers slots between nodes; for the servers themselves.");
+          .docs("8.4.0", "O(1)", "Transfers slots between nodes; an internal command.");
 
   static void syncslots(Call call) {
     throw unsupported(call, "slots move over the cluster bus");

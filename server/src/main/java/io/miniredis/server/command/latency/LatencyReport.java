@@ -11,12 +11,13 @@ import java.util.Map;
 /** The report of LATENCY DOCTOR: figures for every kind of slow event, and advice. */
 final class LatencyReport {
   private static final String COMMANDS =
-      "SLOWLOG GET lists the commands that take long, if slowlog-log-slower-than is low enough."
-          + " Those that walk all keys or large values are the usual ones: SCAN and its like do the"
-          + " same in small steps.";
+      "SLOWLOG GET lists slow commands, if slowlog-log-slower-than is"
+          + " low enough. The usual causes are commands that iterate over"
+          + " all keys or large values: use SCAN and its variants instead.";
   private static final String PAUSES =
-      "Without a gc-pause in the same second, a command that is usually quick lacked a CPU:"
-          + " off-cpu-tracking yes shows that. See what else runs on the machine.";
+      "Without a gc-pause in the same second, a command that is"
+          + " usually fast was waiting for a CPU: off-cpu-tracking"
+          + " yes confirms that. Check what else runs on the machine.";
   private static final String DISK =
       "The disk is slow or busy: give the append-only file a disk of its own, set"
           + " no-appendfsync-on-rewrite yes, or choose a weaker appendfsync.";
@@ -27,27 +28,26 @@ final class LatencyReport {
           "command",
           List.of(COMMANDS, PAUSES),
           "fast-command",
-          List.of(
-              PAUSES, "Commands that are quick by nature also wait for slow ones on their keys."),
+          List.of(PAUSES, "Fast commands also wait for slow commands on the same keys."),
           GcPauseSampler.EVENT,
           List.of(
               "The garbage collector stopped all threads: give the JVM more heap, or a collector"
                   + " with short pauses (-XX:+UseZGC)."),
           "event-loop",
           List.of(
-              "Many short commands or large replies filled one turn of an event loop: send shorter"
+              "Many short commands or large replies filled one iteration of an event loop: send shorter"
                   + " pipelines, or raise io-threads."),
           "fork",
           List.of("The start of a snapshot waited for running commands.", COMMANDS),
           "command-unblocking",
           List.of(
-              "Pushing less at a time to keys for which clients wait makes serving them short."),
+              "Serving blocked clients is slow: push fewer elements at a time to the keys they block on."),
           "expire-cycle",
           List.of(
               "Many keys expire at once: spread their expiries, or lower active-expire-effort."),
           "eviction-cycle",
           List.of(
-              "Much is evicted at once: raise maxmemory, write less at a time, or lower"
+              "Many keys are evicted at once: raise maxmemory, write less at a time, or lower"
                   + " maxmemory-eviction-tenacity."));
 
   private LatencyReport() {}
@@ -60,18 +60,18 @@ final class LatencyReport {
   static String of(Collection<LatencyMonitor.History> events, SlowLog slowLog, long threshold) {
     if (events.isEmpty()) {
       return threshold == 0
-          ? "Nothing is known, as nothing is remembered: CONFIG SET latency-monitor-threshold"
-              + " <milliseconds> changes that.\n"
-          : "Nothing has taken " + threshold + " ms or longer. Good!\n";
+          ? "Latency monitoring is disabled. Enable it with CONFIG"
+              + " SET latency-monitor-threshold <milliseconds>.\n"
+          : "No latency spike of " + threshold + " ms or longer was observed.\n";
     }
-    StringBuilder text = new StringBuilder("These kinds of events took long:\n\n");
+    StringBuilder text = new StringBuilder("Latency spikes were observed for these events:\n\n");
     int number = 1;
     for (LatencyMonitor.History history : events) {
       text.append(number++).append(". ");
       describe(text, history);
     }
     describeSlowCommands(text, slowLog, events);
-    text.append("\nWhat may help:\n\n");
+    text.append("\nAdvice:\n\n");
     events.stream()
         .flatMap(history -> advice(history.event()).stream())
         .distinct()
@@ -90,7 +90,7 @@ final class LatencyReport {
         String.format(
             Locale.ROOT,
             "%s: in %d seconds (mean %.0f ms, mean deviation %.0f ms, every %.2f seconds)."
-                + " Longest ever: %d ms.\n",
+                + " Worst of all time: %d ms.\n",
             history.event(),
             samples.size(),
             mean,

@@ -28,7 +28,7 @@ final class LMPop {
           .flags(CommandFlag.WRITE)
           .docs(
               "7.0.0",
-              "O(N+M) where N is the number of keys and M that of elements given",
+              "O(N+M) where N is the number of keys and M the number of elements returned",
               "Removes and returns elements of the first list that has any.");
 
   static void lmpop(Call call) {
@@ -42,7 +42,7 @@ final class LMPop {
           .flags(CommandFlag.BLOCKING, CommandFlag.WRITE)
           .docs(
               "7.0.0",
-              "O(N+M) where N is the number of keys and M that of elements given",
+              "O(N+M) where N is the number of keys and M the number of elements returned",
               "Removes and returns elements of the first list that has any; blocks until one has.");
 
   static void blmpop(Call call) {

@@ -18,7 +18,7 @@ final class LRange implements Command {
           .reads(1)
           .docs(
               "1.0.0",
-              "O(S+N) where S is the way to the start and N the number of elements given",
+              "O(S+N) where S is the distance to the start and N the number of elements returned",
               "Returns a range of elements of a list.");
 
   @Override

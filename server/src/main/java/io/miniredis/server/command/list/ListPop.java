@@ -25,7 +25,7 @@ final class ListPop {
           .fast()
           .docs(
               "1.0.0",
-              "O(N) where N is the number of elements given",
+              "O(N) where N is the number of elements returned",
               "Removes and returns the first elements of a list.");
 
   static void lpop(Call call) {
@@ -38,7 +38,7 @@ final class ListPop {
           .fast()
           .docs(
               "1.0.0",
-              "O(N) where N is the number of elements given",
+              "O(N) where N is the number of elements returned",
               "Removes and returns the last elements of a list.");
 
   static void rpop(Call call) {

@@ -100,7 +100,7 @@ public final class MemoryCommands {
    * RESP3.
    */
   static void mallocStats(Call call) {
-    StringBuilder text = new StringBuilder("pool: bytes used, committed, at most (-1: no limit)\n");
+    StringBuilder text = new StringBuilder("pool: bytes used, committed, maximum (-1: no limit)\n");
     for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
       append(text, pool.getName(), pool.getUsage());
     }

@@ -21,13 +21,13 @@ final class MemoryReport {
    */
   static String of(MemoryBreakdown memory, long limit, long maxHeap, long clients) {
     if (memory.used() < SMALL) {
-      return "So little memory is in use that there is nothing to say about it.\n";
+      return "Too little memory is in use for a diagnosis.\n";
     }
     List<String> findings = findings(memory, limit, maxHeap, clients);
     if (findings.isEmpty()) {
-      return "Nothing about the use of memory is worth a look.\n";
+      return "No memory issues were found.\n";
     }
-    StringBuilder text = new StringBuilder("Worth a look in the use of memory:\n\n");
+    StringBuilder text = new StringBuilder("Possible memory issues:\n\n");
     findings.forEach(finding -> text.append("- ").append(finding).append('\n'));
     return text.toString();
   }
@@ -37,13 +37,14 @@ final class MemoryReport {
     List<String> findings = new ArrayList<>();
     if (memory.peak() > MUCH_MORE * memory.used()) {
       findings.add(
-          "More than one and a half times as much was in use once as is now ("
+          "Peak memory usage ("
               + memory.peak()
-              + " bytes). The JVM may not have given the rest back to the system.");
+              + " bytes) was more than 150% of the current usage. The JVM may"
+              + " not have returned the difference to the operating system.");
     }
     if (limit > 0 && memory.used() > NEARLY * limit) {
       findings.add(
-          "Nine tenths of maxmemory are in use: soon keys are evicted, or commands are refused.");
+          "Memory usage is above 90% of maxmemory: keys will soon be evicted, or commands refused.");
     }
     if (limit > NEARLY * maxHeap || (limit == 0 && memory.used() > maxHeap / 2)) {
       findings.add(
@@ -55,8 +56,8 @@ final class MemoryReport {
     if (clients > 0 && memory.clients() / clients > LARGE_CLIENT) {
       findings.add(
           "Clients take more than 200 KiB each: they send large commands, or do not read their"
-              + " replies. CLIENT LIST shows which (qbuf, omem), client-output-buffer-limit ends"
-              + " them.");
+              + " replies. CLIENT LIST shows which (qbuf, omem),"
+              + " and client-output-buffer-limit disconnects them.");
     }
     return findings;
   }

@@ -59,7 +59,7 @@ final class ModuleRefusal {
     if (unloads) {
       throw NOT_THERE;
     }
-    LOG.warn("A module was not loaded: this server takes no modules");
+    LOG.warn("A module was not loaded: this server does not support loading modules");
     throw NOT_LOADED;
   }
 }

@@ -29,7 +29,7 @@ final class PersistenceWarning {
         && !config.get(Settings.SAVE).isEmpty()
         && !logged.getAndSet(true)) {
       LOG.warn(
-          "A queue was created, but appendonly is off: a crash loses the jobs that were put since"
+          "A queue was created, but appendonly is off: a crash loses the jobs that were enqueued since"
               + " the last snapshot. Set 'appendonly yes' to keep them");
     }
   }

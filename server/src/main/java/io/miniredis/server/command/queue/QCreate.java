@@ -67,7 +67,7 @@ final class QCreate implements Command {
     QueueOption option = present.firstDifference(wanted);
     if (option != null) {
       throw CommandError.of(
-          "ERR the queue exists with %s %s, not %s: Q.ALTER changes it"
+          "ERR the queue exists with %s %s, not %s: use Q.ALTER to change it"
               .formatted(option, present.text(option), wanted.text(option)));
     }
   }

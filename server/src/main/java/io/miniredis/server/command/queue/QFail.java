@@ -30,8 +30,8 @@ final class QFail implements Command {
           .followsLinks()
           .docs(
               "1.0.0",
-              "O(1), O(log N) in a queue of priorities",
-              "Returns a failed job to its queue, to be retried or dead.");
+              "O(1), O(log N) in a priority queue",
+              "Reports a job as failed, so that it is retried or becomes a dead letter.");
 
   @Override
   public void execute(Call call) {

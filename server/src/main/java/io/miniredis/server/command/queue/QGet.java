@@ -75,7 +75,7 @@ final class QGet implements Command {
           .docs(
               "1.0.0",
               "O(K+N) for K keys and N jobs, O(K+N log M) in queues of M priorities",
-              "Takes jobs from queues; blocks while there are none.");
+              "Dequeues jobs from one or more queues; blocks until one is ready.");
 
   @Override
   public void execute(Call call) {

@@ -21,7 +21,7 @@ final class QGetOptions {
   };
 
   private static final CommandError ONE_KEY =
-      CommandError.of("ERR DONE needs the one queue of its job, not several keys");
+      CommandError.of("ERR DONE requires a single key: the queue of the job");
 
   /** The number of keys, from argument 1 on. */
   int keys;

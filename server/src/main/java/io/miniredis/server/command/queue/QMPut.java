@@ -21,7 +21,7 @@ import io.miniredis.server.value.queue.QueueValue;
  */
 final class QMPut implements Command {
   static final CommandError COUNT =
-      CommandError.of("ERR VALUES must be followed by the number of payloads and these alone");
+      CommandError.of("ERR VALUES must be followed by a count and exactly that many payloads");
 
   private final PersistenceWarning warning;
 
@@ -41,7 +41,7 @@ final class QMPut implements Command {
           .docs(
               "1.0.0",
               "O(N) for N jobs, O(N log M) in a queue of M jobs with priorities",
-              "Puts jobs into a queue, all or none; blocks until there is room for all.");
+              "Enqueues several jobs atomically; blocks until there is room for all.");
 
   @Override
   public void execute(Call call) {

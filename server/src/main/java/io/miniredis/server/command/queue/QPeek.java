@@ -27,7 +27,7 @@ final class QPeek implements Command {
           .docs(
               "1.0.0",
               "O(S+C) for a start of S and C jobs; O(N log N) for N delayed and leased ones",
-              "Lists jobs of a queue without taking them.");
+              "Lists jobs of a queue without dequeuing them.");
 
   @Override
   public void execute(Call call) {

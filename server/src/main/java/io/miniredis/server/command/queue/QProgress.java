@@ -20,7 +20,7 @@ import io.miniredis.server.value.queue.QueueValue;
  */
 final class QProgress implements Command {
   private static final CommandError PERCENT =
-      CommandError.of("ERR the progress must be a whole number from 0 to 100");
+      CommandError.of("ERR the progress must be an integer from 0 to 100");
   private static final CommandError MESSAGE =
       CommandError.of("ERR MESSAGE must have at most " + JobProgress.MAX_MESSAGE_LENGTH + " bytes");
 

@@ -46,8 +46,8 @@ final class QPut implements Command {
           .flags(CommandFlag.DENYOOM, CommandFlag.BLOCKING, CommandFlag.FAST)
           .docs(
               "1.0.0",
-              "O(1), O(log N) in a queue of priorities",
-              "Puts a job into a queue; blocks while it is full.");
+              "O(1), O(log N) in a priority queue",
+              "Enqueues a job; blocks while the queue is full.");
 
   @Override
   public void execute(Call call) {

@@ -40,7 +40,7 @@ final class QScan implements Command {
           .docs(
               "1.0.0",
               "O(1) for a step, O(N) for all of N jobs",
-              "Searches the jobs of a queue without taking them.");
+              "Searches the jobs of a queue without dequeuing them.");
 
   @Override
   public void execute(Call call) {

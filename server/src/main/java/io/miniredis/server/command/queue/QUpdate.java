@@ -27,7 +27,7 @@ final class QUpdate implements Command {
           .fast()
           .docs(
               "1.0.0",
-              "O(1), O(log N) in a queue of priorities",
+              "O(1), O(log N) in a priority queue",
               "Changes a job that is ready or delayed.");
 
   @Override

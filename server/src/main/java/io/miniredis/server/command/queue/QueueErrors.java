@@ -16,20 +16,19 @@ final class QueueErrors {
       CommandError.of("QUEUEFULL the batch is larger than the queue's MAXSIZE");
   static final CommandError OWN_DEAD_LETTER = CommandError.of("ERR DEADLETTER must be another key");
   static final CommandError NO_PRIORITIES =
-      CommandError.of("ERR PRIORITY is for queues of ORDER PRIORITY alone");
+      CommandError.of("ERR PRIORITY requires a queue with ORDER PRIORITY");
   static final CommandError ID_LENGTH = CommandError.of("ERR an id must have from 1 to 512 bytes");
 
   static final CommandError KEYWORD_ID =
       CommandError.of("ERR ID must not be ALL, DELIVERY or RESULT, which are keywords");
   static final CommandError NUMERIC_ID =
-      CommandError.of(
-          "ERR ID must not be a number, since the automatic ids are numbers: put a letter in"
-              + " front");
+      CommandError.of("ERR ID must not be a number, since generated ids are numbers: add a prefix");
   static final CommandError STATE =
       CommandError.of("ERR STATE must be READY, DELAYED, LEASED or DEAD");
   static final CommandError COUNT = CommandError.of("ERR COUNT must be a positive integer");
   static final CommandError REPLACE = CommandError.of("ERR REPLACE needs an ID");
-  static final CommandError RELEASE = CommandError.of("ERR RELEASE excludes DEAD, DELAY and ERROR");
+  static final CommandError RELEASE =
+      CommandError.of("ERR RELEASE cannot be combined with DEAD, DELAY or ERROR");
   static final CommandError STALE =
       CommandError.of("ERR TTL must be longer than DELAY, or the job is never ready");
 

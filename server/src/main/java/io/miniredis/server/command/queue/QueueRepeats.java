@@ -24,7 +24,7 @@ final class QueueRepeats {
               "key name <EVERY ms | CRON expression [ZONE zone]> [MISSED <SKIP | RUN>] payload")
           .insertsInto(1)
           .denyOom()
-          .docs("1.0.0", "O(1)", "Puts a job into a queue periodically.");
+          .docs("1.0.0", "O(1)", "Enqueues a job on a schedule.");
 
   /**
    * Has a job be put into a queue again and again: every so many milliseconds, for the first time

@@ -28,7 +28,7 @@ final class Eval implements Command {
     return spec(name, first)
         .keys(KeySpec.readWrite(2, Use.ACCESS, Use.UPDATE).keynum(0, 1, 1))
         .mayReplicate()
-        .docs(since, "That of the script", summary);
+        .docs(since, "Depends on the script", summary);
   }
 
   /** The specification of a script command that may only read. */
@@ -36,7 +36,7 @@ final class Eval implements Command {
     return spec(name, first)
         .flags(CommandFlag.READONLY)
         .keys(KeySpec.readOnly(2, Use.ACCESS).keynum(0, 1, 1))
-        .docs("7.0.0", "That of the script", summary);
+        .docs("7.0.0", "Depends on the script", summary);
   }
 
   private static CommandSpec.Builder spec(String name, String first) {

@@ -21,7 +21,7 @@ final class CommandContainer implements Command {
           .anytime()
           .acl(AclCategory.CONNECTION)
           .tips("nondeterministic_output_order")
-          .docs("2.8.13", "O(N) for N commands", "Returns the facts of all commands.");
+          .docs("2.8.13", "O(N) for N commands", "Returns details about all commands.");
 
   @Override
   public void execute(Call call) {

@@ -41,7 +41,7 @@ final class CommandSubcommands {
           .docs(
               "2.8.13",
               "O(N) for N commands",
-              "Returns the facts of the given commands, or of all: arity, flags, keys and more.");
+              "Returns details about the given commands, or of all: arity, flags, keys and more.");
 
   /** Replies with the facts of the given commands, or of all; nil for an unknown command. */
   void info(Call call) {

@@ -84,7 +84,7 @@ final class HotKeysCommands {
                   + " slot [slot ...]]")
           .flags(CommandFlag.ADMIN, CommandFlag.NOSCRIPT)
           .tips("request_policy:special")
-          .docs("8.6.0", "O(1)", "Begins to measure the use of keys.");
+          .docs("8.6.0", "O(1)", "Starts tracking hot keys.");
 
   /**
    * Begins to measure commands by the keys that they name.
@@ -143,7 +143,7 @@ final class HotKeysCommands {
       CommandSpec.server("HOTKEYS STOP", 2, "")
           .flags(CommandFlag.ADMIN, CommandFlag.NOSCRIPT)
           .tips("request_policy:special")
-          .docs("8.6.0", "O(1)", "Ends measuring the use of keys, and keeps the results.");
+          .docs("8.6.0", "O(1)", "Stops tracking hot keys, and keeps the results.");
 
   /** Ends measuring; nil if it was not on. */
   void stop(Call call) {

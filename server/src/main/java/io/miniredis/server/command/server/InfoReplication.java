@@ -45,7 +45,7 @@ final class InfoReplication {
         .put("repl_backlog_histlen", first > 0 ? replication.offset() + 1 - first : 0);
   }
 
-  /** A group without slots has no CLUSTER INFO, so its state is here. */
+  /** A replication group has no CLUSTER INFO, so its state is here. */
   static void writeCluster(InfoText text, ClusterMode cluster) {
     text.section("Cluster").put("cluster_enabled", cluster.hasSlots() ? 1 : 0);
     ClusterNode node = cluster.node();

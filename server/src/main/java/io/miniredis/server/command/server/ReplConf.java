@@ -67,7 +67,7 @@ final class ReplConf implements Command {
   private static void set(Call call, int at, ReplicaOptions options) {
     Slice value = call.arg(at + 1);
     if (call.session().feed() != null) {
-      throw CommandError.of("ERR REPLCONF is too late after SYNC");
+      throw CommandError.of("ERR REPLCONF is not allowed after SYNC");
     } else if (call.argIs(at, "LISTENING-PORT")) {
       options.port = call.intArg(at + 1);
     } else if (call.argIs(at, "IP-ADDRESS")) {

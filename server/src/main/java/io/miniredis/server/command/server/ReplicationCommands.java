@@ -31,7 +31,8 @@ final class ReplicationCommands {
       CommandError.of("ERR FAILOVER requires connected replicas.");
   private static final CommandError NO_FAILOVER = CommandError.of("ERR No failover in progress.");
   private static final CommandError IN_GROUP =
-      CommandError.of("ERR FAILOVER is not allowed in a group. Send a replica CLUSTER FAILOVER");
+      CommandError.of(
+          "ERR FAILOVER is not allowed in a replication group. Send CLUSTER FAILOVER to a replica");
   private static final CommandError UNSUPPORTED =
       CommandError.of("ERR FAILOVER is not supported. Use CLIENT PAUSE WRITE, WAIT and REPLICAOF");
 

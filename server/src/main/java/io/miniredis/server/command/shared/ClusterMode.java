@@ -16,9 +16,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The differences of ordinary commands in a group or a cluster. A command asks one of three
- * questions: whether keys have slots, whether a Raft log has the data, or which role the server
- * has.
+ * The differences of ordinary commands in a replication group or a cluster. A command asks one of
+ * three questions: whether keys have slots, whether a Raft log has the data, or which role the
+ * server has.
  */
 public final class ClusterMode {
   private final ReplicationRole single;
@@ -73,7 +73,7 @@ public final class ClusterMode {
     return node != null && node.hasSlots();
   }
 
-  /** Whether every change must pass through a Raft log: in a group, and so in a cluster. */
+  /** Whether every change must pass through a Raft log: in a replication group or a cluster. */
   public boolean hasLog() {
     return node != null;
   }
@@ -94,7 +94,10 @@ public final class ClusterMode {
   public void refuseWithLog(String command) {
     if (hasLog()) {
       throw CommandError.of(
-          "ERR " + command + " is not allowed in " + (hasSlots() ? "cluster mode" : "a group"));
+          "ERR "
+              + command
+              + " is not allowed in "
+              + (hasSlots() ? "cluster mode" : "a replication group"));
     }
   }
 

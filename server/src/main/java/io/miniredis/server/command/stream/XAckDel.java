@@ -38,7 +38,7 @@ final class XAckDel implements Command {
           .docs(
               "8.2.0",
               "O(log(N)) for each id, N being the number of entries",
-              "Acknowledges entries, and deletes them unless other groups need them.");
+              "Acknowledges entries, and deletes them unless other consumer groups need them.");
 
   @Override
   public void execute(Call call) {

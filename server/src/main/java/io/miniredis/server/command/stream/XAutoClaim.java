@@ -45,7 +45,7 @@ final class XAutoClaim implements Command {
           .docs(
               "6.2.0",
               "O(1) for each entry that is looked at",
-              "Transfers idle pending entries to another consumer, from an id on.");
+              "Transfers idle pending entries to another consumer, starting at an id.");
 
   @Override
   public void execute(Call call) {

@@ -22,7 +22,7 @@ final class XDelEx implements Command {
           .docs(
               "8.2.0",
               "O(log(N)) for each entry, N being the size of the stream",
-              "Deletes entries of a stream, with a policy for the references of groups.");
+              "Deletes entries of a stream, with a policy for the references of consumer groups.");
 
   @Override
   public void execute(Call call) {

@@ -63,7 +63,7 @@ final class XReadGroup implements Command {
           .docs(
               "5.0.0",
               "O(log(N)+M) for each stream, for M entries of N",
-              "Delivers entries of streams to a consumer of a group.");
+              "Delivers entries of streams to a consumer of a consumer group.");
 
   @Override
   public void execute(Call call) {

@@ -36,7 +36,7 @@ final class TestClock {
 
   static final CommandSpec TEST_CLOCK_FREEZE =
       TestAccess.spec("TEST.CLOCK FREEZE", 2, "")
-          .docs("1.0.0", "O(1)", "Stops the server's clock.");
+          .docs("1.0.0", "O(1)", "Freezes the server's clock.");
 
   void freeze(Call call) {
     setFrozen(call, true);
@@ -44,7 +44,7 @@ final class TestClock {
 
   static final CommandSpec TEST_CLOCK_UNFREEZE =
       TestAccess.spec("TEST.CLOCK UNFREEZE", 2, "")
-          .docs("1.0.0", "O(1)", "Lets the server's clock run again.");
+          .docs("1.0.0", "O(1)", "Unfreezes the server's clock.");
 
   void unfreeze(Call call) {
     setFrozen(call, false);

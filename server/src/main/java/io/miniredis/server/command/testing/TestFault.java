@@ -81,7 +81,7 @@ final class TestFault {
 
   static final CommandSpec TEST_FAULT_DEL =
       TestAccess.spec("TEST.FAULT DEL", 3, "id")
-          .docs("1.0.0", "O(N) for N clients", "Ends a fault.");
+          .docs("1.0.0", "O(N) for N clients", "Removes a fault.");
 
   /** Replies with 1, or with 0 if there is no such fault. */
   void delete(Call call) {
@@ -102,7 +102,7 @@ final class TestFault {
 
   static final CommandSpec TEST_FAULT_CLEAR =
       TestAccess.spec("TEST.FAULT CLEAR", 2, "")
-          .docs("1.0.0", "O(N) for N clients", "Ends all faults.");
+          .docs("1.0.0", "O(N) for N clients", "Removes all faults.");
 
   void clear(Call call) {
     access.require(call);

@@ -75,7 +75,8 @@ public final class TransactionCommands {
           .publishes()
           .locks(CommandSpec.Locks.TRANSACTION)
           .neverQueued()
-          .docs("1.2.0", "That of the queued commands", "Executes the commands of a transaction.");
+          .docs(
+              "1.2.0", "Depends on the queued commands", "Executes the commands of a transaction.");
 
   /**
    * Executes the queued commands of the transaction in isolation, and replies with an array of

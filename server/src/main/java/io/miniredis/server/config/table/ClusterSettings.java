@@ -18,7 +18,8 @@ interface ClusterSettings {
       CLUSTER.bool("cluster-enabled", false).with(IMMUTABLE, EFFECTIVE);
 
   /**
-   * The founding nodes as host:port: commas within a group, blanks between the groups of a cluster.
+   * The founding nodes as host:port: commas within a replication group or a shard, spaces between
+   * shards.
    */
   Setting<List<String>> CLUSTER_NODES =
       CLUSTER
@@ -29,7 +30,7 @@ interface ClusterSettings {
   Setting<String> CLUSTER_JOIN =
       CLUSTER.text("cluster-join", "").with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
-  /** Least growth of a shard's log between two snapshots. */
+  /** Minimum growth of the Raft log between two snapshots. */
   Setting<Long> CLUSTER_SNAPSHOT_LOG_SIZE =
       CLUSTER.memory("cluster-snapshot-log-size", 64 << 20, 1).with(EFFECTIVE);
 
@@ -98,7 +99,7 @@ interface ClusterSettings {
   Setting<String> CLUSTER_ANNOUNCE_HUMAN_NODENAME =
       CLUSTER.text("cluster-announce-human-nodename", "", "a name", SettingValidators::nodename);
 
-  /** Form of addresses in CLUSTER SLOTS and redirections. */
+  /** Type of the addresses in CLUSTER SLOTS and redirections. */
   Setting<String> CLUSTER_PREFERRED_ENDPOINT_TYPE =
       CLUSTER.choice("cluster-preferred-endpoint-type", "ip", "ip", "hostname", "unknown-endpoint");
 

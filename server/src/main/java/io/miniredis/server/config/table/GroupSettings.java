@@ -7,19 +7,19 @@ import static io.miniredis.server.config.table.Setting.Trait.SECRET;
 
 import io.miniredis.server.config.type.SettingValidators;
 
-/** Rows of {@link Settings}: the ways to the leader of a group without slots. */
+/** Rows of {@link Settings}: the ways to the leader of a replication group. */
 interface GroupSettings {
-  SettingTable GROUP = new SettingTable("Group");
+  SettingTable GROUP = new SettingTable("High availability");
 
-  /** Port on which every node of a group serves the leader's data; 0 is none. */
+  /** Port on which every node of a replication group serves the leader's data; 0 is none. */
   Setting<Integer> LEADER_PORT =
       GROUP.integer("leader-port", 0, 0, 65535).with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
-  /** Port on which a node of a group answers as a Sentinel; 0 is none. */
+  /** Port on which a node of a replication group answers as a Sentinel; 0 is none. */
   Setting<Integer> SENTINEL_PORT =
       GROUP.integer("sentinel-port", 0, 0, 65535).with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
-  /** Name by which Sentinel clients ask for the group. */
+  /** Name by which Sentinel clients ask for the replication group. */
   Setting<String> SENTINEL_MASTER_NAME =
       GROUP
           .text("sentinel-master-name", "mymaster", "a word", SettingValidators::masterName)

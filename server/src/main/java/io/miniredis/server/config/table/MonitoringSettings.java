@@ -14,7 +14,7 @@ import java.util.List;
 
 /** Rows of {@link Settings}: logs, latency and metrics. */
 public interface MonitoringSettings {
-  SettingTable OBSERVING = new SettingTable("Logs and observation");
+  SettingTable OBSERVING = new SettingTable("Logging and monitoring");
 
   /** Lowest level of messages that are logged. */
   Setting<LogLevel> LOGLEVEL = OBSERVING.oneOf("loglevel", LogLevel.NOTICE).with(EFFECTIVE);

@@ -65,18 +65,22 @@ public interface ReplicationSettings {
   /** Include this replica in Sentinel's reports. */
   Setting<Boolean> REPLICA_ANNOUNCED = REPLICATION.bool("replica-announced", true).with(EFFECTIVE);
 
-  /** Host that clients are given for this replica or node of a group; empty is its own. */
+  /**
+   * Host that clients are given for this replica or node of a replication group; empty is its own.
+   */
   Setting<String> REPLICA_ANNOUNCE_IP =
       REPLICATION.text("replica-announce-ip", "").alias("slave-announce-ip").with(EFFECTIVE);
 
-  /** Port that clients are given for this replica or node of a group; 0 is its own. */
+  /** Port that clients are given for this replica or node of a replication group; 0 is its own. */
   Setting<Integer> REPLICA_ANNOUNCE_PORT =
       REPLICATION
           .integer("replica-announce-port", 0, 0, 65535)
           .alias("slave-announce-port")
           .with(EFFECTIVE);
 
-  /** Minimum connected replicas for accepting writes; a group or a cluster ignores it. */
+  /**
+   * Minimum connected replicas for accepting writes; a replication group or a cluster ignores it.
+   */
   Setting<Integer> MIN_REPLICAS_TO_WRITE =
       REPLICATION.count("min-replicas-to-write", 0).alias("min-slaves-to-write").with(EFFECTIVE);
 
@@ -124,7 +128,7 @@ public interface ReplicationSettings {
   Setting<Long> REPLICA_FULL_SYNC_BUFFER_LIMIT =
       REPLICATION.memory("replica-full-sync-buffer-limit", 0, 0);
 
-  /** Seconds to keep the backlog after the last replica has left; 0 is for ever. */
+  /** Seconds to keep the backlog after the last replica has left; 0 is forever. */
   Setting<Long> REPL_BACKLOG_TTL = REPLICATION.number("repl-backlog-ttl", 3600, 0).with(EFFECTIVE);
 
   /** Reaction to the failure of a replicated command. */

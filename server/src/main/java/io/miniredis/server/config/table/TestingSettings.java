@@ -38,7 +38,7 @@ public interface TestingSettings {
   /** Makes random choices and the order of unordered replies repeat; empty is none. */
   Setting<String> RANDOM_SEED =
       TESTING
-          .text("random-seed", "", "a whole number", SettingValidators::seed)
+          .text("random-seed", "", "an integer", SettingValidators::seed)
           .with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
   /** Clients that may use TEST.CLOCK and TEST.FAULT. */

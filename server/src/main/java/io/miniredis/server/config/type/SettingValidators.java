@@ -33,7 +33,7 @@ public final class SettingValidators {
     try {
       return number.isEmpty() ? number : Long.toString(Long.parseLong(number));
     } catch (NumberFormatException e) {
-      throw new ConfigException("argument must be a whole number of 64 bits, or empty");
+      throw new ConfigException("argument must be a 64-bit integer, or empty");
     }
   }
 

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ClusterRouting {
   /** The refusal of a command that should wait: a leader or a slot's owner is about to change. */
-  String WAIT = "TRYAGAIN The hash slot is changing its node";
+  String WAIT = "TRYAGAIN The hash slot is being migrated";
 
   /** The refusal of a write without keys on a replica. */
   String READ_ONLY = WriteRefusal.READ_ONLY;
 
   /** The refusal of a group without slots that has no leader. */
-  String NO_MAJORITY = "MASTERDOWN No majority of the group has elected a master";
+  String NO_MAJORITY = "MASTERDOWN The replication group has no quorum to elect a master";
 
   /** The use that a command makes of its slot. */
   enum Access {

@@ -63,8 +63,9 @@ public final class UnknownCommandErrors {
     }
     warnedMillis = millis;
     LOG.warn(
-        "Possible SECURITY ATTACK detected. Client {} sent POST or Host: as a command, as a web page does that is made to attack this"
-            + " server. Its connection was closed.",
+        "Possible SECURITY ATTACK detected. Client {} sent POST"
+            + " or Host: as a command, which suggests a cross-protocol"
+            + " attack from a web page. The connection was closed.",
         session.clientConnection().remoteAddress());
   }
 

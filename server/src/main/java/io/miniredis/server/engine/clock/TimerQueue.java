@@ -93,9 +93,9 @@ public final class TimerQueue {
     try {
       due.task.run();
     } catch (RuntimeException e) {
-      LOG.error("what was due failed", e); // the other tasks are due all the same
+      LOG.error("A timer task failed", e); // the other tasks are due all the same
     } catch (OutOfMemoryError | StackOverflowError e) {
-      LOG.error("what was due failed, and is tried again", e); // else a client might wait for ever
+      LOG.error("A timer task failed and will be retried", e); // else a client might wait for ever
       add(due.nanos + RETRY_NANOS, due.task);
     }
   }

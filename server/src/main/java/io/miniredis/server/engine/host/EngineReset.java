@@ -72,7 +72,7 @@ public final class EngineReset {
   public <T> T readState(Supplier<T> reader) {
     long all = engine.shards().all();
     if (!engine.shards().lockUnless(engine.busy(), all)) {
-      throw new IllegalStateException("a script is running: wait for its end, or kill it");
+      throw new IllegalStateException("a script is running: wait for it to finish, or kill it");
     }
     try {
       return reader.get();
@@ -136,8 +136,8 @@ public final class EngineReset {
         && (engine.config().nameOf("FLUSHALL").isEmpty()
             || engine.config().nameOf("FUNCTION").isEmpty())) {
       throw new IllegalStateException(
-          "a node of a cluster cannot be reset where rename-command has taken"
-              + " FLUSHALL or FUNCTION away");
+          "a node of a cluster or a replication group cannot be"
+              + " reset if rename-command has disabled FLUSHALL or FUNCTION");
     }
   }
 

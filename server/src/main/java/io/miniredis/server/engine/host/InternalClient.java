@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InternalClient implements AutoCloseable {
   private static final String WAITS =
-      "ERR it would wait, which only a command of a connected client can do";
+      "ERR the command would block, which requires a connected client";
 
   private final Engine engine;
   private final CommandDispatcher dispatcher;

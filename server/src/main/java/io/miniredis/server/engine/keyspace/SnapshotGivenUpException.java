@@ -7,6 +7,6 @@ public final class SnapshotGivenUpException extends IOException {
   private static final long serialVersionUID = 1;
 
   SnapshotGivenUpException() {
-    super("the snapshot was given up for lack of memory");
+    super("the snapshot was aborted for lack of memory");
   }
 }

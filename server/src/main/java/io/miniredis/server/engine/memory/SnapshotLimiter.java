@@ -196,7 +196,7 @@ public final class SnapshotLimiter implements SnapshotMemory.Limit {
     long bytes = memory.bytes() + refused;
     if (memory.giveUp()) {
       LOG.warn(
-          "The snapshot was given up: it needs {} bytes for the old state of changed keys, and the"
+          "The snapshot was aborted: it needs {} bytes for the old state of changed keys, and the"
               + " server's hard limit is {} bytes of heap. No data is lost. Raise {} if this"
               + " repeats.",
           bytes,

@@ -26,7 +26,7 @@ final class ServerFaults implements Faults {
   @Override
   public FaultScope on(String... commands) {
     if (commands.length == 0) {
-      throw new IllegalArgumentException("no command is named; onAny() is for all");
+      throw new IllegalArgumentException("no command given; use onAny() for all commands");
     }
     Set<CommandTable.Row> rows = new HashSet<>();
     for (String name : commands) {

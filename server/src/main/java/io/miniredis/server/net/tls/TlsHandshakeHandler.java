@@ -54,7 +54,7 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
     limit =
         ctx.executor()
             .schedule(
-                () -> refuse("the handshake took too long"),
+                () -> refuse("the handshake timed out"),
                 TlsHandshakes.LIMIT_MILLIS,
                 TimeUnit.MILLISECONDS);
     all.began(this, ctx.channel());
@@ -69,7 +69,7 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
     ByteBuf in = (ByteBuf) message;
     if (!TlsDetector.mayBegin(in)) {
       in.release();
-      refuse("no TLS: a client without TLS on the port for TLS");
+      refuse("plaintext connection on the TLS port");
       return;
     }
     SslHandler handler = new SslHandler(context.accept(), this::work);
@@ -103,7 +103,7 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
     releaseSlot();
     ChannelHandlerContext c = ctx;
     if (c != null) {
-      c.executor().execute(() -> refuse("it made way for others"));
+      c.executor().execute(() -> refuse("too many pending handshakes"));
     }
   }
 
@@ -204,7 +204,7 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     Throwable within = cause instanceof DecoderException ? cause.getCause() : cause;
     if (within instanceof SSLException) {
-      LOG.debug("a connection fails that {} had", ctx.channel().remoteAddress(), within);
+      LOG.debug("TLS error on the connection from {}", ctx.channel().remoteAddress(), within);
       refuse(reason(within));
       ctx.close();
     } else if (done) {

@@ -92,8 +92,7 @@ public final class AofFileCheck {
         next = reader.next();
       }
       end = reader.offset(); // including the checksum
-      String problem =
-          next == AofReader.Next.CUT_OFF ? "the file ends in the middle of something" : null;
+      String problem = next == AofReader.Next.CUT_OFF ? "unexpected end of file" : null;
       boolean isLater = next == AofReader.Next.LATER;
       return new Outcome(counts, end, problem, end, isLater, reader.isAtMarkedEnd());
     } catch (AofReader.FormatException e) {

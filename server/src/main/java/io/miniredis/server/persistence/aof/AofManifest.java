@@ -174,7 +174,8 @@ record AofManifest(@Nullable Entry base, List<Entry> changes, List<Entry> old) {
       throw new ManifestException(Math.max(1, number), "Found an empty AOF manifest");
     }
     if (!text.endsWith("\n")) {
-      throw new ManifestException(number, "Invalid AOF manifest file format: the line has no end");
+      throw new ManifestException(
+          number, "Invalid AOF manifest file format: the line is not terminated");
     }
     return new AofManifest(base, List.copyOf(changes), List.copyOf(old));
   }
@@ -216,7 +217,7 @@ record AofManifest(@Nullable Entry base, List<Entry> changes, List<Entry> old) {
     try {
       return new Entry(name, Long.parseLong(number), MARKED.equals(words.get(END)));
     } catch (NumberFormatException e) {
-      throw new ManifestException(line, number + " is no number");
+      throw new ManifestException(line, number + " is not a number");
     }
   }
 }

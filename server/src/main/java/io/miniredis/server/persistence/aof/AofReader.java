@@ -314,7 +314,7 @@ final class AofReader {
 
   private void expect(int at, char wanted) throws FormatException {
     if (buffer[at] != wanted) {
-      String name = wanted == '\r' || wanted == '\n' ? "a line's end" : "'" + wanted + "'";
+      String name = wanted == '\r' || wanted == '\n' ? "a line terminator" : "'" + wanted + "'";
       throw new FormatException(base + at, name + " was expected");
     }
   }
@@ -349,7 +349,7 @@ final class AofReader {
   private void check(String line, int start, int end) throws FormatException {
     checksum = Crc64.update(checksum, buffer, summed, start - summed);
     if (!line.equals(checksumLine(checksum))) {
-      throw new FormatException(base + start, "the checksum of the bytes before does not match");
+      throw new FormatException(base + start, "the checksum of the preceding bytes does not match");
     }
     checksum = 0;
     summed = end;

@@ -265,7 +265,7 @@ public final class AppendOnlyFile {
     if (current == null || current.fatalFailure() != null) {
       stop();
       if (serverIsEnding.get()) {
-        throw new IOException("the server is ending because changes could not be made durable");
+        throw new IOException("the server is exiting because changes could not be made durable");
       }
       startAnew();
       return;

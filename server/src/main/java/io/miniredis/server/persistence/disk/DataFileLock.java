@@ -152,7 +152,7 @@ public final class DataFileLock implements Closeable {
     boolean known = !owner.isEmpty() && owner.chars().allMatch(Character::isDigit);
     return new IOException(
         locked
-            + " is used by another server already"
+            + " is used by another server"
             + (known ? ", of process " + owner : "")
             + ": give each server its own 'dir' or file name");
   }

@@ -78,7 +78,7 @@ final class HashTemplateDecoder {
       return readFields(in);
     }
     if (form != FIELDS_IN_LISTPACK) {
-      throw new RdbException(offset, "a hash whose fields have the unknown form " + form);
+      throw new RdbException(offset, "a hash whose fields have the unknown format " + form);
     }
     offset = in.offset();
     ListpackReader names = new ListpackReader(in.readPacked(packed), offset);

@@ -39,10 +39,10 @@ public final class RdbHeader {
     try {
       head = in.readBytes(LENGTH, new Slice()).toString();
     } catch (RdbException e) {
-      throw new RdbException(0, "no RDB file: it is too short for a header");
+      throw new RdbException(0, "not an RDB file: it is too short for a header");
     }
     if (!matches(head)) {
-      throw new RdbException(0, "no RDB file: it does not begin with REDIS or VALKEY");
+      throw new RdbException(0, "not an RDB file: it does not begin with REDIS or VALKEY");
     }
     boolean isRedis = head.startsWith(REDIS);
     int digits = isRedis ? REDIS.length() : VALKEY.length();

@@ -119,7 +119,7 @@ public final class RdbReader {
       }
       case RdbOpcodes.FUNCTION -> visitor.function(in.readString(text));
       case RdbOpcodes.FUNCTION_PRE_GA ->
-          throw new RdbException(offset, "a function in the form of a release candidate");
+          throw new RdbException(offset, "a function in the format of a release candidate");
       case RdbOpcodes.MODULE_AUX -> readModuleData();
       case RdbOpcodes.SLOT_INFO -> {
         in.readLength();
@@ -196,7 +196,7 @@ public final class RdbReader {
     if (remark != null && value instanceof StreamValue stream) {
       StreamProducersCodec.read(remark, producersOffset, stream);
     } else if (remark != null) {
-      throw new RdbException(producersOffset, "producers of a key that is no stream");
+      throw new RdbException(producersOffset, "producers of a key that is not a stream");
     }
   }
 

@@ -26,7 +26,7 @@ final class StreamGroupDecoder {
     long offset = in.offset();
     in.readString(name);
     if (stream.group(name) != null) {
-      throw new RdbException(offset, "a stream with a duplicate group");
+      throw new RdbException(offset, "a stream with a duplicate consumer group");
     }
     held = name.moveTo(held);
     StreamId last = StreamDecoder.readId(in);
@@ -42,7 +42,7 @@ final class StreamGroupDecoder {
       readReleased(in, group, unowned);
     }
     if (unowned.pending().size() > 0) {
-      throw new RdbException(offset, "a group with a pending entry without a consumer");
+      throw new RdbException(offset, "a consumer group with a pending entry without a consumer");
     }
     group.dropPlaceholder(unowned);
   }
@@ -57,7 +57,7 @@ final class StreamGroupDecoder {
       long deliveredAt = Math.max(0, in.readLongLe());
       long deliveries = Math.max(0, in.readLength());
       if (last != null && StreamId.compare(ms, seq, last.ms(), last.seq()) <= 0) {
-        throw new RdbException(offset, "a group with unordered pending ids");
+        throw new RdbException(offset, "a consumer group with unordered pending ids");
       }
       last = group.add(ms, seq, unowned, deliveredAt, deliveries);
     }
@@ -103,7 +103,8 @@ final class StreamGroupDecoder {
     PendingEntry p = unowned.pending().find(in.readLongBe(), in.readLongBe());
     if (p == null) {
       throw new RdbException(
-          offset, "a consumer with a pending entry that its group lacks or contains twice");
+          offset,
+          "a consumer with a pending entry that its consumer group lacks or contains twice");
     }
     return p;
   }

@@ -101,7 +101,7 @@ public final class ValueReader {
           streams.read(type, in);
       case RdbType.ARRAY -> ArrayCodec.read(in);
       case RdbType.MODULE_PRE_GA ->
-          throw in.corrupt("a module's value in the form of a release candidate (type 6)");
+          throw in.corrupt("a module's value in the format of a release candidate (type 6)");
       case RdbType.MODULE -> readModule(in);
       default -> throw UnsupportedValues.skip(type, in);
     };

@@ -32,7 +32,7 @@ class LatencyTest {
     assertThat(client.send("LATENCY", "HISTORY", "command")).isEqualTo("[]");
     assertThat(client.send("LATENCY", "RESET")).isEqualTo(":0");
     assertThat(client.send("LATENCY", "DOCTOR"))
-        .isEqualTo("'Nothing has taken 100 ms or longer. Good!\n'");
+        .isEqualTo("'No latency spike of 100 ms or longer was observed.\n'");
   }
 
   @Test

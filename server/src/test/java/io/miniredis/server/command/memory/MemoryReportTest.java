@@ -16,18 +16,19 @@ class MemoryReportTest {
 
   @Test
   void allIsWell() {
-    assertThat(report(10 * MB, 12 * MB, 2000, 0, 100 * MB)).contains("Nothing");
-    assertThat(report(MB, 900 * MB, 2000, 0, 100 * MB)).contains("So little");
+    assertThat(report(10 * MB, 12 * MB, 2000, 0, 100 * MB)).contains("No memory issues");
+    assertThat(report(MB, 900 * MB, 2000, 0, 100 * MB)).contains("Too little");
   }
 
   @Test
   void moreWasInUseOnce() {
-    assertThat(report(10 * MB, 20 * MB, 2000, 0, 100 * MB)).contains("was in use once");
+    assertThat(report(10 * MB, 20 * MB, 2000, 0, 100 * MB)).contains("Peak memory usage");
   }
 
   @Test
   void theLimitIsNear() {
-    assertThat(report(10 * MB, 10 * MB, 2000, 11 * MB, 100 * MB)).contains("maxmemory are in use");
+    assertThat(report(10 * MB, 10 * MB, 2000, 11 * MB, 100 * MB))
+        .contains("above 90% of maxmemory");
   }
 
   @Test

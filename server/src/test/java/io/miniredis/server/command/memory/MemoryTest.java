@@ -73,8 +73,8 @@ class MemoryTest {
 
   @Test
   void nothingIsToBeSaidAboutAnEmptyServer() {
-    assertThat(client.send("MEMORY", "DOCTOR")).contains("So little memory");
-    assertThat(client.resp3().send("MEMORY", "DOCTOR")).startsWith("=txt:So little memory");
+    assertThat(client.send("MEMORY", "DOCTOR")).contains("Too little memory");
+    assertThat(client.resp3().send("MEMORY", "DOCTOR")).startsWith("=txt:Too little memory");
   }
 
   @Test

@@ -162,7 +162,7 @@ class QueueChangesTest extends QueueTestBase {
     "Q.PUT q a DELAI 5, syntax error at DELAI",
     "Q.PUT q a PRIORITY high, PRIORITY must be an integer",
     "Q.DONE q 1 DELIVERY x, DELIVERY must be an integer",
-    "Q.UPDATE q 1 PRIORITY 5, PRIORITY is for queues of ORDER PRIORITY alone",
+    "Q.UPDATE q 1 PRIORITY 5, PRIORITY requires a queue with ORDER PRIORITY",
     "Q.UPDATE q 1 DELAY x, DELAY must be from 0 to 3155760000000 milliseconds",
     "Q.UPDATE q 1 PAYLOAD x COLOUR red, syntax error at COLOUR",
   })

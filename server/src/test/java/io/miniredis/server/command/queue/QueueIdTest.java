@@ -15,8 +15,7 @@ class QueueIdTest extends QueueTestBase {
   @Test
   void anOrderNumberIsNoIdSinceItCouldMeetAnAutomaticOne() {
     send("Q.PUT q a");
-    String error =
-        "-ERR ID must not be a number, since the automatic ids are numbers: put a letter in front";
+    String error = "-ERR ID must not be a number, since generated ids are numbers: add a prefix";
     assertThat(send("Q.PUT q order ID 1")).isEqualTo(error);
     assertThat(send("Q.PUT q order ID 77")).as("also while it is free").isEqualTo(error);
     assertThat(send("Q.PUT q order ID o1")).isEqualTo("o1");

@@ -203,7 +203,7 @@ class QueueLeaseTest extends QueueTestBase {
     assertThat(send("Q.GET q DONE 1 " + first)).startsWith("-NOTLEASED");
     assertThat(send("Q.LEN q")).isEqualTo(":1");
     assertThat(send("Q.GET none DONE 1 5")).startsWith("-NOQUEUE");
-    assertThat(send("Q.GET q other DONE 1 5")).startsWith("-ERR DONE needs the one queue");
+    assertThat(send("Q.GET q other DONE 1 5")).startsWith("-ERR DONE requires a single key");
     assertThat(send("Q.GET q DONE 1")).isEqualTo("-ERR syntax error at DONE");
   }
 

@@ -23,7 +23,7 @@ class QueueOptionsTest extends QueueTestBase {
     send("Q.CREATE q MAXDELIVERIES 5 LEASE 100");
     assertThat(send("Q.CREATE q LEASE 100")).isEqualTo("+OK");
     assertThat(send("Q.CREATE q MAXDELIVERIES 7 LEASE 100"))
-        .isEqualTo("-ERR the queue exists with MAXDELIVERIES 5, not 7: Q.ALTER changes it");
+        .isEqualTo("-ERR the queue exists with MAXDELIVERIES 5, not 7: use Q.ALTER to change it");
     assertThat(send("Q.ALTER q MAXDELIVERIES 7")).isEqualTo("+OK");
     assertThat(send("Q.CREATE q MAXDELIVERIES 7 LEASE 100")).isEqualTo("+OK");
   }

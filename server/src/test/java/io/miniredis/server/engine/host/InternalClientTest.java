@@ -49,7 +49,7 @@ class InternalClientTest {
       engine.engine.pausedCommands().begin(Long.MAX_VALUE, false);
       target.accept().close();
       client.awaitWork();
-      assertThat(client.run(migrate)).startsWith("ERR it would wait");
+      assertThat(client.run(migrate)).startsWith("ERR the command would block");
     }
     assertThat(engine.engine.pausedCommands().held()).isZero();
     engine.engine.pausedCommands().end();

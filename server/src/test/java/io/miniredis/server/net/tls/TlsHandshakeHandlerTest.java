@@ -95,7 +95,7 @@ class TlsHandshakeHandlerTest {
     channel.advanceTimeBy(1, TimeUnit.MILLISECONDS);
     channel.runScheduledPendingTasks();
     assertThat(channel.isOpen()).isFalse();
-    assertThat(door.refused).containsExactly("the handshake took too long");
+    assertThat(door.refused).containsExactly("the handshake timed out");
     assertThat(door.left).isEqualTo(1);
   }
 
@@ -113,7 +113,7 @@ class TlsHandshakeHandlerTest {
     channel.runScheduledPendingTasks();
     channel.runPendingTasks();
     assertThat(channel.isOpen()).isFalse();
-    assertThat(door.refused).containsExactly("the handshake took too long");
+    assertThat(door.refused).containsExactly("the handshake timed out");
     assertThat(door.left).isEqualTo(1);
     channel.finishAndReleaseAll();
   }
@@ -124,7 +124,7 @@ class TlsHandshakeHandlerTest {
     channel.writeInbound(Unpooled.copiedBuffer(new byte[] {'P', 'I', 'N', 'G'}));
     assertThat(channel.isOpen()).isFalse();
     assertThat(channel.<Object>readOutbound()).isNull();
-    assertThat(door.refused).containsExactly("no TLS: a client without TLS on the port for TLS");
+    assertThat(door.refused).containsExactly("plaintext connection on the TLS port");
     assertThat(door.left).isEqualTo(1);
   }
 

@@ -80,7 +80,7 @@ class AofManifestTest {
       textBlock =
           """
           nonsense                                                    | line 1: Invalid AOF manifest file format
-          file a seq x type b                                         | line 1: x is no number
+          file a seq x type b                                         | line 1: x is not a number
           file a seq 1 type q                                         | line 1: Unknown AOF file type q
           file ../a seq 1 type b                                      | another directory
           file a seq 1 type b%nfile b seq 2 type b                    | line 2: Found duplicate base file

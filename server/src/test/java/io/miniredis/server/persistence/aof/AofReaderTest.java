@@ -170,7 +170,7 @@ class AofReaderTest {
     assertThat(read(file, 100)).isEqualTo(one);
     assertThat(read(file, 199)).isEqualTo(one);
     assertThatThrownBy(() -> read(file, 200))
-        .hasMessageContaining("the checksum of the bytes before");
+        .hasMessageContaining("the checksum of the preceding bytes");
   }
 
   @Test

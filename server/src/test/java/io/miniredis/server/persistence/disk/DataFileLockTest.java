@@ -44,7 +44,7 @@ class DataFileLockTest {
         .isInstanceOf(IOException.class)
         .hasMessage(
             file
-                + " is used by another server already, of process "
+                + " is used by another server, of process "
                 + process
                 + ": give each server its own 'dir' or file name");
   }
@@ -153,7 +153,7 @@ class DataFileLockTest {
       assertThat(client.send("SAVE")).startsWith("-ERR");
       assertThat(TestLogs.takeErrors()).singleElement().asString().contains("another server");
       assertThat(client.send("CONFIG", "SET", "appendonly", "yes"))
-          .contains("appendonlydir is used by another server already");
+          .contains("appendonlydir is used by another server");
     }
   }
 
@@ -166,7 +166,7 @@ class DataFileLockTest {
       assertThatThrownBy(() -> server(directory).config("appendonly", "yes").build())
           .isInstanceOf(UncheckedIOException.class)
           .cause()
-          .hasMessageContaining(data() + " is used by another server already");
+          .hasMessageContaining(data() + " is used by another server");
       assertThat(directory.resolve("appendonlydir")).doesNotExist();
       assertThat(client.send("SET", "k", "v")).isEqualTo("+OK");
     }
@@ -185,7 +185,7 @@ class DataFileLockTest {
   @Test
   void aFailedStartReleasesTheLock() throws IOException {
     Files.writeString(directory.resolve("dump.rdb"), "What is this?");
-    assertThatThrownBy(() -> server(directory).build()).hasMessageContaining("no RDB file");
+    assertThatThrownBy(() -> server(directory).build()).hasMessageContaining("not an RDB file");
     assertThat(file()).doesNotExist();
     DataFileLock.acquire(data()).close();
   }
@@ -203,7 +203,7 @@ class DataFileLockTest {
       DataFileLock.acquire(data()).close();
       assertThat(client.send("CONFIG", "SET", "dir", taken.toString()))
           .startsWith("-ERR CONFIG SET failed (possibly related to argument 'dir')")
-          .contains(taken.resolve("dump.rdb") + " is used by another server already");
+          .contains(taken.resolve("dump.rdb") + " is used by another server");
       assertThat(client.send("CONFIG", "GET", "dir")).contains(next.toString());
       assertInUse(next.resolve("dump.rdb"), SELF);
     }

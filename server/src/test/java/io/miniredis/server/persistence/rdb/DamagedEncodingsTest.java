@@ -181,7 +181,7 @@ class DamagedEncodingsTest {
             .length(1)
             .be64(1)
             .be64(1),
-        "that its group lacks");
+        "that its consumer group lacks");
     refuse(
         new RdbBytes()
             .raw(group.toBytes())
@@ -203,7 +203,7 @@ class DamagedEncodingsTest {
     refuse(RdbBytes.file(9).key(7, "m").bytes(0x81).be64(0).length(0), "the module type AAAAAAAAA");
     refuse(RdbBytes.file(9).key(8, "m"), "the unknown type 8");
     refuse(RdbBytes.file(9).key(37, "m"), "the unknown type 37");
-    refuse(RdbBytes.file(9).bytes(0xf6), "a function in the form of a release candidate");
+    refuse(RdbBytes.file(9).bytes(0xf6), "a function in the format of a release candidate");
     refuse(RdbBytes.file(9).key(18, "l").length(1).bytes(3).string("x"), "the unknown kind 3");
   }
 }

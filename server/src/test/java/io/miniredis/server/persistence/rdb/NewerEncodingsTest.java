@@ -72,7 +72,7 @@ class NewerEncodingsTest {
             .string("1")
             .string("2"),
         "a duplicate field");
-    refuse(RdbBytes.file(15).key(31, "h").length(2), "the unknown form 2");
+    refuse(RdbBytes.file(15).key(31, "h").length(2), "the unknown format 2");
   }
 
   @Test

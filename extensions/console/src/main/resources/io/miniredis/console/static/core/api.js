@@ -41,7 +41,7 @@ function unreachable(error) {
     session.update({ offline: true });
     setTimeout(reconnect, RECONNECT_MILLIS);
   }
-  return new Refusal('The server does not answer.', 0);
+  return new Refusal('The server is not responding.', 0);
 }
 
 async function reconnect() {

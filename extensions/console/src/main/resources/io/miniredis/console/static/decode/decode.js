@@ -22,11 +22,11 @@ export async function decode(bytes, isCut) {
     const isTooLarge = inflated.length > MAX_INFLATED_BYTES;
     const content = decodeUncompressed(inflated.slice(0, MAX_INFLATED_BYTES), isTooLarge);
     const warning = isTooLarge
-      ? `The value unpacks to more than ${size(MAX_INFLATED_BYTES)}, so unpacking was stopped.`
+      ? `The value decompresses to more than ${size(MAX_INFLATED_BYTES)}, so decompression was stopped.`
       : content.warning;
     return { ...content, formats: ['gzip', ...content.formats], warning };
   } catch {
-    return asHex(bytes, 'The value begins as gzip does, but cannot be unpacked.');
+    return asHex(bytes, 'The value has a gzip header, but cannot be decompressed.');
   }
 }
 

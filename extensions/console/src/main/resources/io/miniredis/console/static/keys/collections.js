@@ -196,7 +196,7 @@ function Collection({ kind, name, onChange }) {
       rows.length === 0
         ? h(
             Empty,
-            { title: 'Nothing was found' },
+            { title: 'No matches' },
             next === null ? 'Change the search.' : 'The next page continues the search.',
           )
         : h(Table, {
@@ -249,7 +249,7 @@ function Add({ kind, name, onDone, onClose }) {
     const added = await run(
       ...kind.add(name, readBytes({ id: '', ...fields }, 'id'), readBytes(fields, 'value')),
     );
-    if (added === 0) throw new Error(`This ${kind.noun} exists already.`);
+    if (added === 0) throw new Error(`This ${kind.noun} already exists.`);
     onDone();
   }
   return h(

@@ -73,6 +73,6 @@ export function EditDialog({
     FormDialog,
     { title, verb: 'Save', action, onClose },
     h(BytesField, { label: text, name: 'value', bytes, rows }),
-    other && p('The server has now: ', other.value === null ? 'nothing' : mono(other.value, 2000)),
+    other && p('Current value: ', other.value === null ? 'nothing' : mono(other.value, 2000)),
   );
 }

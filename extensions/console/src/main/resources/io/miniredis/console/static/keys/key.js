@@ -53,7 +53,7 @@ export function Key({ name, onTreeChange }) {
         { ref: heading, tabIndex: -1, class: 'mono key-name' },
         show(name, 1000) || '(empty name)',
       ),
-      h(IconButton, { name: 'refresh', label: 'Load again', onClick: refresh }),
+      h(IconButton, { name: 'refresh', label: 'Reload', onClick: refresh }),
     ),
     h(Loaded, { from: facts }, ({ type, ttl, bytes }) =>
       type === 'none'

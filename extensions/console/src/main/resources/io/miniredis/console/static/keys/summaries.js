@@ -52,7 +52,7 @@ export function TimeSeries({ name }) {
           Samples: count(info.totalSamples),
           First: info.totalSamples > 0 && dateTime(info.firstTimestamp),
           Last: info.totalSamples > 0 && dateTime(info.lastTimestamp),
-          Retention: info.retentionTime ? duration(info.retentionTime) : 'for ever',
+          Retention: info.retentionTime ? duration(info.retentionTime) : 'forever',
           Labels:
             Object.entries(info.labels)
               .map((label) => show(label.join('=')))

@@ -65,7 +65,7 @@ export function Tree({ params: { prefix = '', q, type, order, after, key }, chan
         })),
       }),
       span({ class: 'grow' }),
-      h(IconButton, { name: 'refresh', label: 'Count again', onClick: level.reload }),
+      h(IconButton, { name: 'refresh', label: 'Recount', onClick: level.reload }),
     ),
     h(Path, { prefix }),
     h(Loaded, { from: level }, (data) => [
@@ -117,7 +117,7 @@ function Path({ prefix }) {
 function Summary({ keys, bytes, complete, filter, isFiltered, onDeleted }) {
   const may = usePermissions({ remove: ['UNLINK', `${filter.prefix}*`] });
   const [dialog, open] = useDialog();
-  const title = isFiltered ? 'Delete the found keys' : 'Delete the branch';
+  const title = isFiltered ? 'Delete the matching keys' : 'Delete the branch';
   const description = [
     'This deletes ',
     isFiltered ? 'the keys that the search finds in ' : 'all keys in ',

@@ -1,4 +1,4 @@
-// The nodes of a group, a cluster or a replication.
+// The nodes of a replication group, a cluster or a replication.
 import { h } from '../core/dom.js';
 import { count } from '../core/format.js';
 import { Badge, Card, mono } from '../ui/parts.js';
@@ -25,7 +25,7 @@ function ofCluster(shards) {
 function ofReplication(info) {
   const self = {
     address: `this node, port ${info.tcp_port}`,
-    state: info.replication_group_state === 'fail' ? 'no majority' : 'online',
+    state: info.replication_group_state === 'fail' ? 'no quorum' : 'online',
   };
   const replicas = fieldsLike(info, /^slave(\d+)$/).map(({ ip, port, state, offset }) => ({
     address: `${ip}:${port}`,

@@ -70,21 +70,21 @@ function Charts({ info, countsKeys, samples }) {
     });
   const limit = Number(info.maxmemory) || Number(info.jvm_heap_limit);
   const memoryNote = [
-    meter({ value: info.used_memory, max: limit, 'aria-label': 'Memory against its limit' }),
+    meter({ value: info.used_memory, max: limit, 'aria-label': 'Memory usage and limit' }),
     `of ${size(limit)}`,
   ];
   return div(
     { class: 'charts' },
     chart(
-      'Operations a second',
+      'Operations per second',
       'operations',
       compact,
-      `${compact(info.total_commands_processed)} in all`,
+      `${compact(info.total_commands_processed)} in total`,
     ),
     chart('Latency', 'latency', micros, 'mean time of a command'),
     chart('Memory', 'memory', size, memoryNote),
     chart('Clients', 'clients', compact, `${count(info.blocked_clients)} blocked`),
-    chart('Hit rate', 'hitRate', percent, `${plural(Number(info.keyspace_hits), 'hit')} in all`, {
+    chart('Hit rate', 'hitRate', percent, `${plural(Number(info.keyspace_hits), 'hit')} in total`, {
       max: 100,
     }),
     countsKeys &&

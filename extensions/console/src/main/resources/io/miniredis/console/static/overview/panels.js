@@ -15,7 +15,7 @@ const RECORD_STALLS = ['CONFIG', 'SET', 'latency-monitor-threshold', '20'];
 const CAUSES = [
   [/^gc-pause/, 'The garbage collector stopped all threads'],
   [/command/, 'One slow command'],
-  [/^event-loop/, 'Many commands in one turn of an event loop'],
+  [/^event-loop/, 'Many commands in one iteration of an event loop'],
   [/^aof/, 'The disk of the append-only file'],
   [/^expire/, 'Many keys expired at once'],
   [/^eviction/, 'Eviction at the memory limit'],
@@ -48,8 +48,8 @@ export const SlowCommands = ({ slow }) =>
                 ),
               'wide',
             ),
-            numberColumn('Took', (entry) => micros(entry.micros)),
-            numberColumn('At', ({ time }) => clock(time * 1000)),
+            numberColumn('Duration', (entry) => micros(entry.micros)),
+            numberColumn('Time', ({ time }) => clock(time * 1000)),
           ],
         }),
   );
@@ -108,7 +108,7 @@ export function Stalls({ stalls, settings }) {
             column('Cause', cause, 'wide'),
             numberColumn('Latest', (stall) => duration(stall[2])),
             numberColumn('Longest', (stall) => duration(stall[3])),
-            numberColumn('At', (stall) => clock(stall[1] * 1000)),
+            numberColumn('Time', (stall) => clock(stall[1] * 1000)),
           ],
         }),
   );
@@ -137,13 +137,11 @@ export function Persistence({ info, settings }) {
           info.aof_rewrite_in_progress,
         ),
         'Last snapshot':
-          info.rdb_saves === '0'
-            ? 'none since the start'
-            : dateTime(info.rdb_last_save_time * 1000),
+          info.rdb_saves === '0' ? 'none since startup' : dateTime(info.rdb_last_save_time * 1000),
         'Changes since then':
           info.rdb_changes_since_last_save && count(info.rdb_changes_since_last_save),
         Eviction: info.maxmemory_policy,
-        Loading: info.loading === '1' && h(Badge, { tone: 'warn' }, 'under way'),
+        Loading: info.loading === '1' && h(Badge, { tone: 'warn' }, 'in progress'),
       },
     }),
   );

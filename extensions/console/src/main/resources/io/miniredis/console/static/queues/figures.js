@@ -24,7 +24,7 @@ export const statusBadge = (info) =>
 
 export const oldest = (info) => (info['next-age'] < 0 ? '–' : duration(info['next-age']));
 
-/** Adds the time, and the jobs a second since an earlier reply. */
+/** Adds the time, and the jobs per second since an earlier reply. */
 export function withRates(info, earlier) {
   const time = Date.now();
   const rate = (total) =>
@@ -33,6 +33,6 @@ export function withRates(info, earlier) {
   return {
     ...info,
     time,
-    rates: earlier && { put: rate('put'), done: rate('done'), failed: rate('failed') },
+    rates: earlier && { enqueued: rate('put'), done: rate('done'), failed: rate('failed') },
   };
 }

@@ -45,15 +45,15 @@ const errorText = (error) =>
 
 const ATTEMPT_COLUMNS = [
   column('Started', ({ started }) => moment(started), 'unbroken'),
-  minor(numberColumn('Took', (attempt) => duration(attempt.duration))),
+  minor(numberColumn('Duration', (attempt) => duration(attempt.duration))),
   column('Error', ({ error }) => (error ? errorText(error) : '–'), 'wide'),
 ];
 
 const facts = (job) => ({
   State: stateBadge(job.state),
-  Put: dateTime(job.put),
+  Enqueued: dateTime(job.put),
   Finished: job.finished && dateTime(job.finished),
-  [job.state === 'leased' ? 'Lease ends in' : 'Ready in']:
+  [job.state === 'leased' ? 'Lease expires in' : 'Ready in']:
     job['due-in'] >= 0 && duration(job['due-in']),
   Deliveries: job.deliveries,
   Priority: job.priority || null,

@@ -66,7 +66,7 @@ function columns(state) {
     minor(numberColumn('Deliveries', (job) => job.deliveries)),
     state === 'delayed' &&
       numberColumn('Ready in', (job) => (job['due-in'] < 0 ? '–' : duration(job['due-in']))),
-    ['ready', 'dead'].includes(state) && minor(numberColumn('Put', (job) => moment(job.put))),
+    ['ready', 'dead'].includes(state) && minor(numberColumn('Enqueued', (job) => moment(job.put))),
     state === 'finished' && numberColumn('Finished', (job) => moment(job.finished)),
   ];
 }
@@ -131,7 +131,7 @@ export function Jobs({ name, state, search, selected, info, onChange }) {
         { class: 'actions' },
         list.data?.jobs.length > 0 &&
           actionsFor({ state, origin: list.data.jobs[0].origin }).map(bulkButton),
-        h(IconButton, { name: 'refresh', label: 'Load again', onClick: refresh }),
+        h(IconButton, { name: 'refresh', label: 'Reload', onClick: refresh }),
       ),
     ),
     h(Loaded, { from: list }, ({ jobs, total, complete, hasNext, withId }) => [

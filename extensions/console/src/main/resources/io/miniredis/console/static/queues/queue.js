@@ -84,9 +84,9 @@ function Content({ params, info, consumers, repeats, samples, onChange }) {
       div(
         { class: 'stack' },
         h(Chart, {
-          title: 'Jobs a second',
+          title: 'Jobs per second',
           times: samples.map((sample) => sample.time),
-          series: ['put', 'done', 'failed'].map(rates),
+          series: ['enqueued', 'done', 'failed'].map(rates),
           format: compact,
           height: 110,
         }),
@@ -156,7 +156,7 @@ const Rules = ({ info }) =>
         'Dead letters':
           info.deadletter &&
           a({ href: hrefInDatabase('queues', { queue: info.deadletter }) }, mono(info.deadletter)),
-        'A crash loses': info['crash-loses'],
+        'Lost in a crash': info['crash-loses'],
       },
     }),
   );

@@ -42,7 +42,7 @@ const COLUMNS = [
   ...STATES.map((each) =>
     each.state === 'finished' ? minor(stateColumn(each)) : stateColumn(each),
   ),
-  minor(rateColumn('Put/s', 'put')),
+  minor(rateColumn('Enqueued/s', 'enqueued')),
   minor(rateColumn('Done/s', 'done')),
   minor(numberColumn('Oldest', ({ info }) => oldest(info))),
   minor(numberColumn('Idle consumers', ({ info }) => count(info['waiting-gets']))),

@@ -17,7 +17,7 @@ const MAX_COLUMNS = 6;
 function state({ indexing, percent_indexed: share, hash_indexing_failures: failures }) {
   if (Number(indexing))
     return [
-      progress({ value: share, max: 1, 'aria-label': 'Progress of indexing' }),
+      progress({ value: share, max: 1, 'aria-label': 'Indexing progress' }),
       ` ${percent(100 * share)}`,
     ];
   return [

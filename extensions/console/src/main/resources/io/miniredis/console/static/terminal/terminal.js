@@ -71,7 +71,7 @@ export function Terminal({ params }) {
           disconnected();
           print(
             'note',
-            'The connection has ended. The next one begins without its transaction and subscriptions.',
+            'The connection was closed. The next one starts without its transaction and subscriptions.',
           );
         }
         throw error;
@@ -95,7 +95,7 @@ export function Terminal({ params }) {
   function reconnect() {
     disconnected();
     connection.reload();
-    print('note', 'A new connection has begun.');
+    print('note', 'A new connection was opened.');
   }
 
   useEffect(() => output.current.scrollTo(0, output.current.scrollHeight), [entries]);
@@ -105,7 +105,7 @@ export function Terminal({ params }) {
       PageHead,
       { title: 'Command line', note: 'Commands run as your user, as they do in redis-cli.' },
       button(
-        { onClick: reconnect, title: 'Ends a blocking command, a subscription or MONITOR' },
+        { onClick: reconnect, title: 'Interrupts a blocking command, a subscription or MONITOR' },
         waits ? 'Stop waiting' : 'New connection',
       ),
       button({ onClick: () => setEntries([]) }, 'Clear'),
