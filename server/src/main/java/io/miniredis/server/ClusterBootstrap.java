@@ -32,7 +32,7 @@ final class ClusterBootstrap {
    *
    * @throws ConfigException if another server has them, or two ports are equal
    */
-  static void checkGroupPorts(Config config, boolean isMember) {
+  static void checkReplicationGroupPorts(Config config, boolean isMember) {
     List<Setting<Integer>> ports =
         List.of(Settings.SENTINEL_PORT, Settings.LEADER_PORT, Settings.PORT, Settings.TLS_PORT);
     for (Setting<Integer> own : ports.subList(0, 2)) {
@@ -81,7 +81,7 @@ final class ClusterBootstrap {
       network.listen(false, false);
     }
     if (!config.isOn(Settings.CLUSTER_ENABLED)) {
-      network.listenForGroup(server.cluster()::node, cluster != null);
+      network.listenForReplicationGroup(server.cluster()::node, cluster != null);
     }
   }
 

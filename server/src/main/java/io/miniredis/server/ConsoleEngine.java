@@ -83,7 +83,7 @@ record ConsoleEngine(Engine engine, NetworkServer network) implements ConsoleSer
 
   @Override
   public List<String> queues(int database) {
-    return engine.queueFigures().stream()
+    return engine.queueMetrics().stream()
         .filter(queue -> queue.database() == database)
         .map(queue -> new String(queue.key(), ISO_8859_1))
         .toList();

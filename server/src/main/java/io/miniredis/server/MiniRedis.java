@@ -74,7 +74,7 @@ public final class MiniRedis implements AutoCloseable {
           "replicaof is not allowed for a node of a replication"
               + " group or a cluster: its role is decided by elections");
     }
-    ClusterBootstrap.checkGroupPorts(config, isMember);
+    ClusterBootstrap.checkReplicationGroupPorts(config, isMember);
     if (config.isOn(Settings.CLUSTER_ENABLED)) {
       config.put(Settings.DATABASES, 1);
     }

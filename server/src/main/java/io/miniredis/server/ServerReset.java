@@ -166,7 +166,7 @@ final class ServerReset {
   }
 
   private void finish() {
-    engineReset.forgetFigures();
+    engineReset.resetStats();
     awaitQuiescence.run();
   }
 

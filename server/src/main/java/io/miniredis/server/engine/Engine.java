@@ -32,7 +32,7 @@ import io.miniredis.server.engine.keyspace.Databases;
 import io.miniredis.server.engine.keyspace.Dataset;
 import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.keyspace.LruLfuClock;
-import io.miniredis.server.engine.keyspace.QueueFigures;
+import io.miniredis.server.engine.keyspace.QueueMetrics;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.ServerRole;
 import io.miniredis.server.engine.keyspace.ShardTimer;
@@ -673,9 +673,9 @@ public final class Engine {
     return databases.counts();
   }
 
-  /** The figures of all queues. Read without waiting for locks, so perhaps outdated. */
-  public List<QueueFigures> queueFigures() {
-    return shards.queueFigures(monotonicMillis.now());
+  /** The metrics of all queues. Read without waiting for locks, so perhaps outdated. */
+  public List<QueueMetrics> queueMetrics() {
+    return shards.queueMetrics(monotonicMillis.now());
   }
 
   /** Whether keys may be evicted: not while a script runs long, data is loaded or writes pause. */

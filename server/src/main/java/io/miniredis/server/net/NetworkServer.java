@@ -258,9 +258,9 @@ public final class NetworkServer implements AutoCloseable {
    * @param freePorts whether port 0 selects a free port; otherwise it disables the port
    * @throws IOException if a socket cannot be opened
    */
-  public void listenForGroup(Supplier<@Nullable ClusterNode> node, boolean freePorts)
+  public void listenForReplicationGroup(Supplier<@Nullable ClusterNode> node, boolean freePorts)
       throws IOException {
-    new GroupPorts(engine, node, tls, new Accepted(), new AcceptedTls(), rejectionLog)
+    new ReplicationGroupPorts(engine, node, tls, new Accepted(), new AcceptedTls(), rejectionLog)
         .open(
             accepted -> new TcpListener(tcp(accepted, Settings.MAX_NEW_CONNECTIONS_PER_CYCLE)),
             freePorts);

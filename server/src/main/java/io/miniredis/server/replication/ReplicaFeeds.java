@@ -9,7 +9,7 @@ import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.client.OutputBufferLimiter;
 import io.miniredis.server.engine.client.ReplicaOptions;
 import io.miniredis.server.engine.client.Session;
-import io.miniredis.server.engine.keyspace.QueueFigures;
+import io.miniredis.server.engine.keyspace.QueueMetrics;
 import io.miniredis.server.engine.keyspace.ReplicationRole;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.memory.MemoryBudget;
@@ -264,7 +264,7 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
 
   /** Names a key that Redis 8.8 cannot hold, or returns null. A Redis does not send its version. */
   private @Nullable String dataBeyondRedis() {
-    List<QueueFigures> queues = engine.queueFigures();
+    List<QueueMetrics> queues = engine.queueMetrics();
     if (!queues.isEmpty()) {
       return cannotHold(queues.get(0).database(), queues.get(0).key());
     }

@@ -212,9 +212,9 @@ final class FtInfo {
 
   private void addSizes(Map<String, Object> all) {
     IndexContents contents = index.contents();
-    IndexView.Figures inverted;
+    IndexView.Stats inverted;
     try (IndexView view = index.openView()) {
-      inverted = view.figures();
+      inverted = view.stats();
     }
     long records = inverted.records();
     long rest = Math.max(0, contents.heapBytes() - contents.vectorBytes() - inverted.bytes());
@@ -304,7 +304,7 @@ final class FtInfo {
     return facts;
   }
 
-  /** Figures of structures that only Redis has. */
+  /** Statistics of structures that only Redis has. */
   private static Map<String, Object> zeros(String... names) {
     Map<String, Object> zeros = new LinkedHashMap<>();
     Stream.of(names).forEach(name -> zeros.put(name, 0.0));

@@ -51,8 +51,8 @@ public final class IndexView implements AutoCloseable {
   private boolean holdsShards;
   private int lastSegment;
 
-  /** The figures of FT.INFO. Segments count deleted documents too, until a merge drops those. */
-  public record Figures(long terms, long records, long occurrences, long bytes, int segments) {}
+  /** The statistics of FT.INFO. Segments count deleted documents too, until a merge drops those. */
+  public record Stats(long terms, long records, long occurrences, long bytes, int segments) {}
 
   IndexView(IndexContents contents, InvertedIndex.Parts parts, List<IndexBuild> builds) {
     this.contents = contents;
@@ -293,7 +293,7 @@ public final class IndexView implements AutoCloseable {
   }
 
   /** Adds up what segments know of themselves, and the buffer. */
-  public Figures figures() {
+  public Stats stats() {
     long records = 0;
     long occurrences = 0;
     LongStream.Builder hashes = LongStream.builder();
@@ -314,7 +314,7 @@ public final class IndexView implements AutoCloseable {
       bytes += segment.bytes;
     }
     long terms = segments.terms.with(hashes.build()).count();
-    return new Figures(terms, records, occurrences, bytes, segments());
+    return new Stats(terms, records, occurrences, bytes, segments());
   }
 
   /** Lets the index free what only this view needs. */

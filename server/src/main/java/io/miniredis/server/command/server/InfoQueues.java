@@ -1,7 +1,7 @@
 package io.miniredis.server.command.server;
 
 import io.miniredis.server.engine.Engine;
-import io.miniredis.server.engine.keyspace.QueueFigures;
+import io.miniredis.server.engine.keyspace.QueueMetrics;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -23,14 +23,14 @@ final class InfoQueues {
    * @param isVisible whether a key may be named; other queues count in the last line only
    */
   static void write(InfoText text, Engine engine, Predicate<byte[]> isVisible) {
-    List<QueueFigures> queues = engine.queueFigures();
+    List<QueueMetrics> queues = engine.queueMetrics();
     queues.sort(
-        Comparator.comparingInt(QueueFigures::database)
-            .thenComparing(QueueFigures::key, Arrays::compareUnsigned));
+        Comparator.comparingInt(QueueMetrics::database)
+            .thenComparing(QueueMetrics::key, Arrays::compareUnsigned));
     text.section("Queues").put("queues", queues.size());
     int listed = 0;
-    QueueFigures rest = null;
-    for (QueueFigures queue : queues) {
+    QueueMetrics rest = null;
+    for (QueueMetrics queue : queues) {
       if (listed < MAX_LISTED && isVisible.test(queue.key())) {
         text.put(
             "queue" + listed++,
@@ -44,7 +44,7 @@ final class InfoQueues {
     }
   }
 
-  private static String line(QueueFigures queue) {
+  private static String line(QueueMetrics queue) {
     return ",waiting="
         + queue.waiting()
         + ",oldest_waiting_ms="

@@ -24,7 +24,7 @@ public final class Settings
         PersistenceSettings,
         ReplicationSettings,
         ClusterSettings,
-        GroupSettings,
+        ReplicationGroupSettings,
         TestingSettings {
   private static final List<SettingTable> TABLES =
       List.of(

@@ -151,7 +151,7 @@ public final class EngineReset {
   }
 
   /** Resets all statistics. */
-  public void forgetFigures() {
+  public void resetStats() {
     engine.resetStats();
     engine.slowCommandRecorder().slowLog().clear();
     engine.slowCommandRecorder().largeRequests().clear();

@@ -614,9 +614,9 @@ public final class DatabaseShard {
 
   // ---- queues
 
-  void readQueueFigures(long now, List<QueueFigures> into) {
+  void readQueueMetrics(long now, List<QueueMetrics> into) {
     for (KeyEntry queue : queues.all()) {
-      into.add(QueueFigures.of(database, queue, now));
+      into.add(QueueMetrics.of(database, queue, now));
     }
   }
 

@@ -26,7 +26,7 @@ public final class Shard {
   public long changes;
 
   private final @Nullable DatabaseShard[] databases;
-  private volatile List<QueueFigures> queueFigures = List.of();
+  private volatile List<QueueMetrics> queueMetrics = List.of();
   private int used; // databases from this number on were never used
   private long counted;
   long largeValueChanges;
@@ -146,23 +146,23 @@ public final class Shard {
   }
 
   /**
-   * Updates {@link #queueFigures}, unless the shard stays locked.
+   * Updates {@link #queueMetrics}, unless the shard stays locked.
    *
    * @param patient whether to wait for the lock
    */
-  boolean readQueueFigures(long now, boolean patient) {
+  boolean readQueueMetrics(long now, boolean patient) {
     if (!tryLock() && !(patient && tryLockFor(STATISTICS_MILLIS))) {
       return false;
     }
     try {
-      List<QueueFigures> all = new ArrayList<>();
+      List<QueueMetrics> all = new ArrayList<>();
       for (int i = 0; i < used; i++) {
         DatabaseShard k = databases[i];
         if (k != null) {
-          k.readQueueFigures(now, all);
+          k.readQueueMetrics(now, all);
         }
       }
-      queueFigures = all;
+      queueMetrics = all;
       return true;
     } finally {
       unlock();
@@ -178,9 +178,9 @@ public final class Shard {
     }
   }
 
-  /** The figures of the queues when they were last read; may be asked without the lock. */
-  List<QueueFigures> queueFigures() {
-    return queueFigures;
+  /** The metrics of the queues when they were last read; may be asked without the lock. */
+  List<QueueMetrics> queueMetrics() {
+    return queueMetrics;
   }
 
   /** The index of the shard that has the keys of this hash. */

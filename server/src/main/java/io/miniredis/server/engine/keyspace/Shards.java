@@ -165,17 +165,17 @@ public final class Shards {
   }
 
   /**
-   * The figures of all queues. Needs no lock: those of a shard that stays locked are the last known
+   * The metrics of all queues. Needs no lock: those of a shard that stays locked are the last known
    * ones.
    *
    * @param now the tick
    */
-  public List<QueueFigures> queueFigures(long now) {
-    List<QueueFigures> all = new ArrayList<>();
+  public List<QueueMetrics> queueMetrics(long now) {
+    List<QueueMetrics> all = new ArrayList<>();
     boolean patient = true; // waits for one shard at most
     for (Shard shard : shards) {
-      patient &= shard.readQueueFigures(now, patient);
-      all.addAll(shard.queueFigures());
+      patient &= shard.readQueueMetrics(now, patient);
+      all.addAll(shard.queueMetrics());
     }
     return all;
   }

@@ -5,11 +5,11 @@ import io.miniredis.server.value.queue.QueueStats;
 import io.miniredis.server.value.queue.QueueValue;
 
 /**
- * The figures of a queue for monitoring: jobs by state, and counters since its creation.
+ * The metrics of a queue for monitoring: jobs by state, and counters since its creation.
  *
  * @param oldestMillis how long the first of the waiting jobs could have been taken, or 0
  */
-public record QueueFigures(
+public record QueueMetrics(
     int database,
     byte[] key,
     long waiting,
@@ -23,10 +23,10 @@ public record QueueFigures(
     long expired,
     long died,
     long stale) {
-  static QueueFigures of(int database, KeyEntry entry, long now) {
+  static QueueMetrics of(int database, KeyEntry entry, long now) {
     QueueValue queue = (QueueValue) entry.value;
     QueueStats totals = queue.totals();
-    return new QueueFigures(
+    return new QueueMetrics(
         database,
         entry.key(),
         queue.count(JobState.READY),
@@ -43,8 +43,8 @@ public record QueueFigures(
   }
 
   /** The sums of two queues, with the database and key of this one. */
-  public QueueFigures plus(QueueFigures other) {
-    return new QueueFigures(
+  public QueueMetrics plus(QueueMetrics other) {
+    return new QueueMetrics(
         database,
         key,
         waiting + other.waiting,

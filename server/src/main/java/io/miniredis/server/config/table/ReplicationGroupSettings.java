@@ -8,7 +8,7 @@ import static io.miniredis.server.config.table.Setting.Trait.SECRET;
 import io.miniredis.server.config.type.SettingValidators;
 
 /** Rows of {@link Settings}: the ways to the leader of a replication group. */
-interface GroupSettings {
+interface ReplicationGroupSettings {
   SettingTable GROUP = new SettingTable("High availability");
 
   /** Port on which every node of a replication group serves the leader's data; 0 is none. */

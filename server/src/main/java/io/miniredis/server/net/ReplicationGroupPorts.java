@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Admits the clients of {@code sentinel-port} and {@code leader-port}. Both ports speak TLS if the
  * node's port in {@code cluster-nodes} does.
  */
-final class GroupPorts {
+final class ReplicationGroupPorts {
   private final Engine engine;
   private final Config config;
   private final Supplier<@Nullable ClusterNode> node;
@@ -42,7 +42,7 @@ final class GroupPorts {
    * @param node null until the server has joined its group
    * @param plain serves a connection as the ordinary port does; {@code secure} as that for TLS
    */
-  GroupPorts(
+  ReplicationGroupPorts(
       Engine engine,
       Supplier<@Nullable ClusterNode> node,
       TlsContextHolder tls,
