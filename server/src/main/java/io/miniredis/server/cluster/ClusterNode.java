@@ -259,7 +259,7 @@ public final class ClusterNode implements ReplicationRole {
   }
 
   /**
-   * Makes a server a node, before it has clients. The node ends with the engine.
+   * Makes a server a node, before it has clients. The node stops with the engine.
    *
    * @param onBuilt gets the node before its log runs the first command
    */

@@ -89,7 +89,7 @@ class AsyncLogWriterTest {
         .doesNotContain("one", "two");
     writer.enqueue(event("four"));
     writer.flush(LONG);
-    assertThat(String.join("", written)).containsOnlyOnce("lost");
+    assertThat(String.join("", written)).containsOnlyOnce("were dropped");
   }
 
   @Test

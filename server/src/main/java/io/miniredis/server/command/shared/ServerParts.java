@@ -35,7 +35,9 @@ public record ServerParts(
         engine, persistence, scripting, new ClusterMode(replication), replication, outbound);
   }
 
-  /** Makes the server a node of a cluster, before it has clients. The node ends with the engine. */
+  /**
+   * Makes the server a node of a cluster, before it has clients. The node stops with the engine.
+   */
   public ClusterNode join(ClusterLayout layout, ClusterProvider provider) throws IOException {
     return ClusterNode.start(engine, layout, provider, cluster::begin, persistence, scripting);
   }

@@ -18,8 +18,7 @@ interface ClusterSettings {
       CLUSTER.bool("cluster-enabled", false).with(IMMUTABLE, EFFECTIVE);
 
   /**
-   * The founding nodes as host:port: commas within a replication group or a shard, spaces between
-   * shards.
+   * Initial nodes as host:port: commas within a replication group or shard, spaces between shards.
    */
   Setting<List<String>> CLUSTER_NODES =
       CLUSTER
