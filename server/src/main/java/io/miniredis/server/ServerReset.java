@@ -5,7 +5,7 @@ import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.host.ClockAdvancer;
 import io.miniredis.server.engine.host.EngineReset;
-import io.miniredis.server.persistence.DataReplacement;
+import io.miniredis.server.persistence.AofReplacement;
 import io.miniredis.server.persistence.DatasetImage;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.replication.Replication;
@@ -50,7 +50,7 @@ final class ServerReset {
 
   /** Returns to the state after the server's start. */
   void reset(MiniRedis.Connections connections) {
-    DataReplacement replacement = change(connections, initial, this::removeData);
+    AofReplacement replacement = change(connections, initial, this::removeData);
     commands.seed();
     finish();
     replacement.requireWritten();
@@ -59,7 +59,7 @@ final class ServerReset {
   /** Returns to a state. The data stays as it is if the state has none. */
   void restore(MiniRedis.Connections connections, ServerState state) {
     DatasetImage data = state.data();
-    DataReplacement replacement =
+    AofReplacement replacement =
         change(connections, state, data == null ? () -> {} : () -> replaceData(data));
     engine.extensions().rebuilt().join();
     finish();
@@ -89,12 +89,12 @@ final class ServerReset {
     interruptibly(() -> endClientWork(MiniRedis.Connections.CLOSE));
   }
 
-  private DataReplacement change(
+  private AofReplacement change(
       MiniRedis.Connections connections, ServerState state, Runnable dataChange) {
     engineReset.check();
     interruptibly(() -> endClientWork(connections));
     time.restore();
-    DataReplacement replacement =
+    AofReplacement replacement =
         replaceState(
             state,
             () -> {
@@ -123,9 +123,9 @@ final class ServerReset {
    * Runs on the event loop, as CONFIG SET does: restoring the port may need the loop while the
    * shards are locked.
    */
-  private DataReplacement replaceState(ServerState state, Runnable change) {
+  private AofReplacement replaceState(ServerState state, Runnable change) {
 
-    try (DataReplacement replacement = persistence.beginReplacement()) {
+    try (AofReplacement replacement = persistence.beginReplacement()) {
       while (!commands.await(() -> replaceUnlessBusy(state, () -> replacement.run(change)))) {
         engineReset.endScript();
       }

@@ -411,8 +411,8 @@ public final class Persistence {
    * Prepares the replacement of all data: cancels a background job, waits for any other, and aborts
    * a running backup. The caller must not hold locks of shards.
    */
-  public DataReplacement beginReplacement() {
-    return new DataReplacement(snapshots, appendOnly, backups);
+  public AofReplacement beginReplacement() {
+    return new AofReplacement(snapshots, appendOnly, backups);
   }
 
   private void rewriteNow() {

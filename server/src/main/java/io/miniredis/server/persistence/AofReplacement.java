@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  * <p>The change log cannot express such a step. So the new data becomes a new base before any
  * command sees it, and a crash leaves the old data or the new data. No other job runs meanwhile.
  */
-public final class DataReplacement implements AutoCloseable {
+public final class AofReplacement implements AutoCloseable {
   private final SnapshotJobs snapshots;
   private final @Nullable AppendOnlyFile aof; // null if the server writes no files
   private volatile @Nullable IOException failure;
 
-  DataReplacement(SnapshotJobs snapshots, @Nullable AppendOnlyFile appendOnly, Backups backups) {
+  AofReplacement(SnapshotJobs snapshots, @Nullable AppendOnlyFile appendOnly, Backups backups) {
     this.snapshots = snapshots;
     aof = appendOnly != null && reserve(snapshots.jobs()) ? appendOnly : null;
     backups.abortIfRunning("a reset or restore has replaced the data");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The append-only file has the data before a restore or the data after it, at every moment. */
-class DataReplacementTest {
+class AofReplacementTest {
   private static final String[] SETTINGS = {"appendonly yes", "appendfsync no"};
   private static final String OLD = "[old nil]";
   private static final String NEW = "[nil 1]";
@@ -55,7 +55,7 @@ class DataReplacementTest {
     disk.hook(() -> {});
     assertThat(loaded(disk.image(random))).isEqualTo(NEW);
     assertThat(crashes)
-        .extracting(DataReplacementTest::loaded)
+        .extracting(AofReplacementTest::loaded)
         .startsWith(OLD)
         .containsOnly(OLD, NEW);
   }
@@ -81,14 +81,14 @@ class DataReplacementTest {
     TestLogs.takeErrors();
   }
 
-  private DataReplacement restore() {
+  private AofReplacement restore() {
     EngineReset reset = new EngineReset(local.engine);
     Runnable change =
         () -> {
           reset.removeKeys();
           image.load(local.engine, functions());
         };
-    try (DataReplacement replacement = persistence.beginReplacement()) {
+    try (AofReplacement replacement = persistence.beginReplacement()) {
       reset.replaceState(Set.of(), () -> replacement.run(change));
       return replacement;
     }
