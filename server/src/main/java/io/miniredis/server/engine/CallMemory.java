@@ -4,10 +4,14 @@ import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.keyspace.CachedSettings;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.memory.MemoryLimiter;
+import io.miniredis.server.engine.memory.MemoryUse;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.HeapReservation;
 
-/** Keeps a call within the limits of the heap, where it allocates more than its arguments show. */
+/**
+ * Keeps a call within the limits of the heap, where it allocates more than its arguments show.
+ * CONTRIBUTING.md says which method a command needs when.
+ */
 public final class CallMemory {
   private final DeclaredKeys keys;
   private final ReplyWriter reply;
@@ -36,26 +40,26 @@ public final class CallMemory {
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
   public void reserve(long bytes) {
-    reserve(bytes, MemoryLimiter.Use.of(keys.spec, keys.mode.isNested()));
+    reserve(bytes, MemoryUse.of(keys.spec, keys.mode.isNested()));
   }
 
   /** As {@link #reserve}, for memory that is garbage when the command has ended. */
   public void reserveWorking(long bytes) {
-    reserve(bytes, MemoryLimiter.Use.WORKING);
+    reserve(bytes, MemoryUse.WORKING);
   }
 
   /** As {@link #reserve}, for effects that are larger than the arguments. */
   public void reserveEffects(long bytes) {
     if (conditions.has(ServerConditions.LOGGED) && !keys.isReplayed()) {
-      limiter.reserveEffects(bytes);
+      limiter.admission().reserveEffects(bytes);
     }
   }
 
-  private void reserve(long bytes, MemoryLimiter.Use use) {
+  private void reserve(long bytes, MemoryUse use) {
     if (!keys.isReplayed()) {
-      limiter.reserve(bytes, use);
-    } else if (limiter.limitsReplay() && use != MemoryLimiter.Use.WORKING) {
-      limiter.reserve(bytes, MemoryLimiter.Use.REPLICATED);
+      limiter.reservations().reserve(bytes, use);
+    } else if (limiter.admission().limitsReplay() && use != MemoryUse.WORKING) {
+      limiter.reservations().reserve(bytes, MemoryUse.REPLICATED);
     }
   }
 
@@ -72,8 +76,8 @@ public final class CallMemory {
    */
   public void admitGrowth(long bytes) {
     if (!keys.isReplayed()) {
-      limiter.admitGrowth();
-      limiter.reserve(bytes, MemoryLimiter.Use.GROWTH);
+      limiter.admission().admitGrowth();
+      limiter.reservations().reserve(bytes, MemoryUse.GROWTH);
     }
   }
 
@@ -83,7 +87,9 @@ public final class CallMemory {
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
   public void admitClientState(int bytesPerArgument) {
-    limiter.admitClientState(keys.args.bytes() + (long) bytesPerArgument * keys.args.argc());
+    limiter
+        .admission()
+        .admitClientState(keys.args.bytes() + (long) bytesPerArgument * keys.args.argc());
   }
 
   /**
@@ -115,7 +121,7 @@ public final class CallMemory {
    * As {@link #mayDeliver(long)}, for a command that has yet to write so many bytes of its reply.
    */
   public boolean mayDeliver(long unwritten, long stored) {
-    return keys.isReplayed() || limiter.mayDeliver(reply.size(), unwritten, stored);
+    return keys.isReplayed() || limiter.admission().mayDeliver(reply.size(), unwritten, stored);
   }
 
   /** The maximum heap that the server may use, in bytes. */
@@ -130,12 +136,12 @@ public final class CallMemory {
 
   /** Whether the server refuses writes for lack of memory. */
   public boolean isFull() {
-    return limiter.isFull();
+    return limiter.credit().isFull();
   }
 
   /** Whether the server is about to refuse writes for lack of memory, or does so already. */
   public boolean isNearlyFull() {
-    return limiter.isNearlyFull();
+    return limiter.credit().isNearlyFull();
   }
 
   /** Whether the heap is too full for more data. */

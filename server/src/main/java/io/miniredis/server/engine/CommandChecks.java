@@ -13,7 +13,9 @@ import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.WriteRefusal;
+import io.miniredis.server.engine.memory.CommandAdmission;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryCredit;
 import io.miniredis.server.engine.memory.MemoryLimiter;
 import io.miniredis.server.engine.memory.SnapshotLimiter;
 import io.miniredis.server.engine.spec.Arguments;
@@ -37,7 +39,8 @@ public final class CommandChecks {
       "NOPERM ACLs rules changed between the moment the transaction was accumulated and the EXEC"
           + " call. This command is no longer allowed for the following reason: ";
 
-  private final MemoryLimiter memory;
+  private final MemoryCredit credit;
+  private final CommandAdmission admission;
   private final Users users;
   private final AccessControl access;
   private final BusyScript busy;
@@ -66,7 +69,8 @@ public final class CommandChecks {
       SnapshotLimiter snapshots,
       ClientSideCaching clientSideCaching,
       Supplier<ClusterGate> gateFactory) {
-    this.memory = memory;
+    credit = memory.credit();
+    admission = memory.admission();
     this.users = users;
     this.access = access;
     this.busy = busy;
@@ -97,7 +101,7 @@ public final class CommandChecks {
     if (tracking == null) {
       return tableFull;
     }
-    memory.evictIfOverLimit();
+    credit.evictIfOverLimit();
     if (tracking.mode().broadcast()) {
       clientSideCaching.broadcastChangesOfOtherLoops(session);
     }
@@ -135,20 +139,20 @@ public final class CommandChecks {
     if (busy.isOn() && !spec.is(CommandFlag.ALLOW_BUSY)) {
       return busy.reply();
     }
-    if (memory.isExhausted()
+    if (credit.isExhausted()
         && row.is(CommandFlag.DENYOOM, call, session.transactionIfAny())
         && session.slowWork() == null) { // a resumed command was admitted when it began
       return budget.excessError();
     }
     if (queueing
         && !spec.neverQueued
-        && !memory.admitQueued(spec, call, session.transaction().argumentBytes())) {
+        && !admission.admitQueued(spec, call, session.transaction().argumentBytes())) {
       return budget.outOfHeapError();
     }
     if (spec.runsScripts
         && call.bytes() >= MemoryBudget.LARGE
         && row.is(CommandFlag.MAY_REPLICATE, call, null)) {
-      memory.evictForScript(call.bytes());
+      admission.evictForScript(call.bytes());
     }
     String noWrites = writeRefusal.line();
     if (noWrites != null

@@ -18,7 +18,8 @@ import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.server.engine.keyspace.Prefetcher;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shards;
-import io.miniredis.server.engine.memory.MemoryLimiter;
+import io.miniredis.server.engine.memory.MemoryCredit;
+import io.miniredis.server.engine.memory.MemoryRetryPolicy;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.stats.CommandTimer;
 import io.miniredis.server.engine.stats.MonitorClients;
@@ -45,7 +46,8 @@ public final class CommandDispatcher {
   private final Supplier<CommandDispatcher> nestedFactory;
 
   private final ReplyWriter reply;
-  private final MemoryLimiter memory;
+  private final MemoryCredit credit;
+  private final MemoryRetryPolicy retries;
   private final PushMessages pushMessages;
   private final CommandTimer timer;
   private final ServerConditions conditions;
@@ -91,7 +93,8 @@ public final class CommandDispatcher {
     this.blockedClientRunner = blockedClientRunner;
     this.nestedFactory = nestedFactory;
     reply = loop.reply;
-    memory = loop.memory;
+    credit = loop.memory.credit();
+    retries = loop.memory.retries();
     pushMessages = loop.pushMessages;
     timer = loop.timer;
     conditions = parts.conditions();
@@ -204,7 +207,7 @@ public final class CommandDispatcher {
         && (unusual & ServerConditions.HOLDING) == 0
         && session.isOrdinary()
         && row.spec.acceptsCount(argc)
-        && memory.hasCredit()
+        && credit.isAvailable()
         && ((unusual & ServerConditions.LOGGED) == 0 || !changeLog.isOverloaded())) {
       Outcome outcome = run(row, session, reply.mark(), index, bytes);
       if ((unusual & ServerConditions.SUBSCRIBED) != 0) {
@@ -275,7 +278,7 @@ public final class CommandDispatcher {
       return Outcome.HELD;
     }
     if (LongScriptScheduler.mayRunLong(spec, session)) {
-      loop.longScriptScheduler.lacksMemory(memory.isExhausted());
+      loop.longScriptScheduler.lacksMemory(credit.isExhausted());
     }
     if (session.isInTransaction() && !spec.neverQueued) {
       return queue(session, row, spec, index);
@@ -331,7 +334,7 @@ public final class CommandDispatcher {
         locked = blockedClientRunner.serve(locked, loop.millis);
       }
     } finally {
-      memory.ran(spec, bytes);
+      credit.ran(spec, bytes);
       locks.unlock(locked);
       call.end();
     }
@@ -340,7 +343,7 @@ public final class CommandDispatcher {
     }
     if (outcome == Outcome.HELD) {
       session.counters().uncountCommand();
-      return memory.takeRetry() ? retryWithMemory(row, session, index, bytes) : outcome;
+      return retries.takeRetry() ? retryWithMemory(row, session, index, bytes) : outcome;
     }
     long replied = reply.sizeSince(mark);
     if (bytes + replied + MAX_OVERHEAD * (call.argc() + 1) >= slowCommandRecorder.large) {
@@ -360,11 +363,11 @@ public final class CommandDispatcher {
 
   /** Runs a write again that lacked memory: after the next tick, or after an eviction. */
   private Outcome retryWithMemory(CommandTable.Row row, Session session, int index, int bytes) {
-    if (memory.isWorthWaiting(session)) {
+    if (retries.isWorthWaiting(session)) {
       checks.holdUntilTick(session);
       return Outcome.HELD;
     }
-    memory.evictShortfall(session);
+    retries.evictShortfall(session);
     batch.show(index, call);
     return run(row, session, reply.mark(), index, bytes);
   }

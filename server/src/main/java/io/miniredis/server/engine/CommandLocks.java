@@ -5,7 +5,9 @@ import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.keyspace.Prefetcher;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shards;
+import io.miniredis.server.engine.memory.MemoryCredit;
 import io.miniredis.server.engine.memory.MemoryLimiter;
+import io.miniredis.server.engine.memory.MemoryReservations;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyFinder;
 import io.miniredis.server.value.bytes.Hashing;
@@ -17,7 +19,8 @@ import io.miniredis.server.value.bytes.Hashing;
 final class CommandLocks {
   private final Shards shards;
   private final ObservedKeys observedKeys;
-  private final MemoryLimiter memory;
+  private final MemoryCredit credit;
+  private final MemoryReservations reservations;
   private final ServerConditions conditions;
   private final ChangeLog changeLog;
   private final KeyFinder keys = new KeyFinder();
@@ -31,7 +34,8 @@ final class CommandLocks {
       ChangeLog changeLog) {
     this.shards = shards;
     this.observedKeys = observedKeys;
-    this.memory = memory;
+    credit = memory.credit();
+    reservations = memory.reservations();
     this.conditions = conditions;
     this.changeLog = changeLog;
     this.prefetcher = new Prefetcher(shards);
@@ -85,8 +89,9 @@ final class CommandLocks {
   /** Propagates the changes made under these locks, and unlocks the shards. */
   void unlock(long locked) {
     try {
-      if (memory.needsRecount()) {
-        memory.count(locked);
+      if (credit.needsRecount()) {
+        credit.count(locked);
+        reservations.releaseAll();
       }
       if (locked != 0 && conditions.has(ServerConditions.LOGGED)) {
         changeLog.commit();

@@ -15,8 +15,11 @@ import io.miniredis.server.engine.journal.JournalRecorder;
 import io.miniredis.server.engine.keyspace.CachedSettings;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shards;
+import io.miniredis.server.engine.memory.CommandAdmission;
 import io.miniredis.server.engine.memory.MemoryBudget;
-import io.miniredis.server.engine.memory.MemoryLimiter;
+import io.miniredis.server.engine.memory.MemoryCredit;
+import io.miniredis.server.engine.memory.MemoryReservations;
+import io.miniredis.server.engine.memory.MemoryUse;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyFinder;
@@ -57,7 +60,9 @@ public final class CommandRunner {
   private final JournalRecorder journal;
   private final VersionGate version;
   private final ReplyWriter reply;
-  private final MemoryLimiter memory;
+  private final MemoryCredit credit;
+  private final CommandAdmission admission;
+  private final MemoryReservations reservations;
   private final Call nested;
   private final KeyFinder keys = new KeyFinder();
   private long settled; // CLIENT REPLY has been applied to the replies before this mark
@@ -92,7 +97,9 @@ public final class CommandRunner {
     version = parts.version();
     budget = parts.memory();
     reply = loop.reply;
-    memory = loop.memory;
+    credit = loop.memory.credit();
+    admission = loop.memory.admission();
+    reservations = loop.memory.reservations();
     nested = new Call(parts, loop, reply, CallMode.QUEUED);
   }
 
@@ -264,16 +271,16 @@ public final class CommandRunner {
   /** The working memory of a read is garbage now, so a script or transaction does not add it up. */
   private void releaseAfterRead(CommandSpec spec, long reservedBefore) {
     if (!spec.writes) {
-      memory.releaseTo(reservedBefore);
+      reservations.releaseTo(reservedBefore);
     }
   }
 
   /** Counts the earlier writes of a transaction or script. Returns the bytes that are reserved. */
   private long beginNested(Call call, long locked) {
-    if (call.spec().writes) {
-      memory.countNested(locked, call.spec(), call.bytes());
+    if (call.spec().writes && credit.countNested(locked, call.spec(), call.bytes())) {
+      reservations.releaseAll();
     }
-    return memory.reserved();
+    return reservations.reserved();
   }
 
   /** Runs a command that a script calls. */
@@ -305,7 +312,7 @@ public final class CommandRunner {
       if (!call.isReplayed()) {
         version.check(call.session(), call.spec(), call);
         admit(call, row.spec);
-      } else if (memory.limitsReplay() && row.spec.grows) {
+      } else if (admission.limitsReplay() && row.spec.grows) {
         admitReplicated(call);
       }
       row.command.execute(call);
@@ -319,7 +326,7 @@ public final class CommandRunner {
       }
       if (e != CommandError.OUT_OF_HEAP) {
         fail(call, reply, mark, e.line(), e.code());
-      } else if (call.mayRunAgain() && memory.retries(call.session())) {
+      } else if (call.mayRunAgain() && loop.memory.retries().shouldRetry(call.session())) {
         call.fail();
         reply.rewind(mark);
         return Outcome.HELD;
@@ -366,16 +373,16 @@ public final class CommandRunner {
 
   /** Applies the limits of the heap; a command that gathers may copy the values of its keys. */
   private void admit(Call call, CommandSpec spec) {
-    memory.admit(spec, call, call.isNested());
+    admission.admit(spec, call, call.isNested());
     if (spec.gathers && budget.isTight()) {
-      memory.reserve(bytesOfKeys(call), MemoryLimiter.Use.of(spec, call.isNested()));
+      reservations.reserve(bytesOfKeys(call), MemoryUse.of(spec, call.isNested()));
     }
   }
 
   /** A key may be named several times, and a master that is not tight does not add them up. */
   private void admitReplicated(Call call) {
     long gathered = call.spec().gathers ? Math.min(bytesOfKeys(call), budget.stored()) : 0;
-    memory.admitReplicated(call.bytes() + gathered);
+    admission.admitReplicated(call.bytes() + gathered);
   }
 
   private long bytesOfKeys(Call call) {

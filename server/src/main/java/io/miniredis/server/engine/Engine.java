@@ -233,7 +233,7 @@ public final class Engine {
       CommandDispatcher dispatcher = newDispatcher(pubsub.mailbox(i));
       dispatchers.add(dispatcher);
       counted.add(dispatcher);
-      memory.include(dispatcher.state().memory());
+      memory.include(dispatcher.state().memory().credit());
     }
     serverCron = newServerCron();
     serverCron.alsoAtEachTick(new GcPauseSampler(clock, slowCommandRecorder)::sample);
@@ -324,7 +324,7 @@ public final class Engine {
     return new EventLoopState(
         mailbox,
         lruClock,
-        new MemoryLimiter(memory, shards, changeLog, conditions, eviction),
+        MemoryLimiter.create(memory, shards, changeLog, conditions, eviction),
         new CommandTimer(clock, slowCommandRecorder, live),
         new CommandStats(CommandTable.MAX_ROWS),
         clock,

@@ -101,7 +101,7 @@ public final class EventLoopState {
     if (heap + unread == before && unread == session.buffers().unread()) {
       return;
     }
-    memory.buffer(heap + unread - before, unread - session.buffers().unread());
+    memory.credit().buffer(heap + unread - before, unread - session.buffers().unread());
     session.buffers().resize(heap + unread, unread);
     if (heap + unread > before) {
       clientEviction.enforceLimit();

@@ -142,7 +142,7 @@ public final class ServerCron {
       }
       expiry.expireDue();
       dispatcher.state().readClock();
-      boolean evicting = dispatcher.state().memory().evictInBackground();
+      boolean evicting = dispatcher.state().memory().credit().evictInBackground();
       return defrag.runSlice() || evicting || expiry.lags();
     } finally {
       lock.unlock();

@@ -14,7 +14,7 @@ import io.miniredis.server.engine.client.LongScriptScheduler;
 import io.miniredis.server.engine.client.OffloadedTask;
 import io.miniredis.server.engine.client.OutputSource;
 import io.miniredis.server.engine.client.Session;
-import io.miniredis.server.engine.memory.MemoryLimiter;
+import io.miniredis.server.engine.memory.InputBufferLimiter;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -218,9 +218,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
       endInputWait();
       return;
     }
-    MemoryLimiter.Input answer = input.makeRoom(inputWaitMillis);
-    if (answer == MemoryLimiter.Input.GRANTED
-        || (answer == MemoryLimiter.Input.REFUSED && mayRun() && beginSkip())) {
+    InputBufferLimiter.Decision answer = input.makeRoom(inputWaitMillis);
+    if (answer == InputBufferLimiter.Decision.GRANTED
+        || (answer == InputBufferLimiter.Decision.REFUSED && mayRun() && beginSkip())) {
       endInputWait();
       account.count();
     } else {
@@ -233,13 +233,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     long bytes = input.heapBytes();
     inputWaitMillis += delay;
     autoReadControl.lacksMemory(true);
-    loop().dispatcher.state().memory().countWaitingInput(bytes);
+    loop().dispatcher.state().memory().inputBuffers().countWaiting(bytes);
     var unused =
         channel
             .eventLoop()
             .schedule(
                 () -> {
-                  loop().dispatcher.state().memory().countWaitingInput(-bytes);
+                  loop().dispatcher.state().memory().inputBuffers().countWaiting(-bytes);
                   makeRoomForInput();
                 },
                 delay,

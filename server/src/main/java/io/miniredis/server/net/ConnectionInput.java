@@ -8,8 +8,8 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.keyspace.CachedSettings;
+import io.miniredis.server.engine.memory.InputBufferLimiter;
 import io.miniredis.server.engine.memory.MemoryBudget;
-import io.miniredis.server.engine.memory.MemoryLimiter;
 import io.miniredis.server.engine.stats.ServerStats;
 import io.miniredis.server.value.HeapSize;
 import io.netty.buffer.ByteBuf;
@@ -141,29 +141,31 @@ final class ConnectionInput {
    *
    * @param waitedMillis for this room so far
    */
-  MemoryLimiter.Input makeRoom(long waitedMillis) {
+  InputBufferLimiter.Decision makeRoom(long waitedMillis) {
     QueryBuffer b = queryBuffer;
     if (b == null) {
-      return MemoryLimiter.Input.GRANTED;
+      return InputBufferLimiter.Decision.GRANTED;
     }
     int capacity = b.capacityForNextRead(missing());
     if (capacity == 0) {
       boolean tooManyArguments =
           heapBytes() > 2L * b.capacity() + MemoryBudget.LARGE && memoryBudget.room() < 0;
-      return tooManyArguments ? MemoryLimiter.Input.REFUSED : MemoryLimiter.Input.GRANTED;
+      return tooManyArguments
+          ? InputBufferLimiter.Decision.REFUSED
+          : InputBufferLimiter.Decision.GRANTED;
     }
-    MemoryLimiter memory = loop.context().dispatcher.state().memory();
-    if (waitedMillis == 0 || memory.inputGrants() != grantsSeen) {
-      grantsSeen = memory.inputGrants();
+    InputBufferLimiter limiter = loop.context().dispatcher.state().memory().inputBuffers();
+    if (waitedMillis == 0 || limiter.grants() != grantsSeen) {
+      grantsSeen = limiter.grants();
       stalledSince = waitedMillis;
     }
-    MemoryLimiter.Input answer =
-        memory.admitInput(HeapSize.ofContent(capacity), heapBytes(), waitedMillis - stalledSince);
-    if (answer == MemoryLimiter.Input.GRANTED) {
+    InputBufferLimiter.Decision answer =
+        limiter.admit(HeapSize.ofContent(capacity), heapBytes(), waitedMillis - stalledSince);
+    if (answer == InputBufferLimiter.Decision.GRANTED) {
       try {
         b.growTo(capacity);
       } catch (OutOfMemoryError e) {
-        return MemoryLimiter.Input.REFUSED; // the host program has taken the heap
+        return InputBufferLimiter.Decision.REFUSED; // the host program has taken the heap
       }
     }
     return answer;

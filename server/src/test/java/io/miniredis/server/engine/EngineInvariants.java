@@ -55,7 +55,7 @@ public final class EngineInvariants {
         assertThat(shard.counted()).as("bytes counted of a shard").isEqualTo(shard.heapBytes());
       }
       for (CommandDispatcher dispatcher : engine.dispatchers()) {
-        assertThat(dispatcher.state().memory().buffered())
+        assertThat(dispatcher.state().memory().credit().buffered())
             .as("bytes of clients that are gone")
             .isZero();
       }

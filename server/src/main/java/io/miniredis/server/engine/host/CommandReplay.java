@@ -84,7 +84,7 @@ public final class CommandReplay {
   /** Takes the commands as a master's: they count in the statistics, and may lack memory here. */
   public void followMaster() {
     engine.countCommandsOf(dispatcher);
-    dispatcher.state().memory().limitReplay();
+    dispatcher.state().memory().admission().limitReplay();
   }
 
   /** Whether the last {@link #runAll} has failed in a transaction, after one of its writes. */
@@ -173,7 +173,7 @@ public final class CommandReplay {
     try {
       dispatcher.commandRunner().runInner(call, row, reply, session, Call.REPLAY_TIME);
     } finally {
-      dispatcher.state().memory().endReservation();
+      dispatcher.state().memory().reservations().releaseAll();
     }
     return error();
   }

@@ -43,7 +43,7 @@ public final class MemoryBudget {
   private final Shard[] shards;
   private final SessionRegistry sessionRegistry;
   private final BusyScript busy;
-  private final List<MemoryLimiter> loops = new ArrayList<>(); // complete before any command runs
+  private final List<MemoryCredit> loops = new ArrayList<>(); // complete before any command runs
   private final HeapLimits limits;
   final BorrowedArrays borrowed;
   private final AtomicBoolean warned = new AtomicBoolean();
@@ -72,7 +72,7 @@ public final class MemoryBudget {
   }
 
   /** Counts the buffers of one more event loop. */
-  public void include(MemoryLimiter loop) {
+  public void include(MemoryCredit loop) {
     loops.add(loop);
   }
 
@@ -122,6 +122,11 @@ public final class MemoryBudget {
   public void include(SnapshotLimiter limiter) {
     snapshots = limiter;
     includeWorking(limiter::workingBytes);
+  }
+
+  /** The room beyond a quarter of the working room, which is kept for ordinary commands. */
+  long spareRoom() {
+    return room() - workingRoom() / 4;
   }
 
   /** Whether {@link #room} has so many bytes, if need be after a snapshot is given up. */

@@ -15,7 +15,7 @@ public final class ReplyMemory implements ReplySizeLimit {
   private static final long MAX_FOR_SCRIPT = 256 << 20;
 
   private final MemoryBudget budget;
-  private final MemoryLimiter limiter;
+  private final MemoryReservations reservations;
   private final int copies;
   private final long maxSize;
   private final ReplyWriter writer = new ReplyWriter(this);
@@ -24,7 +24,7 @@ public final class ReplyMemory implements ReplySizeLimit {
 
   private ReplyMemory(MemoryLimiter limiter, int copies, long maxSize) {
     this.budget = limiter.budget();
-    this.limiter = limiter;
+    this.reservations = limiter.reservations();
     this.copies = copies;
     this.maxSize = Math.min(maxSize, budget.limits().largestCopy());
   }
@@ -78,7 +78,7 @@ public final class ReplyMemory implements ReplySizeLimit {
       return false;
     }
     // A write may have removed the element, and a command that has reserved it may have made it.
-    budget.borrowed.borrow(array, mayRefuse && limiter.reserved() < length);
+    budget.borrowed.borrow(array, mayRefuse && reservations.reserved() < length);
     borrowed.add(array);
     return true;
   }

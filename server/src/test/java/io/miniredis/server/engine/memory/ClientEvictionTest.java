@@ -128,7 +128,7 @@ class ClientEvictionTest {
     LocalEngine local = new LocalEngine("maxmemory-clients 1mb");
     List<LocalEngine.Client> clients = Stream.generate(local::client).limit(1000).toList();
     clients.forEach(client -> client.session.noEvict(true)); // so that all stay
-    local.engine.dispatchers().getFirst().state().memory().buffer(2 * MB, 0);
+    local.engine.dispatchers().getFirst().state().memory().credit().buffer(2 * MB, 0);
     AtomicBoolean over = new AtomicBoolean();
     Thread loop =
         new Thread(

@@ -1,0 +1,236 @@
+package io.miniredis.server.engine.memory;
+
+import io.miniredis.server.engine.changelog.ChangeLog;
+import io.miniredis.server.engine.changelog.Effects;
+import io.miniredis.server.engine.keyspace.ServerConditions;
+import io.miniredis.server.engine.spec.Arguments;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.CommandFlag;
+import io.miniredis.server.engine.spec.CommandGroup;
+import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.value.HeapSize;
+
+/**
+ * Admission control by the {@link HeapLimits}: estimates from a command's arguments what it will
+ * store and log, and reserves that or refuses the command before it changes anything. See {@link
+ * MemoryLimiter}.
+ */
+public final class CommandAdmission {
+  private static final long ADMITTED = 256 * 1024; // arguments that need no reservation
+  private static final int ELEMENT_BYTES = 96; // around an argument that is stored
+  private static final int EFFECT_BYTES = 1024; // by which an effect may exceed its command
+  private static final int COPIES_IN_CLUSTER = 2; // of an effect: an entry of the log, a message
+
+  private final MemoryBudget budget;
+  private final MemoryCredit credit;
+  private final MemoryReservations reservations;
+  private final MemoryRetryPolicy retries;
+  private final KeyEviction eviction;
+  private final ChangeLog changeLog;
+  private final ServerConditions conditions;
+  private boolean limitsReplay;
+
+  CommandAdmission(
+      MemoryBudget budget,
+      MemoryCredit credit,
+      MemoryReservations reservations,
+      MemoryRetryPolicy retries,
+      KeyEviction eviction,
+      ChangeLog changeLog,
+      ServerConditions conditions) {
+    this.budget = budget;
+    this.credit = credit;
+    this.reservations = reservations;
+    this.retries = retries;
+    this.eviction = eviction;
+    this.changeLog = changeLog;
+    this.conditions = conditions;
+  }
+
+  /**
+   * Admits a command whose keys are locked.
+   *
+   * @param nested whether a transaction or a script runs it. As in Redis these may exceed {@code
+   *     maxmemory}, since no key can be evicted meanwhile.
+   * @throws CommandError {@link CommandError#OUT_OF_HEAP}
+   */
+  public void admit(CommandSpec spec, Arguments args, boolean nested) {
+    if (credit.isSpent() && spec.grows) {
+      admitGrowth();
+    }
+    if (args.bytes() + (long) ELEMENT_BYTES * args.argc() >= ADMITTED) {
+      admitLarge(spec, args, nested);
+    } else if (nested && spec.writes && conditions.has(ServerConditions.LOGGED)) {
+      reserveEffects(args.bytes(), nested);
+    }
+  }
+
+  /** Makes replayed commands need admission: they are a master's, which may have more heap. */
+  public void limitReplay() {
+    limitsReplay = true;
+  }
+
+  /** Whether replayed commands need admission. Those of the server's own logs fitted once. */
+  public boolean limitsReplay() {
+    return limitsReplay;
+  }
+
+  /**
+   * Admits a master's command that may add so many bytes of data.
+   *
+   * @throws CommandError {@link CommandError#OUT_OF_HEAP}
+   */
+  public void admitReplicated(long bytes) {
+    reservations.require(bytes, MemoryUse.REPLICATED);
+    reservations.reserve(bytes, MemoryUse.REPLICATED);
+  }
+
+  /**
+   * Refuses to add data beyond the limit of growth, or while there is no room.
+   *
+   * @throws CommandError {@link CommandError#OUT_OF_HEAP}
+   */
+  public void admitGrowth() {
+    credit.renew();
+    if (credit.isSpent()) {
+      reservations.require(0, MemoryUse.GROWTH);
+    }
+  }
+
+  private void admitLarge(CommandSpec spec, Arguments args, boolean nested) {
+    credit.requestRecount();
+    if (spec.grows) {
+      long stored = storedBytes(spec, args);
+      reservations.require(
+          stored + effectCopies(conditions) * args.bytes(),
+          MemoryUse.WORKING); // all at once, for eviction
+      reservations.reserve(stored, MemoryUse.of(spec, nested));
+    } else if (spec.group() == CommandGroup.CONNECTION) {
+      admitClientState(HeapSize.ofContent(args.bytes())); // a name, or prefixes to track
+    } else if (!spec.writes || spec.is(CommandFlag.BLOCKING)) {
+      reservations.reserve(
+          args.bytes(),
+          MemoryUse.WORKING); // for a message, a name, or the copy of a waiting command
+    }
+    if (spec.writes && conditions.has(ServerConditions.LOGGED)) {
+      reserveEffects(args.bytes(), nested);
+    }
+  }
+
+  /** How often the heap holds the effect of a write. */
+  static long effectCopies(ServerConditions conditions) {
+    if (!conditions.has(ServerConditions.LOGGED)) {
+      return 0;
+    }
+    return conditions.has(ServerConditions.RAFT_LOG) ? 1 + COPIES_IN_CLUSTER : 1;
+  }
+
+  /** The bytes that the arguments take if all of them are stored. */
+  private long storedBytes(CommandSpec spec, Arguments args) {
+    long bytes = 0;
+    for (int i = 1; i < args.argc(); i++) {
+      boolean isString = spec.group() == CommandGroup.STRING && i > 1;
+      long loadedTogether = args.length(i) + (i > 1 ? (long) args.length(1) : 0);
+      if (spec.group() == CommandGroup.HASH && i > 2) {
+        loadedTogether += args.length(i - 1); // a field and its value
+      }
+      if (loadedTogether > budget.limits().largestCopy() && !isString) {
+        throw CommandError.of(
+            budget.error(
+                "an element with its key may have " + budget.limits().largestCopy() + " bytes"));
+      }
+      bytes += HeapSize.ofBytes(ELEMENT_BYTES + (long) args.length(i));
+    }
+    return bytes;
+  }
+
+  /**
+   * Makes room for so many more bytes of effects, since a change that cannot be logged is lost.
+   *
+   * @throws CommandError {@link CommandError#OUT_OF_HEAP}
+   */
+  public void reserveEffects(long bytes) {
+    reserveEffects(bytes, false);
+  }
+
+  /** A transaction or script that has written already may use the room of the last copy. */
+  private void reserveEffects(long bytes, boolean nested) {
+    Effects unit = changeLog.unit();
+    long length = unit.length() + bytes + EFFECT_BYTES;
+    if (length < ADMITTED) {
+      return;
+    }
+    if (length > Effects.MAX_BYTES / 2) {
+      throw CommandError.of(
+          "OOM the changes of one command, transaction or script are too large to be logged");
+    }
+    long growth = unit.growthFor(bytes + EFFECT_BYTES);
+    long needed = growth + (effectCopies(conditions) - 1) * length;
+    if (nested && !unit.isEmpty() && effectCopies(conditions) > 1) {
+      needed = Math.max(growth, length); // the entries are made when the old buffer is garbage
+    }
+    reservations.require(needed, MemoryUse.WORKING);
+    unit.ensureRoom(bytes + EFFECT_BYTES);
+  }
+
+  /**
+   * Admits memory that a client keeps after its command, such as watched keys or subscriptions.
+   *
+   * @throws CommandError {@link CommandError#OUT_OF_HEAP}
+   */
+  public void admitClientState(long bytes) {
+    if ((credit.isSpent() || bytes >= ADMITTED) && budget.spareRoom() < bytes) {
+      throw retries.refusal(0, 0);
+    }
+  }
+
+  /**
+   * Whether a command may be queued in a transaction. Evicts to make room for the arguments of the
+   * whole transaction, so that EXEC does not fail half-way. No shard may be locked.
+   *
+   * @param queued bytes of the commands before it
+   */
+  public boolean admitQueued(CommandSpec spec, Arguments args, long queued) {
+    long bytes = queued + args.bytes();
+    if (!credit.isSpent() && bytes < ADMITTED) {
+      return true;
+    }
+    long logged = spec.writes ? effectCopies(conditions) * bytes : 0;
+    long stored = spec.grows ? bytes : 0;
+    long missing =
+        args.bytes() + stored + logged - (bytes < ADMITTED ? budget.room() : budget.spareRoom());
+    if (spec.grows) {
+      missing = Math.max(missing, budget.stored() + stored - budget.limits().growth());
+    }
+    return missing <= 0 || eviction.free(missing);
+  }
+
+  /**
+   * Evicts to make room for the large arguments of a script, which it will probably store. No shard
+   * may be locked.
+   */
+  public void evictForScript(long bytes) {
+    long missing = budget.stored() + bytes - budget.heapLimit();
+    if (missing > 0) {
+      eviction.free(missing);
+    }
+  }
+
+  /**
+   * Whether a command that may deliver fewer elements than it was asked for has room for one more.
+   *
+   * @param replied bytes of its reply so far
+   * @param unwritten bytes that it has yet to write to its reply
+   * @param stored bytes that it has added to its values so far
+   */
+  public boolean mayDeliver(long replied, long unwritten, long stored) {
+    long logged = conditions.has(ServerConditions.LOGGED) ? changeLog.unit().length() : 0;
+    if (replied + unwritten + stored + logged < ADMITTED) {
+      return true;
+    }
+    credit.requestRecount();
+    return replied + unwritten < budget.limits().largestCopy()
+        && budget.spareRoom() >= unwritten + 3 * (stored + logged)
+        && (stored == 0 || budget.stored() + stored < budget.limits().growth());
+  }
+}

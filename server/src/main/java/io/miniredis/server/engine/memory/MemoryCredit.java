@@ -1,0 +1,173 @@
+package io.miniredis.server.engine.memory;
+
+import io.miniredis.server.engine.keyspace.Shards;
+import io.miniredis.server.engine.spec.CommandSpec;
+
+/**
+ * Enforces {@code maxmemory} for one event loop without adding up the {@link MemoryBudget} for each
+ * command: it holds the loop's share of the remaining memory, deducts what commands and client
+ * buffers use, and evicts when the share is spent. See {@link MemoryLimiter}.
+ */
+public final class MemoryCredit {
+  private static final long MAX_CREDIT = 64 * 1024;
+  private static final int UNCOUNTED = 16; // commands in a row
+  static final long LARGE = 1024; // arguments of a command that is counted
+
+  private final MemoryBudget budget;
+  private final KeyEviction eviction;
+  private final Shards shards;
+  private long credit = -1; // bytes; negative if the budget must be added up
+  private long creditOf; // the maxmemory for which the credit was given
+  private int uncounted; // commands that may still run without a count
+  private boolean wroteSeveralKeys; // a command of the running script, which may copy much data
+  private long buffered;
+  private long unread;
+
+  MemoryCredit(MemoryBudget budget, Shards shards, KeyEviction eviction) {
+    this.budget = budget;
+    this.shards = shards;
+    this.eviction = eviction;
+  }
+
+  // ---- maxmemory
+
+  /**
+   * Evicts keys if more than the limit is used. Called before every command, with no shard locked.
+   *
+   * @return whether more is still used, so that commands that may need memory are refused
+   */
+  public boolean isExhausted() {
+    return evictIfOverLimit() == KeyEviction.Result.FAILED;
+  }
+
+  /** Whether more than the limit is used, and no key may be evicted. Shards may be locked. */
+  public boolean isFull() {
+    return !isAvailable() && !eviction.isOn() && budget.excess() > 0;
+  }
+
+  /** Whether less than an eighth of the limit is left, and no key may be evicted. */
+  public boolean isNearlyFull() {
+    long data = budget.limits().data();
+    long limit = budget.maxmemory == 0 ? data : Math.min(budget.maxmemory, data);
+    return !eviction.isOn() && budget.excess() > -limit / 8;
+  }
+
+  /** Evicts keys if more than the limit is used. No shard may be locked. */
+  public KeyEviction.Result evictIfOverLimit() {
+    if (isAvailable()) {
+      return KeyEviction.Result.DONE;
+    }
+    KeyEviction.Result result = eviction.run();
+    renew();
+    return result;
+  }
+
+  /**
+   * Resumes an eviction that ran out of time.
+   *
+   * @return whether there is more to do
+   */
+  public boolean evictInBackground() {
+    return eviction.isAllowed()
+        && budget.takeScheduledEviction()
+        && eviction.run() == KeyEviction.Result.UNFINISHED;
+  }
+
+  /** Whether a command may run without adding up the budget. */
+  public boolean isAvailable() {
+    return credit >= 0 && creditOf == budget.maxmemory;
+  }
+
+  /** Whether the credit is used up. Unlike {@link #isAvailable} it ignores a new limit. */
+  boolean isSpent() {
+    return credit < 0;
+  }
+
+  /** Adds up the budget, and takes this loop's share of the remaining memory. */
+  void renew() {
+    creditOf = budget.maxmemory;
+    long left = Math.min(-budget.excess(), budget.spareRoom());
+    credit = Math.min(Math.floorDiv(left, budget.loops()), MAX_CREDIT);
+  }
+
+  // ---- counting
+
+  /** Whether the changes of a command must be counted before its shards are unlocked. */
+  public boolean needsRecount() {
+    return --uncounted < 0 || budget.maxmemory > 0;
+  }
+
+  /** Requests a count at the end of the running command. */
+  void requestRecount() {
+    uncounted = 0;
+  }
+
+  /** Requests a count after a command that may have changed much. */
+  public void ran(CommandSpec spec, int bytes) {
+    if (bytes > LARGE || (spec.runsScripts ? wroteSeveralKeys : spec.singleKey == 0)) {
+      uncounted = 0;
+    }
+    wroteSeveralKeys = false;
+  }
+
+  /**
+   * Counts the changes so far, now and then, between the commands of a transaction or a script.
+   *
+   * @return whether it has counted them
+   */
+  public boolean countNested(long locked, CommandSpec next, int bytesOfNext) {
+    wroteSeveralKeys |= next.singleKey == 0;
+    boolean counts = --uncounted < 0;
+    if (counts) {
+      count(locked);
+    }
+    if (bytesOfNext > LARGE) {
+      uncounted = 0;
+    }
+    return counts;
+  }
+
+  /**
+   * Counts the changes of a command in the shards that it still has locked. Its reservations are
+   * obsolete then: see {@link MemoryReservations#releaseAll}.
+   */
+  public void count(long locked) {
+    uncounted = UNCOUNTED;
+    long bytes = 0;
+    for (long rest = locked; rest != 0; rest &= rest - 1) {
+      bytes += shards.at(Long.numberOfTrailingZeros(rest)).recount();
+    }
+    use(bytes);
+  }
+
+  /**
+   * Counts the growth of a client's buffers; the client belongs to this event loop.
+   *
+   * @param outside bytes of it that are not on the heap
+   */
+  public void buffer(long bytes, long outside) {
+    buffered += bytes;
+    unread += outside;
+    use(bytes);
+  }
+
+  /** Freed memory raises the credit only up to its maximum: other loops may use that memory. */
+  private void use(long bytes) {
+    if (credit >= 0) {
+      credit = Math.min(credit - bytes, MAX_CREDIT);
+    }
+  }
+
+  /**
+   * The bytes in buffers of this loop's clients; other threads may read a value that is a moment
+   * old.
+   */
+  public long buffered() {
+    return buffered;
+  }
+
+  /** The part of {@link #buffered} that is unread replies, outside the heap. */
+  long unread() {
+    return unread;
+  }
+}
