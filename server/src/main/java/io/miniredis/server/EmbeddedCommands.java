@@ -3,7 +3,7 @@ package io.miniredis.server;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.host.InternalClient;
 import io.miniredis.server.persistence.DataImport;
-import io.miniredis.server.scripting.LazyScripting;
+import io.miniredis.server.persistence.Persistence;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ final class EmbeddedCommands {
   private final Executor eventLoop;
   private final BooleanSupplier hasEnded;
   private final List<Path> seeds;
-  private final LazyScripting scripting;
+  private final Persistence persistence;
 
   /**
    * @param hasEnded whether the server has ended
@@ -41,8 +41,8 @@ final class EmbeddedCommands {
       Executor eventLoop,
       BooleanSupplier hasEnded,
       List<Path> seeds,
-      LazyScripting scripting) {
-    this.scripting = scripting;
+      Persistence persistence) {
+    this.persistence = persistence;
     this.engine = engine;
     this.eventLoop = eventLoop;
     this.hasEnded = hasEnded;
@@ -54,7 +54,7 @@ final class EmbeddedCommands {
     if (seeds.isEmpty()) {
       return;
     }
-    DataImport dataImport = new DataImport(engine, scripting);
+    DataImport dataImport = new DataImport(engine, persistence);
     await(
         () -> {
           for (Path path : seeds) {

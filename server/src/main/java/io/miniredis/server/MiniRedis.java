@@ -116,7 +116,7 @@ public final class MiniRedis implements AutoCloseable {
             network.eventLoops().get(0),
             shutdownSequence::hasEnded,
             builder.seeds,
-            parts.scripting());
+            persistence);
     ClockAdvancer clockAdvancer =
         cluster == null
             ? new ClockAdvancer(() -> List.of(engine), time, network::awaitQuiescence)

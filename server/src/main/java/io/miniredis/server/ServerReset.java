@@ -6,6 +6,7 @@ import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.host.ClockAdvancer;
 import io.miniredis.server.engine.host.EngineReset;
 import io.miniredis.server.persistence.AofReplacement;
+import io.miniredis.server.persistence.DataReplacer;
 import io.miniredis.server.persistence.DatasetImage;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.replication.Replication;
@@ -60,7 +61,7 @@ final class ServerReset {
   void restore(MiniRedis.Connections connections, ServerState state) {
     DatasetImage data = state.data();
     AofReplacement replacement =
-        change(connections, state, data == null ? () -> {} : () -> replaceData(data));
+        change(connections, state, data == null ? () -> {} : () -> restoreData(data));
     engine.extensions().rebuilt().join();
     finish();
     replacement.requireWritten();
@@ -124,11 +125,11 @@ final class ServerReset {
    * shards are locked.
    */
   private AofReplacement replaceState(ServerState state, Runnable change) {
-
     try (AofReplacement replacement = persistence.beginReplacement()) {
       while (!commands.await(() -> replaceUnlessBusy(state, () -> replacement.run(change)))) {
         engineReset.endScript();
       }
+      persistence.backups().awaitInvalidated();
       awaitQuiescence.run();
       return replacement;
     }
@@ -151,13 +152,23 @@ final class ServerReset {
   }
 
   private void removeData() {
-    engineReset.removeKeys();
-    scripting.clearFunctions();
+    replaceData(() -> {});
   }
 
-  private void replaceData(DatasetImage data) {
-    removeData();
-    data.load(engine, scripting);
+  private void replaceData(Runnable load) {
+    scripting.resetDebugSwitch();
+    persistence
+        .replacer()
+        .replace(
+            DataReplacer.Source.RESET,
+            () -> {
+              engineReset.logRemoval();
+              load.run();
+            });
+  }
+
+  private void restoreData(DatasetImage data) {
+    replaceData(() -> data.load(engine, scripting));
     ClusterNode node = cluster.node();
     if (node != null) { // a second image, since it has the shifted times
       engine.changeLog().unit().clear(); // keys of the old data may have expired on the way

@@ -11,6 +11,7 @@ import io.miniredis.server.engine.client.DetachedReply;
 import io.miniredis.server.engine.client.QueuedCommand;
 import io.miniredis.server.engine.client.SessionRegistry;
 import io.miniredis.server.engine.keyspace.BusyScript;
+import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.memory.ReplyMemory;
 import io.miniredis.server.engine.spec.CommandError;
@@ -51,6 +52,7 @@ public final class BlockedClientRunner {
   private final Later later;
   private final Shards shards;
   private final ObservedKeys observedKeys;
+  private final LoadingState loading;
   private final Call call;
   private final ReplyMemory replyMemory;
   private final ReplyWriter reply;
@@ -78,6 +80,7 @@ public final class BlockedClientRunner {
     this.later = later;
     shards = parts.shards();
     observedKeys = parts.observedKeys();
+    loading = parts.loading();
     replyMemory = ReplyMemory.forClients(loop.memory);
     reply = replyMemory.writer();
     call = new Call(parts, loop, reply, CallMode.SERVED);
@@ -131,6 +134,9 @@ public final class BlockedClientRunner {
       ready.sort(Comparator.comparingLong(f -> f.ready));
       for (ObservedKey key : ready) {
         key.ready = 0;
+      }
+      if (loading.isOn()) {
+        ready.clear(); // the data is incomplete; the end of the load makes all clients ready
       }
       for (ObservedKey key : ready) {
         if (key.whole == key) {

@@ -232,7 +232,7 @@ final class KeyChanges implements KeyspaceListener {
 
   @Override
   public void emptying(int database, long now) {
-    observedKeys.emptying(database, now);
+    observedKeys.touchExisting(database, now);
     ClusterRouting cluster = routing.get();
     if (cluster != null) {
       cluster.flushed();

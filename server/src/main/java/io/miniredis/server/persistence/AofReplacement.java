@@ -6,7 +6,7 @@ import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces all data of a running server in one step for its append-only file.
+ * Makes a reset or restore one step for the append-only file.
  *
  * <p>The change log cannot express such a step. So the new data becomes a new base before any
  * command sees it, and a crash leaves the old data or the new data. No other job runs meanwhile.
@@ -16,10 +16,9 @@ public final class AofReplacement implements AutoCloseable {
   private final @Nullable AppendOnlyFile aof; // null if the server writes no files
   private volatile @Nullable IOException failure;
 
-  AofReplacement(SnapshotJobs snapshots, @Nullable AppendOnlyFile appendOnly, Backups backups) {
+  AofReplacement(SnapshotJobs snapshots, @Nullable AppendOnlyFile appendOnly) {
     this.snapshots = snapshots;
     aof = appendOnly != null && reserve(snapshots.jobs()) ? appendOnly : null;
-    backups.abortIfRunning("a reset or restore has replaced the data");
   }
 
   private static boolean reserve(PersistenceJobs jobs) {

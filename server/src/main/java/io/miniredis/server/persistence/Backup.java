@@ -54,6 +54,7 @@ public final class Backup {
   private final CompletableFuture<String> verdict = new CompletableFuture<>();
   private final CompletableFuture<Status> outcome = new CompletableFuture<>();
   private volatile Status progress;
+  private volatile @Nullable String invalidated; // the reason
 
   Backup(Clock clock, BackupFiles files, Closeable directoryLock) {
     this.directoryLock = new AtomicReference<>(directoryLock);
@@ -77,6 +78,19 @@ public final class Backup {
   void abort(String reason) {
     verdict.complete(reason);
     outcome.join();
+  }
+
+  /** Makes the backup fail, even if it is being sealed. It does not wait. */
+  void invalidate(String reason) {
+    invalidated = reason;
+    verdict.complete(reason);
+  }
+
+  /** Waits for the end of the backup, if it was {@linkplain #invalidate invalidated}. */
+  void awaitIfInvalidated() {
+    if (invalidated != null) {
+      outcome.join();
+    }
   }
 
   /** Runs the backup to its end, which unlocks its directory unless it is sealed. */
@@ -129,6 +143,9 @@ public final class Backup {
       throw new IOException(verdict.join());
     }
     files.seal();
+    if (invalidated != null) { // it may have changes of the new data on top of the old data
+      throw new IOException(invalidated);
+    }
     return new Status(State.SEALED, "", started, clock.millis(), files.paths());
   }
 

@@ -54,11 +54,19 @@ public final class Backups {
     }
   }
 
-  /** Aborts a running backup, and waits until its files are deleted. */
-  void abortIfRunning(String reason) {
+  /** Makes a running backup fail. It does not wait, so the caller may hold locks of shards. */
+  void invalidate(String reason) {
     Backup current = backup;
     if (current != null) {
-      current.abort(reason);
+      current.invalidate(reason);
+    }
+  }
+
+  /** Waits until a backup that a replacement of the data has aborted has deleted its files. */
+  public void awaitInvalidated() {
+    Backup current = backup;
+    if (current != null) {
+      current.awaitIfInvalidated();
     }
   }
 

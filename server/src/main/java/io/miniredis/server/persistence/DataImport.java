@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.miniredis.server.config.type.ArgumentSplitter;
 import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.host.CommandReplay;
 import io.miniredis.server.engine.host.InternalClient;
+import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.persistence.aof.AofImport;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.rdb.RdbHeader;
@@ -35,10 +37,12 @@ public final class DataImport {
 
   private final Engine engine;
   private final FunctionStore functionStore;
+  private final DataReplacer replacer;
 
-  public DataImport(Engine engine, FunctionStore functionStore) {
+  public DataImport(Engine engine, Persistence persistence) {
     this.engine = engine;
-    this.functionStore = functionStore;
+    functionStore = persistence.functionStore;
+    replacer = persistence.replacer();
   }
 
   /**
@@ -49,20 +53,25 @@ public final class DataImport {
    */
   public void load(Path path) throws IOException {
     if (Files.isDirectory(path)) {
-      appendOnly().loadManifest(manifestIn(path));
+      add(() -> appendOnly().loadManifest(manifestIn(path)));
       return;
     }
     String head = head(path);
     if (RdbHeader.matches(head)) {
-      loadSnapshot(path);
+      add(() -> loadSnapshot(path));
     } else if (MANIFEST.matcher(head).matches()) {
-      appendOnly().loadManifest(path);
+      add(() -> appendOnly().loadManifest(path));
     } else if (COMMANDS.matcher(head).matches()) {
-      appendOnly().load(path, true);
+      add(() -> appendOnly().load(path, true));
     } else {
       loadText(path);
     }
     engine.serverCron().tick(); // removes keys that have expired
+  }
+
+  /** Not for text, whose commands announce their changes themselves. */
+  private void add(Shards.Work<IOException> load) throws IOException {
+    new CommandReplay(engine).runAndServe(() -> replacer.replace(DataReplacer.Source.SEED, load));
   }
 
   private AofImport appendOnly() {

@@ -18,6 +18,9 @@ public interface FunctionStore {
         public void load(Slice source, boolean replace) throws IOException {
           throw new IOException("functions cannot be loaded here");
         }
+
+        @Override
+        public void clear() {}
       };
 
   /** The source code of all libraries. */
@@ -30,4 +33,7 @@ public interface FunctionStore {
    * @throws IOException if the source code is invalid, or the name is in use
    */
   void load(Slice source, boolean replace) throws IOException;
+
+  /** Removes all libraries. */
+  void clear();
 }

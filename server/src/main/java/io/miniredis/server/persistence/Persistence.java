@@ -35,7 +35,8 @@ public final class Persistence {
   private final MisconfGuard misconfGuard;
   private final SnapshotJobs snapshots;
   private final Backups backups;
-  private final FunctionStore functionStore;
+  private final DataReplacer replacer;
+  final FunctionStore functionStore;
   final PersistenceJobs jobs = new PersistenceJobs();
   private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.NEW);
 
@@ -57,6 +58,7 @@ public final class Persistence {
   public Persistence(Engine engine, Disk disk, FunctionStore functionStore) {
     this.functionStore = functionStore;
     backups = new Backups(engine);
+    replacer = new DataReplacer(engine, functionStore, backups);
     this.engine = engine;
     this.disk = disk;
     appendsAtStart = engine.config().get(Settings.APPENDONLY);
@@ -74,6 +76,11 @@ public final class Persistence {
     return backups;
   }
 
+  /** The operation that replaces all data. */
+  public DataReplacer replacer() {
+    return replacer;
+  }
+
   /** The path of the snapshot. */
   public Path file() {
     return locks.snapshot();
@@ -88,7 +95,7 @@ public final class Persistence {
    * @throws IOException if another server uses a file; the one-line message contains it
    */
   public void prepare() throws IOException {
-    engine.loading().begin(engine.clock().millis(), 0);
+    engine.loading().begin(engine.clock().millis());
     locks.begin();
     if (!engine.config().get(Settings.SAVE).isEmpty()) {
       TemporarySnapshots.deleteUnfinished(disk, file());
@@ -175,11 +182,12 @@ public final class Persistence {
     AppendOnlyFile aof =
         new AppendOnlyFile(engine, disk, bases(), new AppendFailureHandler(), locks.directory());
     appendOnly = aof;
+    engine.loading().begin(engine.clock().millis());
     try {
       if (appendsAtStart) {
         startAppending(aof);
       } else if (!backups.preload(bases())) {
-        loadIfAny(false);
+        loadIfAny();
       }
       if (!aof.isWanted()) { // the setting may have changed while loading
         aof.end();
@@ -219,7 +227,7 @@ public final class Persistence {
       aof.load();
       LOG.info("DB loaded from append only file: {} seconds", SnapshotSaver.seconds(begin));
     } else if (!preloaded) {
-      loadIfAny(false);
+      loadIfAny();
     }
     if (stage.get() == Stage.ENDED) {
       return;
@@ -262,15 +270,22 @@ public final class Persistence {
   }
 
   /**
-   * Loads the snapshot, if it exists.
+   * Replaces the data by the snapshot. The caller holds the locks of all shards.
    *
-   * @param merges whether its keys replace existing ones; otherwise the dataset must be empty
-   * @throws IOException if the file cannot be loaded; the one-line message contains it. Part of it
-   *     may have been loaded
+   * @param flushes whether the old data is removed first
+   * @param merges whether the snapshot's keys replace existing ones; otherwise these are an error
+   * @throws IOException if the file is missing or cannot be loaded; the one-line message contains
+   *     it. Part of it may have been loaded
    */
-  public void loadIfAny(boolean merges) throws IOException {
+  public void reloadSnapshot(boolean flushes, boolean merges) throws IOException {
+    replacer.replace(
+        flushes ? DataReplacer.Source.RELOAD : DataReplacer.Source.RELOAD_WITHOUT_FLUSH,
+        () -> load(merges ? RdbLoader.Kind.MERGED : RdbLoader.Kind.WHOLE));
+  }
+
+  private void loadIfAny() throws IOException {
     try {
-      load(merges ? RdbLoader.Kind.MERGED : RdbLoader.Kind.WHOLE);
+      load(RdbLoader.Kind.WHOLE);
     } catch (NoSuchFileException e) {
       LOG.debug("There is no snapshot at {}", file());
     }
@@ -319,11 +334,10 @@ public final class Persistence {
    * Clears the dataset and reloads the append-only file with all changes so far. The caller holds
    * the locks of all shards.
    *
-   * @param clearFunctions removes the function libraries, which the file has too
    * @throws IOException if the file cannot be loaded; or if a snapshot or rewrite is running,
    *     before anything is cleared
    */
-  public void reloadAppendOnly(Runnable clearFunctions) throws IOException {
+  public void reloadAppendOnly() throws IOException {
     if (!jobs.reserve(PersistenceJobs.Kind.LOAD)) {
       throw new IOException("a snapshot or a rewrite is running");
     }
@@ -333,13 +347,8 @@ public final class Persistence {
       if (aof != null && aof.failure() != null) {
         throw new IOException("the append-only file lacks changes that could not be written");
       }
-      engine.dataset().clear();
-      clearFunctions.run();
-      if (aof != null) {
-        aof.load();
-      }
+      replacer.replace(DataReplacer.Source.RELOAD, aof == null ? () -> {} : aof::load);
     } finally {
-      engine.loading().end();
       jobs.release();
     }
   }
@@ -408,11 +417,11 @@ public final class Persistence {
   }
 
   /**
-   * Prepares the replacement of all data: cancels a background job, waits for any other, and aborts
-   * a running backup. The caller must not hold locks of shards.
+   * Prepares the append-only file for a reset or restore: cancels a background job, and waits for
+   * any other. The caller must not hold locks of shards.
    */
   public AofReplacement beginReplacement() {
-    return new AofReplacement(snapshots, appendOnly, backups);
+    return new AofReplacement(snapshots, appendOnly);
   }
 
   private void rewriteNow() {

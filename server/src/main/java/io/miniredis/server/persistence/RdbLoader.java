@@ -101,14 +101,9 @@ final class RdbLoader implements RdbVisitor {
    */
   static Outcome load(Engine engine, FunctionStore functionStore, Disk disk, Path file, Kind kind)
       throws IOException {
-    boolean isPart = engine.loading().isOn(); // the server's start continues the loading state
     try (SeekableByteChannel channel = disk.read(file)) {
-      engine.loading().begin(engine.clock().millis(), channel.size());
+      engine.loading().expect(channel.size());
       return load(engine, functionStore, channel, file, kind);
-    } finally {
-      if (!isPart) {
-        engine.loading().end();
-      }
     }
   }
 

@@ -160,7 +160,6 @@ public final class SyncSnapshots {
 
   private void replace(SyncFile file, SyncFile old, Replacement replacement) throws IOException {
     try {
-      persistence.backups().abortIfRunning("a master's snapshot has replaced the data");
       persistence.endAppending();
       persistence.loaded(read(file, NAME, RdbLoader.Kind.BASE));
     } catch (IOException | RuntimeException | Error e) {
@@ -188,7 +187,7 @@ public final class SyncSnapshots {
   }
 
   private RdbLoader.Outcome read(SyncFile file, Path name, RdbLoader.Kind kind) throws IOException {
-    engine.loading().begin(engine.clock().millis(), file.size());
+    engine.loading().expect(file.size());
     return RdbLoader.load(engine, functions, file.channel.position(0), name, kind);
   }
 

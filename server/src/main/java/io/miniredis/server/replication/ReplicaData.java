@@ -3,10 +3,10 @@ package io.miniredis.server.replication;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.host.CommandReplay;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.persistence.DataReplacer;
 import io.miniredis.server.persistence.SyncFile;
 import io.miniredis.server.persistence.SyncSnapshots;
 import io.miniredis.server.persistence.disk.DataException;
-import io.miniredis.server.scripting.LazyScripting;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -28,14 +28,14 @@ final class ReplicaData {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaData.class);
 
   private final Engine engine;
-  private final LazyScripting scripting;
+  private final DataReplacer replacer;
   private final SyncSnapshots snapshots;
   private final ReplicaFeeds feeds;
   private final CommandReplay replay;
 
-  ReplicaData(Engine engine, LazyScripting scripting, SyncSnapshots snapshots, ReplicaFeeds feeds) {
+  ReplicaData(Engine engine, DataReplacer replacer, SyncSnapshots snapshots, ReplicaFeeds feeds) {
     this.engine = engine;
-    this.scripting = scripting;
+    this.replacer = replacer;
     this.snapshots = snapshots;
     this.feeds = feeds;
     replay = new CommandReplay(engine);
@@ -104,7 +104,6 @@ final class ReplicaData {
 
   private void beginLoading() {
     LOG.info("MASTER <-> REPLICA sync: Flushing old data");
-    engine.loading().begin(engine.clock().millis(), 0);
     feeds.endHistory();
     clear();
     LOG.info("MASTER <-> REPLICA sync: Loading DB in memory");
@@ -112,10 +111,7 @@ final class ReplicaData {
 
   private void clear() {
     engine.keyCounts().forEach(database -> engine.stats().lazyFreed.add(database.keys()));
-    engine.dataset().clear();
-    scripting.clearFunctions();
-    engine.clientSideCaching().flushed();
-    engine.memory().recount();
+    replacer.begin(DataReplacer.Source.MASTER);
   }
 
   private void endLoading(MasterConnection.@Nullable Start start, int database) {
@@ -123,8 +119,7 @@ final class ReplicaData {
       feeds.beginHistory(start.id(), start.offset());
       replay.database(database);
     }
-    replay.announceLoad();
-    engine.loading().end();
+    replacer.end(DataReplacer.Source.MASTER);
   }
 
   /**

@@ -9,6 +9,7 @@ import io.miniredis.server.engine.keyspace.ReplicationRole;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.stats.ServerIdentity;
+import io.miniredis.server.persistence.DataReplacer;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.persistence.SyncSnapshots;
 import io.miniredis.server.scripting.LazyScripting;
@@ -32,7 +33,7 @@ public final class Replication implements ReplicationRole {
 
   private final Engine engine;
   private final Persistence persistence;
-  private final LazyScripting scripting;
+  private final DataReplacer replacer;
   private final SyncSnapshots snapshots;
   private final ReplicaFeeds feeds;
   private final StreamDelay delay = new StreamDelay();
@@ -43,7 +44,7 @@ public final class Replication implements ReplicationRole {
   public Replication(Engine engine, Persistence persistence, LazyScripting scripting) {
     this.engine = engine;
     this.persistence = persistence;
-    this.scripting = scripting;
+    replacer = persistence.replacer();
     snapshots = new SyncSnapshots(engine, scripting, persistence);
     feeds = new ReplicaFeeds(engine, snapshots, this::streamDatabase);
     engine.memory().includeWorking(feeds::bufferBytes);
@@ -108,7 +109,7 @@ public final class Replication implements ReplicationRole {
     engine.role().linkIsUp(false);
     engine.role().becomeReplica();
     if (data == null) {
-      data = new ReplicaData(engine, scripting, snapshots, feeds);
+      data = new ReplicaData(engine, replacer, snapshots, feeds);
     }
     MasterLink next = new MasterLink(host, port, engine, persistence, data, feeds, delay);
     link = next;

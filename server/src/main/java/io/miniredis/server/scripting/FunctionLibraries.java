@@ -139,6 +139,7 @@ public final class FunctionLibraries implements FunctionStore {
     return remove(name.toString());
   }
 
+  @Override
   public void clear() {
     List.copyOf(index.libraries()).forEach(library -> remove(library.name()));
   }

@@ -47,10 +47,16 @@ public final class LazyScripting implements FunctionStore {
     get().libraries().load(source, replace);
   }
 
-  /** Removes all functions. */
-  public void clearFunctions() {
+  @Override
+  public void clear() {
     if (built != null) {
       get().libraries().clear();
+    }
+  }
+
+  /** Undoes DEBUG SET-DISABLE-DENY-SCRIPTS. */
+  public void resetDebugSwitch() {
+    if (built != null) {
       get().allowAllCommands(false);
     }
   }

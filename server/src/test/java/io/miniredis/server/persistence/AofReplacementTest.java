@@ -84,10 +84,15 @@ class AofReplacementTest {
   private AofReplacement restore() {
     EngineReset reset = new EngineReset(local.engine);
     Runnable change =
-        () -> {
-          reset.removeKeys();
-          image.load(local.engine, functions());
-        };
+        () ->
+            persistence
+                .replacer()
+                .replace(
+                    DataReplacer.Source.RESET,
+                    () -> {
+                      reset.logRemoval();
+                      image.load(local.engine, functions());
+                    });
     try (AofReplacement replacement = persistence.beginReplacement()) {
       reset.replaceState(Set.of(), () -> replacement.run(change));
       return replacement;

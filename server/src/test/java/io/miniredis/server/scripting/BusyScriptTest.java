@@ -56,7 +56,7 @@ class BusyScriptTest {
   @Test
   void aLongScriptOfTheAppendOnlyFileIsReportedAsLoading() {
     spin("while true do end");
-    server.engine().loading().begin(TestServer.START, 0);
+    server.engine().loading().begin(TestServer.START);
     assertThat(other.send("PING")).startsWith("-LOADING");
     server.engine().loading().end();
     assertThat(other.send("SCRIPT", "KILL")).isEqualTo("+OK");

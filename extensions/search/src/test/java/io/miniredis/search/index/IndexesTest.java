@@ -56,6 +56,20 @@ class IndexesTest extends SearchTestBase {
   }
 
   @Test
+  void theKeysOfAReloadThatFailsHalfwayAreIndexed() throws IOException {
+    restart("enable-debug-command yes");
+    given("HSET p1 t x", "SAVE", "DEL p1", CREATE);
+    Path file = directory.resolve("dump.rdb");
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[bytes.length - 1] ^= 1; // the checksum
+    Files.write(file, bytes);
+
+    assertThat(send("DEBUG RELOAD NOSAVE NOFLUSH")).startsWith("-ERR Error trying to load");
+
+    Await.until("the loaded key is found", () -> found("x").equals("p1"));
+  }
+
+  @Test
   void expiredKeysAndFieldsAreNotFoundEvenBeforeTheirDeletion() {
     restart("enable-debug-command yes");
     given("DEBUG SET-ACTIVE-EXPIRE 0", CREATE, "HSET p1 t x", "HSET p2 t x n 1", "HSET p3 t x");

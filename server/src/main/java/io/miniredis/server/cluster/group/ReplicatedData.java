@@ -133,14 +133,14 @@ public final class ReplicatedData implements CommittedEntry.History {
 
   /** Drops everything, and lets {@code source} pass a snapshot or entries to this object. */
   void reload(Shards.Work<IOException> source) throws IOException {
-    keyspace.beginLoading();
-    clear();
-    source.run();
-    keyspace.endLoading(); // not after a failure: a part of the data must not be served
+    keyspace.reload(
+        () -> {
+          clear();
+          source.run();
+        });
   }
 
   private void clear() throws IOException {
-    keyspace.clear();
     dropUnfinished();
     leadership = 0;
     offset.set(0);

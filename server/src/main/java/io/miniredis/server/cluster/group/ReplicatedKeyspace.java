@@ -4,7 +4,9 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.KeyReader;
 import io.miniredis.server.engine.host.CommandReplay;
+import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.persistence.DataReplacer;
 import io.miniredis.server.persistence.GroupSnapshot;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.scripting.LazyScripting;
@@ -85,24 +87,30 @@ public final class ReplicatedKeyspace {
 
   /** Replaces keys and functions by those of an RDB file. */
   void load(SeekableByteChannel in) throws IOException {
-    clear();
-    GroupSnapshot.load(engine, scripting, in);
+    persistence
+        .replacer()
+        .replace(
+            DataReplacer.Source.RAFT_DATASET,
+            () -> {
+              dropEffects();
+              GroupSnapshot.load(engine, scripting, in);
+            });
   }
 
-  void clear() {
-    engine.dataset().clear();
-    scripting.clearFunctions();
-    engine.clientSideCaching().flushed();
-    engine.changeLog().unit().clear(); // watched keys may have expired on the way
+  /**
+   * Replaces keys and functions by what a log replays. Commands get the error LOADING meanwhile.
+   */
+  void reload(Shards.Work<IOException> log) throws IOException {
+    DataReplacer replacer = persistence.replacer();
+    replacer.begin(DataReplacer.Source.RAFT_LOG);
+    dropEffects();
+    log.run();
+    replacer.end(DataReplacer.Source.RAFT_LOG); // not after a failure: a part must not be served
   }
 
-  /** Commands get the error LOADING until {@link #endLoading}. */
-  void beginLoading() {
-    engine.loading().begin(engine.clock().millis(), 0);
-  }
-
-  void endLoading() {
-    engine.loading().end();
+  /** Watched keys may have expired while the old data was removed. */
+  private void dropEffects() {
+    engine.changeLog().unit().clear();
   }
 
   /** Begins a snapshot of this moment; null while another one is written. */

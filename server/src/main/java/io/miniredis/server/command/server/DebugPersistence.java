@@ -7,11 +7,9 @@ import io.miniredis.server.config.DebugSwitches;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.Extensions;
-import io.miniredis.server.engine.keyspace.Dataset;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.persistence.Persistence;
-import io.miniredis.server.scripting.LazyScripting;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,25 +26,19 @@ final class DebugPersistence {
   private static final CommandError UNKNOWN =
       CommandError.of("ERR DEBUG RELOAD only supports the MERGE, NOFLUSH and NOSAVE options.");
 
-  private final Dataset dataset;
   private final Extensions extensions;
   private final DebugSwitches debugSwitches;
   private final Persistence persistence;
-  private final LazyScripting scripting;
   private final ClusterMode cluster;
 
   private DebugPersistence(
-      Dataset dataset,
       Extensions extensions,
       DebugSwitches debugSwitches,
       Persistence persistence,
-      LazyScripting scripting,
       ClusterMode cluster) {
-    this.dataset = dataset;
     this.extensions = extensions;
     this.debugSwitches = debugSwitches;
     this.persistence = persistence;
-    this.scripting = scripting;
     this.cluster = cluster;
   }
 
@@ -54,12 +46,7 @@ final class DebugPersistence {
     Engine engine = server.engine();
     DebugPersistence debugPersistence =
         new DebugPersistence(
-            engine.dataset(),
-            engine.extensions(),
-            engine.debugSwitches(),
-            server.persistence(),
-            server.scripting(),
-            server.cluster());
+            engine.extensions(), engine.debugSwitches(), server.persistence(), server.cluster());
     return List.of(
         new DebugSubcommand("AOF-FLUSH-SLEEP", 1, 1, debugPersistence::delayWrites),
         new DebugSubcommand("SET-SKIP-CHECKSUM-VALIDATION", 1, 1, debugPersistence::skipChecksums),
@@ -106,8 +93,7 @@ final class DebugPersistence {
   private void loadAppendOnly(Call call) {
     cluster.refuseWithLog("DEBUG LOADAOF");
     try {
-      Runnable clearFunctions = scripting.get().libraries()::clear;
-      persistence.reloadAppendOnly(clearFunctions);
+      persistence.reloadAppendOnly();
     } catch (IOException e) {
       LOG.warn("DEBUG LOADAOF: {}", e.getMessage());
       throw NOT_LOADED;
@@ -136,12 +122,8 @@ final class DebugPersistence {
         throw NOT_SAVED;
       }
     }
-    if (flush) {
-      dataset.clear();
-      scripting.get().libraries().clear();
-    }
     try {
-      persistence.loadIfAny(merge);
+      persistence.reloadSnapshot(flush, merge);
     } catch (IOException e) {
       LOG.warn("DEBUG RELOAD: {}", e.getMessage());
       throw NOT_LOADED;

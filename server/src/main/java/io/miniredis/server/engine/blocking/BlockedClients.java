@@ -204,14 +204,16 @@ public final class BlockedClients {
   /**
    * Lets a client wait on for the new values of its keys, after all data was replaced. All shards
    * are locked.
+   *
+   * @param reportsLoss whether a value that the new data lacks counts as deleted
    */
-  public void carryOver(Session session) {
+  public void carryOver(Session session, boolean reportsLoss) {
     if (session.waiter() instanceof BlockedClient blockedClient && !blockedClient.isCompleted()) {
       for (WaitQueue.Node place : blockedClient.places) {
         ObservedKey key = place.key.whole;
-        key.valueChanged(observedKeys.valueOf(key.name, clock.millis()));
+        key.valueReloaded(observedKeys.valueOf(key.name, clock.millis()));
       }
-      blockedClient.lost = false;
+      blockedClient.lost &= reportsLoss;
       observedKeys.makeReady(blockedClient);
     }
   }

@@ -102,6 +102,15 @@ public final class ObservedKey {
     value = now;
   }
 
+  /** Notes the key's value after a load. One of the same type stands in for the known one. */
+  void valueReloaded(@Nullable Value now) {
+    if (value != null && now != null && value.type() == now.type()) {
+      value = now;
+    } else {
+      valueChanged(now);
+    }
+  }
+
   void leave(WaitQueue.Node place) {
     place.queue.leave(place);
     if (place.queue.isEmpty()) {

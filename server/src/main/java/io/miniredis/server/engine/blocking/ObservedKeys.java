@@ -117,8 +117,11 @@ public final class ObservedKeys {
         keys.locate(name.key(), 0, name.key().length, name.hash(), now, true));
   }
 
-  /** Notes that a database is about to lose all its keys. All shards are locked. */
-  public void emptying(int database, long now) {
+  /**
+   * Notes a change of all keys that a database has: before it is emptied, and after it is loaded.
+   * All shards are locked.
+   */
+  public void touchExisting(int database, long now) {
     for (ObservedShard part : parts) {
       DatabaseShard keys = part.isEmpty() ? null : part.shard.databaseIfAny(database);
       if (keys != null) {

@@ -14,6 +14,7 @@ import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.client.NoConnection;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.keyspace.Prefetcher;
+import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
@@ -64,21 +65,13 @@ public final class CommandReplay {
   }
 
   /** Runs work with all shards locked, and then serves the clients that it has unblocked. */
-  public void runAndServe(Runnable work) {
+  public <E extends Exception> void runAndServe(Shards.Work<E> work) throws E {
     engine.shards().lock(engine.shards().all());
     try {
       work.run();
     } finally {
       dispatcher.blockedClientRunner().serveAndUnlock(engine.shards().all());
     }
-  }
-
-  /** Lets WATCH and blocked clients see the keys of a snapshot. Within {@link #runAndServe}. */
-  public void announceLoad() {
-    for (int database = 0; database < engine.databases().used(); database++) {
-      engine.observedKeys().emptying(database, Call.REPLAY_TIME); // touches the keys that exist
-    }
-    engine.sessionRegistry().all().forEach(engine.blockedClients()::carryOver);
   }
 
   /** Takes the commands as a master's: they count in the statistics, and may lack memory here. */

@@ -109,20 +109,11 @@ public final class EngineReset {
       engine.monotonicMillis().skipTo(engine.monotonicMillis().nextUnstamped());
       engine.downtime().forget();
       change.run();
-      engine.sessionRegistry().all().forEach(engine.blockedClients()::carryOver);
       engine.serverCron().activeExpiry().enable(true);
       engine.serverCron().pause(false);
     } finally {
       dispatcher.blockedClientRunner().serveAndUnlock(all);
     }
-    engine.memory().recount();
-  }
-
-  /** Removes all keys, and invalidates the caches of clients. Within {@link #replaceState}. */
-  public void removeKeys() {
-    engine.dataset().clear();
-    log();
-    engine.clientSideCaching().flushed();
   }
 
   /**
@@ -141,8 +132,8 @@ public final class EngineReset {
     }
   }
 
-  /** Logs the reset as FLUSHALL and FUNCTION FLUSH, which have the same effect. */
-  private void log() {
+  /** Logs the removal of all data as FLUSHALL and FUNCTION FLUSH. Within {@link #replaceState}. */
+  public void logRemoval() {
     if (engine.changeLog().isOn() && !engine.conditions().has(ServerConditions.REPLICA)) {
       Effects unit = engine.changeLog().unit();
       unit.begin(0, engine.config().nameOf("FLUSHALL")).end();

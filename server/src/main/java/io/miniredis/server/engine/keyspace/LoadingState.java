@@ -27,12 +27,17 @@ public final class LoadingState {
   }
 
   /** Notes the start of loading. */
-  public void begin(long now, long bytes) {
+  public void begin(long now) {
     startedMillis = now;
-    loadedBytes = 0;
-    totalBytes = bytes;
+    expect(0);
     on = true;
     conditions.update(ServerConditions.LOADING, this::isOn);
+  }
+
+  /** Notes the size of the files that are loaded next. */
+  public void expect(long bytes) {
+    loadedBytes = 0;
+    totalBytes = bytes;
   }
 
   /** Notes how many bytes have been loaded. */

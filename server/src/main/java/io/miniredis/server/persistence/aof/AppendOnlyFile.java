@@ -116,7 +116,7 @@ public final class AppendOnlyFile {
       return;
     }
     manifest = found;
-    engine.loading().begin(engine.clock().millis(), files.bytes(found));
+    engine.loading().expect(files.bytes(found));
     tail = new AofFilesLoader(engine, disk, bases, true).load(files, found);
   }
 

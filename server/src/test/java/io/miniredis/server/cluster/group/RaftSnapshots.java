@@ -1,0 +1,58 @@
+package io.miniredis.server.cluster.group;
+
+import static java.nio.file.StandardOpenOption.APPEND;
+
+import io.miniredis.server.cluster.rpc.WireReader;
+import io.miniredis.server.cluster.rpc.WireWriter;
+import io.miniredis.server.command.shared.ServerParts;
+import io.miniredis.server.engine.Engine;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+
+/** Loads data into a single server as a member of a replication group does, without a log. */
+public final class RaftSnapshots {
+  private RaftSnapshots() {}
+
+  /** Installs an RDB file as the snapshot of a leader; it appends the position in the log. */
+  public static void install(ServerParts server, Path rdb) throws IOException {
+    Files.write(rdb, new WireWriter().number(1).number(1).number(0).toBytes(), APPEND);
+    ReplicatedData data = dataOf(server);
+    try (FileChannel in = FileChannel.open(rdb)) {
+      server.engine().shards().exclusively(() -> data.reload(() -> data.snapshot(in)));
+    }
+  }
+
+  /** Loads an RDB file as a dataset that the log carries. */
+  public static void applyDataset(ServerParts server, Path rdb) throws IOException {
+    try (FileChannel in = FileChannel.open(rdb)) {
+      server.engine().shards().exclusively(() -> dataOf(server).loadKeys(in));
+    }
+  }
+
+  private static ReplicatedData dataOf(ServerParts server) {
+    Engine engine = server.engine();
+    return new ReplicatedData(
+        new ReplicatedKeyspace(engine, server.persistence(), server.scripting()),
+        new NoState(),
+        engine.config());
+  }
+
+  private static final class NoState implements ReplicatedState {
+    @Override
+    public void apply(WireReader state) {}
+
+    @Override
+    public void restore(WireReader state) {}
+
+    @Override
+    public void clear() {}
+
+    @Override
+    public Consumer<WireWriter> capture() {
+      return writer -> {};
+    }
+  }
+}
