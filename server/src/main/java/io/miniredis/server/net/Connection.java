@@ -50,7 +50,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   private final ConnectionOutput output;
   private final AutoReadControl autoReadControl;
   private final ReceiveLowWatermark lowWatermark;
-  private final DurableReplies held;
+  private final DurableReplies durableReplies;
   private final ClientBufferUsage account;
 
   private int bytesAfterCommand;
@@ -88,7 +88,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     this.autoReadControl =
         new AutoReadControl(channel, engine.clock(), engine.timerQueue(), engine.memory());
     this.lowWatermark = new ReceiveLowWatermark(channel, engine.config());
-    this.held =
+    this.durableReplies =
         new DurableReplies(
             channel,
             engine.sessionRegistry(),
@@ -97,7 +97,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
             session,
             output,
             this::repliesDurable);
-    this.account = new ClientBufferUsage(channel, binding, session, input, output, held);
+    this.account = new ClientBufferUsage(channel, binding, session, input, output, durableReplies);
   }
 
   /** Begins to serve a client that has a slot; from here on its session owns the slot. */
@@ -168,7 +168,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   /** Whether its commands can run: no pause, and the peer reads its replies. */
   private boolean mayRun() {
     return !autoReadControl.peerSlow
-        && !held.holding
+        && !durableReplies.holding
         && !running
         && !session.held()
         && !binding.isMoving();
@@ -189,7 +189,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
 
   private void bufferInput(ByteBuf in) {
     if (input.append(in)) {
-      if (held.isHolding() && input.size() > WRITE_OUT) {
+      if (durableReplies.isHolding() && input.size() > WRITE_OUT) {
         stopReading();
       }
       autoReadControl.limitStalledInput(input.size());
@@ -285,7 +285,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
 
   /** Sends an error before a close. It would corrupt a reply that the peer has not read yet. */
   private void sendLastError(String line) {
-    if (!stopped && held.flush() && output.pending() == 0) {
+    if (!stopped && durableReplies.flush() && output.pending() == 0) {
       output.write(DetachedReply.of(SharedReplies.encode("-" + line)));
       output.flush();
     }
@@ -328,7 +328,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
       }
     }
     if (stopped) {
-      held.close();
+      durableReplies.close();
     }
     input.retain(d, stopped);
     return at;
@@ -441,7 +441,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
 
   /** Flushes the replies; if the peer does not read them, stops reading and returns false. */
   private boolean flushOrWait() {
-    if (!held.flush()) {
+    if (!durableReplies.flush()) {
       return false;
     }
     boolean taken = channel.isWritable();
@@ -455,7 +455,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   /** Continues after the replies that waited for an fsync. */
   private void repliesDurable() {
     if (running) {
-      held.flush();
+      durableReplies.flush();
     } else {
       autoReadControl.resume();
       resumeExecution();
@@ -474,7 +474,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
     if (event instanceof ChannelInputShutdownEvent) {
-      held.flush();
+      durableReplies.flush();
       autoReadControl.end();
       inputClosed = hasPendingWork() || autoReadControl.isStalled();
       if (inputClosed) {
@@ -497,7 +497,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   /** Whether replies wait for an fsync, a script for its turn, or a command for another thread. */
   private boolean hasPendingWork() {
     return binding.isMoving()
-        || held.isHolding()
+        || durableReplies.isHolding()
         || session.isDeferred()
         || session.slowWork() != null;
   }
@@ -522,7 +522,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   /** Still executes the commands that had arrived before the close and wait only for an fsync. */
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
-    if (held.end()) {
+    if (durableReplies.end()) {
       session.replyMode(Session.ReplyMode.OFF);
       resumeExecution();
     }
@@ -565,10 +565,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     loop().beginWork();
     try {
       runBacklog();
-      held.flush();
+      durableReplies.flush();
       if (inputClosed && !running && !hasPendingWork() && !autoReadControl.isPeerSlow()) {
         stopped = true;
-        held.close();
+        durableReplies.close();
       } else if (inputClosed) {
         limitCancellableWork();
       }
@@ -715,7 +715,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
             boolean idle = !stopped && !running; // otherwise the end of the run closes it
             stopped = true;
             if (idle) {
-              held.close();
+              durableReplies.close();
             }
           });
     } catch (RejectedExecutionException e) {
@@ -754,7 +754,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
 
   private void takeAnswer(DetachedReply reply, Runnable undelivered) {
     try {
-      held.beforeAnswer();
+      durableReplies.beforeAnswer();
       loop().dispatcher.answered(session);
     } catch (RuntimeException | Error e) {
       fail(e);
@@ -804,7 +804,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     output.writeShared(frame);
     loop().flushSoon(this);
     if (outputBytes() > WRITE_OUT) {
-      held.flush();
+      durableReplies.flush();
       if (outputBytes() > WRITE_OUT) {
         closeIfOverOutputLimit(0);
       }
@@ -815,7 +815,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   void flush() {
     unflushed = false;
     try {
-      held.flush();
+      durableReplies.flush();
       account.update();
       moveIfWanted();
     } catch (RuntimeException | Error e) {
