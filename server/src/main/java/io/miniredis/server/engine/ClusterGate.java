@@ -8,6 +8,7 @@ import io.miniredis.server.engine.client.ClientConnection;
 import io.miniredis.server.engine.client.ClusterRouting;
 import io.miniredis.server.engine.client.ClusterRouting.Access;
 import io.miniredis.server.engine.client.CommitBarrier;
+import io.miniredis.server.engine.client.HoldReason;
 import io.miniredis.server.engine.client.PausedCommands;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.client.SessionRegistry;
@@ -114,7 +115,8 @@ public final class ClusterGate {
   /** Holds back the command that was checked last, if its slot is changing its node. */
   boolean holds(Session session) {
     return waits
-        && pausedCommands.holdWhile(session, () -> ClusterRouting.WAIT.equals(admit(session)));
+        && pausedCommands.holdWhile(
+            session, HoldReason.CLUSTER, () -> ClusterRouting.WAIT.equals(admit(session)));
   }
 
   /**

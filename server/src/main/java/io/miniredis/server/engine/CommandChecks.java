@@ -4,6 +4,7 @@ import io.miniredis.server.acl.Denial;
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
 import io.miniredis.server.engine.changelog.ChangeLog;
+import io.miniredis.server.engine.client.HoldReason;
 import io.miniredis.server.engine.client.LongScriptScheduler;
 import io.miniredis.server.engine.client.PausedCommands;
 import io.miniredis.server.engine.client.Session;
@@ -202,13 +203,13 @@ public final class CommandChecks {
 
     return ((row.spec.publishes || monitorClients.isOn())
             && pubsub.isOverloaded()
-            && pausedCommands.holdWhile(session, pubsub::isOverloaded))
+            && pausedCommands.holdWhile(session, HoldReason.MESSAGES, pubsub::isOverloaded))
         || (changes.isOverloaded()
             && mayWrite(session, row, call)
-            && pausedCommands.holdWhile(session, changes::isOverloaded))
+            && pausedCommands.holdWhile(session, HoldReason.CHANGE_LOG, changes::isOverloaded))
         || (snapshots.holdsWrites()
             && mayWrite(session, row, call)
-            && pausedCommands.holdWhile(session, snapshots::holdsWrites));
+            && pausedCommands.holdWhile(session, HoldReason.SNAPSHOT, snapshots::holdsWrites));
   }
 
   /**

@@ -21,7 +21,7 @@ final class AutoReadControl {
   private final TimerQueue timerQueue;
   private final MemoryBudget memory;
   private final Channel channel;
-  boolean paused; // while its command blocks, or replies wait for the fsync
+  boolean paused; // during its slow script, a wait for an fsync, or a move
   boolean peerSlow; // while the peer does not read its replies
   private boolean lacksMemory; // while its buffer cannot grow
   private boolean inputClosed; // the peer has closed its side

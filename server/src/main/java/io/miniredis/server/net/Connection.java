@@ -10,6 +10,7 @@ import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.Outcome;
 import io.miniredis.server.engine.client.ClientConnection;
 import io.miniredis.server.engine.client.DetachedReply;
+import io.miniredis.server.engine.client.HoldReason;
 import io.miniredis.server.engine.client.LongScriptScheduler;
 import io.miniredis.server.engine.client.OffloadedTask;
 import io.miniredis.server.engine.client.OutputSource;
@@ -34,7 +35,73 @@ import org.slf4j.LoggerFactory;
  * there, and sends their replies in one write for each batch. Runs on the connection's event loop.
  *
  * <p>Only incomplete commands, and those after a blocked one, are copied into a {@link
- * QueryBuffer}. While a peer does not read its replies, the server does not execute its commands.
+ * QueryBuffer}.
+ *
+ * <h2>Held commands</h2>
+ *
+ * <p>An event loop serves many clients, so it never waits for one command. A command that cannot
+ * run yet is <em>held</em>: the dispatcher returns {@link Outcome#HELD}, the session records the
+ * {@link HoldReason}, and the command's bytes stay at the front of the buffer. Later commands are
+ * behind it, which keeps their order. {@link #resume} ends every hold in the same way: a task on
+ * the loop decodes and checks the command again. It may then be held again, so a needless resume is
+ * harmless. The first six reasons rely on that: they share the queue of {@code PausedCommands}, and
+ * the end of any of them resumes all its clients.
+ *
+ * <pre>
+ * reason          holds          begins when                     ends when
+ * --------------  -------------  ------------------------------  --------------------------------
+ * PAUSE           all commands,  CLIENT PAUSE, or a shutdown     its time is over, or at
+ *                 or writes      or restart, pauses clients      CLIENT UNPAUSE
+ * CLUSTER         commands on    there is no leader, a slot or   the role or topology changes,
+ *                 data, mostly   the leadership is handed over,  the replica has caught up, or
+ *                                or a replica's read needs the   the wait is overdue: then the
+ *                                leader's latest writes          command gets an error
+ * MESSAGES        publishers;    a loop's mailbox has more       half of that is delivered
+ *                 with MONITOR,  than 4 MiB
+ *                 all commands
+ * CHANGE_LOG      writes         the append-only file or the     it has caught up
+ *                                Raft log is far behind
+ * SNAPSHOT        writes         a snapshot's copies fill the    its writer has caught up, or
+ *                                working memory, or it needs a   the snapshot is given up
+ *                                moment without writes
+ * MEMORY          one write      its data would fit, but others  the cron ticks; after its last
+ *                                use the working memory          attempt it gets an OOM error
+ * SCRIPT          one script,    it is decoded in a read         the loop runs its tasks, right
+ *                 or its EXEC    handler, not in a task          after this round of reads
+ * OFFLOADED_WORK  one command    it calls Call.offload           the work is done
+ *
+ * while held          the first six         SCRIPT                OFFLOADED_WORK
+ * ------------------  --------------------  --------------------  -------------------------------
+ * socket is read      yes                   yes                   yes
+ * earlier replies     are sent              are sent              are sent
+ * peer ends its       closes; the command   runs and replies,     runs and replies, then closes;
+ * output (FIN)        is discarded          then closes           cancellable work gets a second
+ * connection reset    closes; discarded     runs, since its task  closes; the result is discarded,
+ *                                           is already queued     cancellable work is cancelled
+ * CLIENT KILL         closes; discarded     closes; discarded     as for a reset
+ * idle timeout        does not apply        does not apply        does not apply
+ * moves to a loop     no                    no                    no
+ * </pre>
+ *
+ * <p>Reading goes on so that a disconnect is noticed; {@code client-query-buffer-limit} and the
+ * heap bound the input. {@code HeldCommandsTest} has a case for each reason.
+ *
+ * <h2>Other waits</h2>
+ *
+ * <p>These hold no command, but delay the next one. {@link #mayRun} combines all but the last with
+ * the holds. A connection moves to another loop only if nothing waits at all ({@link #isAtRest}).
+ *
+ * <pre>
+ * the connection waits for           until                           socket is read
+ * ---------------------------------  ------------------------------  ----------------------------
+ * a blocked command, such as BLPOP   answer() delivers its reply     yes
+ * an fsync or a commit of replies    DurableReplies sends them       up to 64 KiB
+ * a peer that does not read replies  the channel is writable         after 100 ms without progress
+ * its own slow script                the script ends                 no
+ * a move to another loop             it has arrived                  no
+ * heap for a large command           there is room, or the command   no
+ *                                    is skipped with an error
+ * </pre>
  */
 final class Connection extends ChannelInboundHandlerAdapter implements ClientConnection {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
@@ -165,16 +232,17 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     loop().flushSoon(this);
   }
 
-  /** Whether its commands can run: no pause, and the peer reads its replies. */
+  /** Whether its next command can run now. */
   private boolean mayRun() {
-    return !autoReadControl.peerSlow
-        && !durableReplies.holding
-        && !running
-        && !session.held()
-        && !binding.isMoving();
+    return !running && !session.held() && !repliesWait() && !binding.isMoving();
   }
 
-  /** Stops reading while a command blocks. */
+  /** Whether earlier replies wait for the peer to read them, or for an fsync or a commit. */
+  private boolean repliesWait() {
+    return autoReadControl.peerSlow || durableReplies.holding;
+  }
+
+  /** Stops reading during a slow script, a wait for an fsync, or a move to another loop. */
   void stopReading() {
     autoReadControl.pause();
   }
@@ -498,7 +566,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   private boolean hasPendingWork() {
     return binding.isMoving()
         || durableReplies.isHolding()
-        || session.isDeferred()
+        || session.holdReason() == HoldReason.SCRIPT
         || session.slowWork() != null;
   }
 
@@ -597,14 +665,17 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
 
   /** Whether no command, reply or timer of the connection waits on its loop. */
   private boolean isAtRest() {
-    return mayRun()
-        && !stopped
-        && !inputClosed
-        && !unflushed
-        && inputWaitMillis == 0
-        && autoReadControl.isAtRest()
-        && !account.awaitsOutput()
-        && output.pending() == 0;
+    return mayRun() && isReading() && !hasOutput();
+  }
+
+  /** Whether it takes input as usual: it is not closing, and no wait or timer limits its reads. */
+  private boolean isReading() {
+    return !stopped && !inputClosed && inputWaitMillis == 0 && autoReadControl.isAtRest();
+  }
+
+  /** Whether replies are still to be flushed, sent, or subtracted from the client's memory. */
+  private boolean hasOutput() {
+    return unflushed || account.awaitsOutput() || output.pending() != 0;
   }
 
   private void leaving() {

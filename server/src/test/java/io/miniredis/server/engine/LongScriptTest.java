@@ -89,8 +89,9 @@ class LongScriptTest {
 
   @Test
   void theOutcomeOfSlowWorkIsOfOneCommandOnly() throws Exception {
-    client.session.slowWork(OffloadedTask.start("CLIENT KILL", () -> 1, client));
-    Await.until("it has killed one", () -> !client.session.held());
+    OffloadedTask<Integer> kill = OffloadedTask.start("CLIENT KILL", () -> 1, client);
+    client.session.slowWork(kill);
+    kill.await();
     try (Script script = new Script()) {
       assertThat(client.send("CLIENT KILL ID 77")).isEqualTo(BUSY);
     }

@@ -56,7 +56,7 @@ public final class LongScriptScheduler {
     if (!mustRunInTask() || !mayRunLong(spec, session)) {
       return false;
     }
-    session.defer();
+    session.holdReason(HoldReason.SCRIPT);
     session.clientConnection().resume();
     return true;
   }

@@ -10,8 +10,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /**
- * Holds commands back during CLIENT PAUSE, and releases them in the order in which they came. Safe
- * for use by all event loops.
+ * Holds commands back during CLIENT PAUSE and for the other {@linkplain HoldReason reasons} that
+ * apply to the whole server, and releases them in the order in which they came. Safe for use by all
+ * event loops.
  *
  * <p>A pause continues beyond its time until {@link #endIfOver} is called, so that held commands
  * run before later ones.
@@ -104,7 +105,7 @@ public final class PausedCommands {
    * @param flags the bits of the flags that are true of this call
    */
   public boolean hold(Session session, CommandSpec spec, int flags) {
-    return holdWhile(session, () -> isFor(session, spec, flags));
+    return holdWhile(session, HoldReason.PAUSE, () -> isFor(session, spec, flags));
   }
 
   private boolean isFor(Session session, CommandSpec spec, int flags) {
@@ -117,24 +118,31 @@ public final class PausedCommands {
    * Holds back a session's command while a condition is true; false if it is not. {@link #release}
    * must be called when the condition ends; commands held for other reasons are held again then.
    */
-  public boolean holdWhile(Session session, BooleanSupplier reason) {
-    while (reason.getAsBoolean()) {
-      long ticket = lastTicket.incrementAndGet();
-      session.pauseTicket(ticket);
-      held.put(ticket, session);
+  public boolean holdWhile(Session session, HoldReason reason, BooleanSupplier condition) {
+    while (condition.getAsBoolean()) {
+      long ticket = enqueue(session, reason);
       // the condition may have ended before the command was added
-      if (reason.getAsBoolean() || held.remove(ticket) == null) {
+      if (condition.getAsBoolean() || held.remove(ticket) == null) {
         return true;
       }
       session.pauseTicket(0);
+      session.holdReason(null);
     }
     return false;
   }
 
-  /** Holds back a session's command until the next {@link #tick}, or an earlier release. */
+  private long enqueue(Session session, HoldReason reason) {
+    forget(session); // it is still queued if something else has resumed it
+    long ticket = lastTicket.incrementAndGet();
+    session.pauseTicket(ticket);
+    session.holdReason(reason);
+    held.put(ticket, session);
+    return ticket;
+  }
+
+  /** Holds back a write that lacks memory until the next {@link #tick}, or an earlier release. */
   public void holdUntilTick(Session session) {
-    session.pauseTicket(lastTicket.incrementAndGet());
-    held.put(session.pauseTicket(), session);
+    enqueue(session, HoldReason.MEMORY);
     releasesAtTick.set(true);
   }
 
@@ -145,11 +153,12 @@ public final class PausedCommands {
     }
   }
 
-  /** Forgets a session whose connection has ended. */
+  /** Removes a session from the queue, without resuming it. */
   public void forget(Session session) {
     long ticket = session.pauseTicket();
     if (ticket != 0) {
       held.remove(ticket);
+      session.pauseTicket(0);
     }
   }
 }

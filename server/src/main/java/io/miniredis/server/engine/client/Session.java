@@ -57,7 +57,7 @@ public final class Session implements Subscriber {
   private volatile boolean closing;
   private long lastMillis;
   private @Nullable CommandSpec lastCommand;
-  private boolean deferred;
+  private volatile @Nullable HoldReason holdReason;
   private volatile long pauseTicket;
   private @Nullable OffloadedTask<?> slowWork;
   private volatile @Nullable BlockingState waiter;
@@ -508,20 +508,22 @@ public final class Session implements Subscriber {
     return slowWork;
   }
 
+  /** Holds its command for this work; null when the command has taken the result. */
   public void slowWork(@Nullable OffloadedTask<?> slowWork) {
     this.slowWork = slowWork;
+    holdReason = slowWork == null ? null : HoldReason.OFFLOADED_WORK;
   }
 
   /** Gives up the slow work of a command whose client has left, or that was refused afterwards. */
   public void abandonSlowWork() {
     OffloadedTask<?> work = slowWork;
     if (work != null) {
-      slowWork = null;
+      slowWork(null);
       work.abandon();
     }
   }
 
-  /** The place of its command among the held ones, or 0. */
+  /** Its latest place in the queue of {@link PausedCommands}, or 0. */
   public long pauseTicket() {
     return pauseTicket;
   }
@@ -530,9 +532,13 @@ public final class Session implements Subscriber {
     this.pauseTicket = pauseTicket;
   }
 
-  /** Notes that its command is to run from a task of the event loop. */
-  void defer() {
-    deferred = true;
+  /** The reason why its next command is held, or null. */
+  public @Nullable HoldReason holdReason() {
+    return holdReason;
+  }
+
+  void holdReason(@Nullable HoldReason reason) {
+    holdReason = reason;
   }
 
   /** Whether a blocking command of it waits. */
@@ -542,18 +548,14 @@ public final class Session implements Subscriber {
 
   /** Whether a command of it is held back or blocked. */
   public boolean held() {
-    OffloadedTask<?> work = slowWork;
-    return waiter != null || pauseTicket != 0 || deferred || (work != null && !work.isDone());
+    return waiter != null || holdReason != null;
   }
 
-  /** Whether its command comes again at once, from a task of the event loop. */
-  public boolean isDeferred() {
-    return deferred;
-  }
-
-  /** The held command may be presented again. */
+  /** Lets the held command be presented again, unless its offloaded work still runs. */
   public void released() {
-    pauseTicket = 0;
-    deferred = false;
+    OffloadedTask<?> work = slowWork;
+    if (work == null || work.isDone()) {
+      holdReason = null;
+    }
   }
 }

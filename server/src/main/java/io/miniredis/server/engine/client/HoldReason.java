@@ -1,0 +1,25 @@
+package io.miniredis.server.engine.client;
+
+/**
+ * The reason why a client's next command is held: it stays in the connection's buffer, and is
+ * decoded and checked again after {@link ClientConnection#resume}. The Javadoc of {@code
+ * net.Connection} has the state table.
+ */
+public enum HoldReason {
+  /** {@code CLIENT PAUSE}, or the pause of a shutdown. */
+  PAUSE,
+  /** The node waits for a leader, for the new owner of a slot, or for the leader's writes. */
+  CLUSTER,
+  /** An event loop is far behind with the delivery of published messages. */
+  MESSAGES,
+  /** The append-only file or the Raft log is far behind the writes. */
+  CHANGE_LOG,
+  /** A running snapshot has no room for the old state of more keys. */
+  SNAPSHOT,
+  /** Others use the working memory that a write needs. */
+  MEMORY,
+  /** A script runs only from a task of the event loop, where it can let other clients in. */
+  SCRIPT,
+  /** Another thread does the slow part of the command, as an {@link OffloadedTask}. */
+  OFFLOADED_WORK
+}
