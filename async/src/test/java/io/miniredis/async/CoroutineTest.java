@@ -91,7 +91,10 @@ class CoroutineTest {
           Future<String> reported = new Future<>();
           loop.setExceptionHandler((l, problem) -> reported.setResult(problem.message()));
           dropOne();
-          System.gc();
+          while (!reported.done()) {
+            System.gc();
+            sleep(0.01);
+          }
           seen.add(await(reported));
         });
     assertThat(seen.get(0).toString()).startsWith("coroutine was never awaited: ");

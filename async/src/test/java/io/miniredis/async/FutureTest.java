@@ -203,7 +203,10 @@ class FutureTest {
           failingTask();
           sleep(0);
           sleep(0);
-          System.gc();
+          while (!reported.done()) {
+            System.gc();
+            sleep(0.01);
+          }
           seen.add(await(reported));
         });
     assertThat(seen).containsExactly("exception of task lost was never retrieved");

@@ -112,9 +112,12 @@ class MainProgramTest {
 
   @Test
   void exitInACoroutineEndsTheProgramAtOnce() throws Exception {
-    long begin = System.nanoTime();
-    assertThat(ChildJvm.start(Exiting.class).waitFor()).isEqualTo(3);
-    assertThat(System.nanoTime() - begin).isLessThan(9_000_000_000L);
+    Process program = ChildJvm.start(Exiting.class);
+    try (BufferedReader output = program.inputReader()) {
+      // The shutdown hook would log this after waiting in vain.
+      assertThat(output.lines()).noneMatch(line -> line.contains("has not ended yet"));
+    }
+    assertThat(program.waitFor()).isEqualTo(3);
   }
 
   @Test

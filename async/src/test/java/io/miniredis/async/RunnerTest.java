@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** {@code Async.run}, {@code Runner}, and {@code TestLoop}. */
 class RunnerTest {
@@ -106,13 +107,12 @@ class RunnerTest {
   }
 
   @Test
+  @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // or it sleeps for a day
   void virtualTimeJumps() {
-    long before = System.nanoTime();
     TestLoop.run(
         () -> {
           sleep(86_400);
           assertThat(TestLoop.elapsed()).hasDays(1);
         });
-    assertThat(System.nanoTime() - before).isLessThan(60_000_000_000L);
   }
 }

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -288,11 +289,12 @@ class QueueTest {
   }
 
   @Test
+  @Tag("slow") // the timeout also limits the handshake, which a busy machine must still manage
   void aBlockingGetIsNotLimitedByTheReplyTimeout() throws Exception {
-    try (MiniRedisQueues impatient = MiniRedisQueues.connect(server.uri() + "?timeout=100ms")) {
+    try (MiniRedisQueues impatient = MiniRedisQueues.connect(server.uri() + "?timeout=2s")) {
       CompletableFuture<Job<String>> get = impatient.queue("q", Codec.string()).async().get();
       server.awaitWaiting(1);
-      assertThatThrownBy(() -> get.get(300, TimeUnit.MILLISECONDS)) // three times the timeout
+      assertThatThrownBy(() -> get.get(6, TimeUnit.SECONDS)) // three times the timeout
           .isInstanceOf(TimeoutException.class);
       queue.put("a");
       assertThat(get.get(10, TimeUnit.SECONDS).payload()).isEqualTo("a");

@@ -3,6 +3,8 @@ package io.miniredis.lua;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.OperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,19 +61,21 @@ class LuaQuotaTest {
       })
   void endlessProgramsAreStopped(String program) {
     int[] asked = {0};
-    long[] last = {System.nanoTime()};
+    long[] last = {cpuNanos()};
     long[] longest = {0};
     rt.watch(
         () -> {
-          longest[0] = Math.max(longest[0], System.nanoTime() - last[0]);
+          longest[0] = Math.max(longest[0], cpuNanos() - last[0]);
           if (asked[0]++ > 20) {
             throw new LuaState.Stopped("enough");
           }
-          last[0] = System.nanoTime();
+          last[0] = cpuNanos();
           return 10_000;
         });
     assertThatThrownBy(() -> run(program)).isInstanceOf(LuaState.Stopped.class);
-    assertThat(longest[0]).as("nanoseconds in which nobody was asked").isLessThan(8_000_000_000L);
+    assertThat(longest[0])
+        .as("CPU nanoseconds in which nobody was asked")
+        .isLessThan(8_000_000_000L);
     rt.watch(() -> 10_000);
     assertThat(run("return 1")).isEqualTo(1.0);
   }
@@ -149,5 +153,10 @@ class LuaQuotaTest {
     assertThatThrownBy(
             () -> run("return string.find(string.rep('a', 1000), string.rep('a?', 1000) .. 'b')"))
         .hasMessageContaining("pattern too complex");
+  }
+
+  /** Unlike the wall time, this does not grow with the load of the machine. */
+  private static long cpuNanos() {
+    return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime();
   }
 }

@@ -135,8 +135,9 @@ class ServerResetTest {
     client.send("CONFIG", "SET", "timeout", "1000");
     server.reset();
     assertThat(server.clock().isFrozen()).isFalse();
+    Instant before = Instant.now();
     assertThat(server.clock().instant())
-        .isBetween(Instant.now().minusSeconds(5), Instant.now().plusSeconds(5));
+        .isBetween(before.minusSeconds(5), Instant.now().plusSeconds(5));
     assertThat(client.send("CLIENT", "INFO")).contains(" idle=0 ");
     client.write("BLPOP", "nothing", "0.01");
     assertThat(client.read()).isEqualTo("nil");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.miniredis.server.net.NetworkServer;
 import io.miniredis.server.settings.ConfigException;
+import io.miniredis.server.testing.LiveHeap;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.io.UncheckedIOException;
@@ -57,12 +58,12 @@ class StartAndStopTest {
     startAndStop("auto", WARM_UP); // loads classes and fills pools
     awaitThreads(0);
     long files = openFiles();
-    long heap = usedHeap();
+    long heap = LiveHeap.bytes();
     long direct = NetworkServer.directMemory();
     startAndStop("auto", SERVERS);
     awaitThreads(0);
     assertThat(openFiles()).isLessThanOrEqualTo(files + 2); // tolerates files of the JVM
-    assertThat(usedHeap()).isLessThan(heap + HEAP_ALLOWED);
+    assertThat(LiveHeap.bytes()).isLessThan(heap + HEAP_ALLOWED);
     assertThat(NetworkServer.directMemory()).isLessThanOrEqualTo(direct);
   }
 
@@ -74,16 +75,6 @@ class StartAndStopTest {
     startAndStop("nio", WARM_UP);
     awaitThreads(0);
     assertThat(openFiles()).isLessThanOrEqualTo(files + 2);
-  }
-
-  /** The heap size in use after a garbage collection. */
-  private static long usedHeap() {
-    long least = Long.MAX_VALUE;
-    for (int i = 0; i < 5; i++) {
-      System.gc();
-      least = Math.min(least, ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
-    }
-    return least;
   }
 
   private static void startAndStop(String transport, int times) {

@@ -149,10 +149,12 @@ class MetricsEndpointTest {
 
   @Test
   void theJvmIsThere() {
-    System.gc();
-    Await.until(
+    Await.patiently(
         "a pause of the collector is counted",
-        () -> metrics().stream().anyMatch(l -> l.startsWith("jvm_gc_pause_seconds_count")));
+        () -> {
+          System.gc();
+          return metrics().stream().anyMatch(l -> l.startsWith("jvm_gc_pause_seconds_count"));
+        });
     assertThat(metrics())
         .anyMatch(line -> line.startsWith("jvm_memory_used_bytes{area=\"heap\""))
         .anyMatch(line -> line.startsWith("jvm_buffer_memory_used_bytes{id=\"direct\"}"))

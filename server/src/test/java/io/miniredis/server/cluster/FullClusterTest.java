@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.MiniRedis;
+import io.miniredis.server.testing.LiveHeap;
 import io.miniredis.testkit.TestClient;
-import java.lang.management.ManagementFactory;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -22,14 +22,14 @@ class FullClusterTest {
   void theLogAndItsSnapshotStayOffTheHeapAndRestoreANode() {
     EmbeddedCluster cluster = nodes.start(1, 1, "cluster-snapshot-log-size 30mb");
     TestClient client = nodes.client(0);
-    long before = liveHeap();
+    long before = LiveHeap.bytes();
     cluster.stop(cluster.node(1));
 
     for (int i = 0; i < 55; i++) {
       assertThat(client.send("SET", "k" + i % 8, text(MB))).isEqualTo("+OK");
     }
 
-    assertThat(liveHeap() - before).isLessThan(16 * MB);
+    assertThat(LiveHeap.bytes() - before).isLessThan(16 * MB);
     cluster.start(cluster.node(1));
     nodes.awaitReply(1, "DEBUG DIGEST", nodes.send(0, "DEBUG DIGEST"));
   }
@@ -53,10 +53,5 @@ class FullClusterTest {
     byte[] bytes = new byte[length];
     random.nextBytes(bytes);
     return new String(bytes, ISO_8859_1);
-  }
-
-  private static long liveHeap() {
-    System.gc();
-    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
 }

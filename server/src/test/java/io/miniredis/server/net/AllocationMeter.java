@@ -1,10 +1,13 @@
 package io.miniredis.server.net;
 
+import static java.util.concurrent.CompletableFuture.supplyAsync;
+
 import com.sun.management.ThreadMXBean;
+import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.TestClient;
 import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadInfo;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -15,23 +18,26 @@ final class AllocationMeter {
   private static final String MARK = "the-end-of-a-pipeline";
 
   private final TestClient client;
-  private final long thread = eventLoop();
+  private final long[] loops;
 
-  AllocationMeter(TestClient client) {
-    this.client = client;
+  AllocationMeter(TestServer server) {
+    client = server.client();
+    client.send("PING");
+    loops = eventLoops(server);
   }
 
-  private static long eventLoop() {
-    List<Long> found = new ArrayList<>();
-    for (ThreadInfo info : THREADS.getThreadInfo(THREADS.getAllThreadIds())) {
-      if (info != null && info.getThreadName().matches("mini-redis-\\d+-\\d+")) {
-        found.add(info.getThreadId());
-      }
-    }
-    if (found.size() != 1) {
-      throw new IllegalStateException("expected one event loop, found " + found.size());
-    }
-    return found.getFirst();
+  /** The ids of the threads that serve this server's clients; the JVM may have other servers. */
+  static long[] eventLoops(TestServer server) {
+    return server.engine().sessionRegistry().all().stream()
+        .map(session -> supplyAsync(Thread::currentThread, session.clientConnection()::execute))
+        .mapToLong(thread -> thread.join().threadId())
+        .distinct()
+        .toArray();
+  }
+
+  /** The bytes that these threads have allocated so far. */
+  static long allocatedBy(long[] threads) {
+    return Arrays.stream(THREADS.getThreadAllocatedBytes(threads)).sum();
   }
 
   /** The bytes for one command. */
@@ -81,9 +87,9 @@ final class AllocationMeter {
       pipelines.add(pipeline.append(TestClient.encode("PING", MARK)).toString());
     }
     run(pipelines.getFirst());
-    long before = THREADS.getThreadAllocatedBytes(thread);
+    long before = allocatedBy(loops);
     pipelines.subList(1, rounds).forEach(this::run);
-    return THREADS.getThreadAllocatedBytes(thread) - before;
+    return allocatedBy(loops) - before;
   }
 
   private void run(String pipeline) {

@@ -60,7 +60,7 @@ class AllocationTest {
     }
     client.writeRaw(large.toString());
     client.readMany(4000);
-    loop = new AllocationMeter(server.client());
+    loop = new AllocationMeter(server);
   }
 
   @Test

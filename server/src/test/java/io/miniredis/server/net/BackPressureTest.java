@@ -3,12 +3,12 @@ package io.miniredis.server.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.client.ClientConnection;
+import io.miniredis.server.testing.LiveHeap;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -95,12 +95,12 @@ class BackPressureTest {
         channels.add(SocketChannel.open(new InetSocketAddress("127.0.0.1", server.port())));
       }
       Await.until("all are in", () -> server.engine().sessionRegistry().count() == peers);
-      long before = liveHeap();
+      long before = LiveHeap.bytes();
       for (SocketChannel channel : channels) {
         channel.write(ByteBuffer.wrap(command, 0, command.length - 9));
       }
       Await.until("all halves have come", () -> halves() == peers);
-      assertThat((liveHeap() - before) / peers).as("bytes a half command").isLessThan(2048);
+      assertThat((LiveHeap.bytes() - before) / peers).as("bytes a half command").isLessThan(2048);
       for (SocketChannel channel : channels) {
         channel.write(ByteBuffer.wrap(command, command.length - 9, 9));
       }
@@ -130,7 +130,7 @@ class BackPressureTest {
   void largeBuffersAreReleased() {
     TestClient client = server.client();
     client.send("PING");
-    long before = liveHeap();
+    long before = LiveHeap.bytes();
     String value = "x".repeat(32 * MEGABYTE);
     assertThat(client.send("SET", "k", value)).isEqualTo("+OK");
     assertThat(client.send("GETRANGE", "k", "0", "3")).isEqualTo("xxxx");
@@ -145,17 +145,8 @@ class BackPressureTest {
     assertThat(client.send("DEL", "k", "set")).isEqualTo(":2");
     members = new String[0];
     value = "";
-    Await.until("less than 2 MB are kept", () -> liveHeap() - before < 2 * MEGABYTE);
+    Await.until("less than 2 MB are kept", () -> LiveHeap.bytes() - before < 2 * MEGABYTE);
     assertThat(client.send("PING")).isEqualTo("+PONG");
-  }
-
-  private static long liveHeap() {
-    long least = Long.MAX_VALUE;
-    for (int i = 0; i < 4; i++) {
-      System.gc();
-      least = Math.min(least, ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
-    }
-    return least;
   }
 
   @Test

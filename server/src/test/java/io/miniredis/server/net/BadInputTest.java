@@ -2,14 +2,12 @@ package io.miniredis.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.management.ThreadMXBean;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import io.netty.util.internal.PlatformDependent;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -22,7 +20,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * more memory than the limits allow, and leave nothing behind.
  */
 class BadInputTest {
-  private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   @RegisterExtension
   final TestServer server = new TestServer("client-query-buffer-limit 1mb", "io-threads 2");
@@ -104,7 +101,9 @@ class BadInputTest {
       connect().send("PING");
     }
     long direct = PlatformDependent.usedDirectMemory();
-    long allocated = allocatedByLoops();
+    server.engine().serverCron().pause(true); // it allocates, the more the longer the test takes
+    long[] loops = AllocationMeter.eventLoops(server);
+    long allocated = AllocationMeter.allocatedBy(loops);
     for (TestClient client : clients) {
       client.writeRaw("*1000000\r\n$3\r\nSET\r\n$536870912\r\n0123456789");
     }
@@ -113,21 +112,10 @@ class BadInputTest {
         () ->
             server.engine().sessionRegistry().all().stream()
                 .allMatch(s -> s.clientConnection().inputBytes() > 30));
-    assertThat((allocatedByLoops() - allocated) / connections)
+    assertThat((AllocationMeter.allocatedBy(loops) - allocated) / connections)
         .as("bytes allocated for each")
         .isLessThan(4096);
     assertThat(PlatformDependent.usedDirectMemory() - direct).isLessThan(1 << 20);
-  }
-
-  private static long allocatedByLoops() {
-    long bytes = 0;
-    for (long id : THREADS.getAllThreadIds()) {
-      var info = THREADS.getThreadInfo(id);
-      if (info != null && info.getThreadName().startsWith("mini-redis-")) {
-        bytes += THREADS.getThreadAllocatedBytes(id);
-      }
-    }
-    return bytes;
   }
 
   @Test

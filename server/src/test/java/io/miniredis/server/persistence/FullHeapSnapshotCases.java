@@ -9,9 +9,9 @@ import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.persistence.disk.DiscardingAppender;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.testing.LiveHeap;
 import io.miniredis.server.testing.TestLogs;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -234,7 +234,6 @@ abstract class FullHeapSnapshotCases {
 
   private long liveHeap() {
     client.send("PING"); // the dispatcher forgets the last arguments
-    System.gc();
-    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    return LiveHeap.bytes();
   }
 }

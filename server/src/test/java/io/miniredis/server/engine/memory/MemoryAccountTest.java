@@ -2,12 +2,10 @@ package io.miniredis.server.engine.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
 import io.miniredis.server.engine.keyspace.ShardInspector;
+import io.miniredis.server.testing.LiveHeap;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.TestClient;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryType;
 import java.util.function.IntFunction;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.Tag;
@@ -23,12 +21,9 @@ class MemoryAccountTest {
   private static final long PERCENT = 5;
   private static final int ATTEMPTS = 4;
 
-  /** The serial collector compacts only at every so many-th collection. */
-  private static final int COLLECTIONS = collections();
-
   @RegisterExtension final TestServer server = new TestServer("databases 32");
 
-  private long heapBefore = liveHeap();
+  private long heapBefore = LiveHeap.bytes();
   private final long heapOfNothing = heapBefore;
 
   /** Some megabytes of data: the commands that create it, and their number. */
@@ -144,7 +139,7 @@ class MemoryAccountTest {
       long account = account();
       load(client, data);
       server.tick(); // otherwise tables would be resized between the two measurements
-      heapBefore = liveHeap();
+      heapBefore = LiveHeap.bytes();
       heap = heapBefore - heap;
       account = account() - account;
       if (isClose(account, heap) || attempt == ATTEMPTS) {
@@ -154,7 +149,7 @@ class MemoryAccountTest {
         return;
       }
       client.send("FLUSHDB");
-      heapBefore = liveHeap();
+      heapBefore = LiveHeap.bytes();
     }
   }
 
@@ -183,23 +178,5 @@ class MemoryAccountTest {
     long[] bytes = {0};
     ShardInspector.forEachDatabase(server.engine().shards(), k -> bytes[0] += k.heapBytes());
     return bytes[0];
-  }
-
-  private static long liveHeap() {
-    for (int i = 0; i < COLLECTIONS; i++) {
-      System.gc();
-    }
-    // the size after the collection, since threads allocate new buffers right after it
-    return ManagementFactory.getMemoryPoolMXBeans().stream()
-        .filter(pool -> pool.getType() == MemoryType.HEAP && pool.getCollectionUsage() != null)
-        .mapToLong(pool -> pool.getCollectionUsage().getUsed())
-        .sum();
-  }
-
-  private static int collections() {
-    return Integer.parseInt(
-        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
-            .getVMOption("MarkSweepAlwaysCompactCount")
-            .getValue());
   }
 }
