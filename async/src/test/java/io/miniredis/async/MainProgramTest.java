@@ -115,7 +115,7 @@ class MainProgramTest {
     Process program = ChildJvm.start(Exiting.class);
     try (BufferedReader output = program.inputReader()) {
       // The shutdown hook would log this after waiting in vain.
-      assertThat(output.lines()).noneMatch(line -> line.contains("has not ended yet"));
+      assertThat(output.lines()).noneMatch(line -> line.contains("has not exited yet"));
     }
     assertThat(program.waitFor()).isEqualTo(3);
   }
