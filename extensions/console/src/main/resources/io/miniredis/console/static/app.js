@@ -16,16 +16,19 @@ import { Terminal } from './terminal/terminal.js';
 import { icon } from './ui/icons.js';
 import { IconButton } from './ui/parts.js';
 
+/** @import { IconName } from './ui/icons.js' */
+
 const { a, button, div, header, img, main, nav, span } = tags;
 
-const VIEWS = new Map([
-  ['overview', { title: 'Overview', component: Overview }],
-  ['keys', { title: 'Keys', component: Keys }],
-  ['queues', { title: 'Queues', component: Queues }],
-  ['search', { title: 'Search', component: Search }],
-  ['terminal', { title: 'Commands', component: Terminal }],
-  ['live', { title: 'Live', component: Live }],
-]);
+/** @type {{ name: IconName, title: string, component: Component<{ params: Params }> }[]} */
+const VIEWS = [
+  { name: 'overview', title: 'Overview', component: Overview },
+  { name: 'keys', title: 'Keys', component: Keys },
+  { name: 'queues', title: 'Queues', component: Queues },
+  { name: 'search', title: 'Search', component: Search },
+  { name: 'terminal', title: 'Commands', component: Terminal },
+  { name: 'live', title: 'Live', component: Live },
+];
 
 function App() {
   const { token, user, started, offline } = useStore(session);
@@ -38,16 +41,17 @@ function App() {
   ];
 }
 
+/** @param {{ user: Bytes }} props */
 function Frame({ user }) {
   const { view, params } = useStore(route);
-  const name = VIEWS.has(view) ? view : 'overview';
-  const { title, component } = VIEWS.get(name);
-  const content = useRef();
-  const focusContent = () => content.current.focus({ preventScroll: true });
+  const { name, title, component } = VIEWS.find((each) => each.name === view) ?? VIEWS[0];
+  /** @type {preact.RefObject<HTMLElement>} */
+  const content = useRef(null);
+  const focusContent = () => content.current?.focus({ preventScroll: true });
 
   useEffect(() => {
     document.title = `${title} · Mini-Redis`;
-    if (document.activeElement.closest('nav.views')) focusContent();
+    if (document.activeElement?.closest('nav.views')) focusContent();
   }, [name]);
 
   return div(
@@ -56,30 +60,33 @@ function Frame({ user }) {
       { class: 'sidebar' },
       button({ class: 'skip', onClick: focusContent }, 'Skip to content'),
       div({ class: 'brand' }, img({ src: 'static/logo.svg', alt: '' }), 'Mini-Redis'),
-      nav(
-        { class: 'views', 'aria-label': 'Views' },
-        [...VIEWS].map(([each, { title }]) =>
-          a(
-            { href: href(each, { db: params.db }), 'aria-current': each === name ? 'page' : null },
-            icon(each),
-            span(title),
-          ),
-        ),
-      ),
-      div(
-        { class: 'account' },
-        span({ class: 'user' }, icon('user'), show(user)),
-        h(IconButton, {
-          name: 'theme',
-          label: 'Switch between light and dark',
-          onClick: switchTheme,
-        }),
-        h(IconButton, { name: 'leave', label: 'Sign out', onClick: signOut }),
-      ),
+      h(Navigation, { current: name, db: params.db }),
+      h(Account, { user }),
     ),
     main({ ref: content, tabIndex: -1 }, h(component, { key: params.db, params })),
   );
 }
+
+/** @param {{ current: string, db?: string }} props */
+function Navigation({ current, db }) {
+  const links = VIEWS.map(({ name, title }) =>
+    a(
+      { href: href(name, { db }), 'aria-current': name === current ? 'page' : undefined },
+      icon(name),
+      span(title),
+    ),
+  );
+  return nav({ class: 'views', 'aria-label': 'Views' }, links);
+}
+
+/** @param {{ user: Bytes }} props */
+const Account = ({ user }) =>
+  div(
+    { class: 'account' },
+    span({ class: 'user' }, icon('user'), show(user)),
+    h(IconButton, { name: 'theme', label: 'Switch between light and dark', onClick: switchTheme }),
+    h(IconButton, { name: 'leave', label: 'Sign out', onClick: signOut }),
+  );
 
 function switchTheme() {
   const system = matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light';

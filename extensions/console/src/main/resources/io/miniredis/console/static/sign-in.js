@@ -6,10 +6,11 @@ import { Field, Problem } from './ui/parts.js';
 
 const { button, form, h1, img, main, p } = tags;
 
+/** @param {Fields} fields */
+const submit = ({ user, password }) => signIn(toBytes(user || 'default'), toBytes(password));
+
 export function SignIn() {
-  const attempt = useAction(({ user, password }) =>
-    signIn(toBytes(user || 'default'), toBytes(password)),
-  );
+  const attempt = useAction(submit);
   return main(
     { class: 'sign-in' },
     form(

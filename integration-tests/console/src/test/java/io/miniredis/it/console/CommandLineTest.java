@@ -117,6 +117,9 @@ class CommandLineTest extends BrowserTestBase {
       browser.sees("listening");
       client.call("PUBLISH", "news.eu", "hello");
       browser.sees("news.eu hello");
+      browser.click("Pause");
+      browser.sees("paused", "news.eu hello");
+      browser.click("Resume");
 
       browser.click("Journal");
       client.call("INCR", "visits");

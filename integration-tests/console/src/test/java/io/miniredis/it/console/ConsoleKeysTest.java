@@ -123,6 +123,24 @@ class ConsoleKeysTest extends BrowserTestBase {
     assertThat(server.execute("LRANGE", "l", "0", "-1").texts()).containsExactly("a", "new", "z");
   }
 
+  @Test
+  void theEntriesOfAStreamArePagedInspectedAndRemoved() {
+    IntStream.rangeClosed(1, 51).forEach(i -> given("XADD log " + i + "-0 event e" + i + "."));
+    given("XGROUP CREATE log billing 0");
+    open("keys?key=log");
+    browser.sees("billing", "Entries (51)", "event e51.", "event e2.");
+
+    browser.click("Older");
+    browser.click("e1.");
+    browser.confirm("Close");
+    browser.click("Remove 1-0");
+    browser.confirm("Remove");
+    browser.click("Newer");
+
+    browser.sees("Entries (50)", "event e51.");
+    browser.seesNo("Older");
+  }
+
   private void edit(String key, String button, String field, String value) {
     open("keys?key=" + key);
     browser.click(button);
@@ -169,6 +187,7 @@ class ConsoleKeysTest extends BrowserTestBase {
         "[ true, -1 ]");
     shows(latin1("\u00ff\u00feAB"), "binary", "ff fe 41 42");
     shows(latin1("\u00dd\u007f\u00ff\u00ff\u00ff"), "binary", "dd 7f ff ff ff");
+    shows(latin1("\u00ac\u00ed\0\5q\0~\0\7"), "binary", "ac ed 00 05 71"); // a dangling reference
     shows(gzip(new byte[50_000_000]), "decompresses to more than 1 MB");
   }
 

@@ -7,24 +7,38 @@ const RECONNECT_MILLIS = 1000;
 
 /** `recoveries` counts the ends of outages; views load again when it changes. */
 export const session = createStore({
-  token: sessionStorage.token,
-  user: sessionStorage.user,
+  token: sessionStorage.getItem('token') ?? '',
+  user: sessionStorage.getItem('user') ?? '',
   started: false,
   offline: false,
   recoveries: 0,
 });
 
+/** @type {{ user: Bytes, password: Bytes } | null} */
 let credentials = null; // only in memory, to sign in again after the server has restarted
+
+/** @type {Promise<void> | null} */
 let renewal = null;
 
 export class Refusal extends Error {
-  /** @param status HTTP's; 0 if the server did not answer */
+  /**
+   * @param {Bytes} message
+   * @param {number} status HTTP's; 0 if the server did not answer
+   */
   constructor(message, status) {
     super(explained(message));
     this.status = status;
   }
 }
 
+/**
+ * The status of a refusal; NaN for any other error.
+ *
+ * @param {unknown} error
+ */
+export const statusOf = (error) => (error instanceof Refusal ? error.status : NaN);
+
+/** @param {Bytes} message */
 function explained(message) {
   const text = show(message, 1000);
   if (text.startsWith('READONLY'))
@@ -34,9 +48,14 @@ function explained(message) {
   return text;
 }
 
-/** Turns a failure of the network into a refusal, and begins to wait for the server. */
+/**
+ * Turns a failure of the network into a refusal, and begins to wait for the server.
+ *
+ * @param {unknown} error
+ */
 function unreachable(error) {
-  if (error.name === 'AbortError' || error instanceof Refusal) return error;
+  if (error instanceof Refusal || (error instanceof Error && error.name === 'AbortError'))
+    return error;
   if (!session.value.offline) {
     session.update({ offline: true });
     setTimeout(reconnect, RECONNECT_MILLIS);
@@ -48,17 +67,22 @@ async function reconnect() {
   try {
     await (session.value.token ? call('may', { commands: [['PING']] }) : start());
   } catch (error) {
-    if (error.status === 0) return setTimeout(reconnect, RECONNECT_MILLIS);
+    if (statusOf(error) === 0) {
+      setTimeout(reconnect, RECONNECT_MILLIS);
+      return;
+    }
   }
   session.update({ offline: false, recoveries: session.value.recoveries + 1 });
 }
 
+/**
+ * @param {string} name
+ * @param {object} parameters
+ * @param {AbortSignal} [signal]
+ */
 async function post(name, parameters, signal) {
   try {
-    const headers = {
-      'Content-Type': 'application/json',
-      'X-Console-Token': session.value.token ?? '',
-    };
+    const headers = { 'Content-Type': 'application/json', 'X-Console-Token': session.value.token };
     const response = await fetch(`api/${name}`, {
       method: 'POST',
       headers,
@@ -66,36 +90,48 @@ async function post(name, parameters, signal) {
       signal,
     });
     if (response.ok) return response;
-    throw new Refusal((await response.json()).refusal, response.status); // a proxy's error page is no JSON
+    // A proxy's error page is no JSON.
+    throw new Refusal((await response.json()).refusal, response.status);
   } catch (error) {
     throw unreachable(error);
   }
 }
 
-/** Posts for the database in the URL. A request whose token has ended did not run, so it is repeated. */
+/**
+ * Posts for the database in the URL. A request whose token has ended did not run, so it is
+ * repeated.
+ *
+ * @param {string} name
+ * @param {object} parameters
+ * @param {AbortSignal} [signal]
+ */
 async function request(name, parameters, signal) {
   const complete = { database: Number(route.value.params.db) || 0, ...parameters };
   const { token } = session.value;
   try {
     return await post(name, complete, signal);
   } catch (error) {
-    if (error.status !== 401) throw error;
+    if (statusOf(error) !== 401) throw error;
     if (session.value.token === token) await (renewal ??= renew().finally(() => (renewal = null)));
     if (!session.value.token) throw error;
     return post(name, complete, signal);
   }
 }
 
+/** @type {(parameters: { user?: Bytes, password?: Bytes }) => Promise<SignInReply>} */
+const postSignIn = async (parameters) => (await post('sign-in', parameters)).json();
+
 async function renew() {
   try {
     const canSignIn = credentials || session.value.user === 'default';
-    remember(canSignIn ? await (await post('sign-in', credentials ?? {})).json() : {});
+    remember(canSignIn ? await postSignIn(credentials ?? {}) : {});
   } catch (error) {
-    if (error.status !== 401) throw error;
+    if (statusOf(error) !== 401) throw error;
     remember({});
   }
 }
 
+/** @param {SignInReply} reply */
 function remember({ token = '', user = '' }) {
   if (!token) credentials = null;
   Object.assign(sessionStorage, { token, user });
@@ -106,14 +142,18 @@ function remember({ token = '', user = '' }) {
 export async function start() {
   if (session.value.token || sessionStorage.signedOut) return session.update({ started: true });
   try {
-    remember(await (await post('sign-in', {})).json());
+    remember(await postSignIn({}));
   } catch {
     remember({}); // the form shows the cause at its first attempt
   }
 }
 
+/**
+ * @param {Bytes} user
+ * @param {Bytes} password
+ */
 export async function signIn(user, password) {
-  const reply = await (await post('sign-in', { user, password })).json();
+  const reply = await postSignIn({ user, password });
   credentials = { user, password };
   sessionStorage.removeItem('signedOut');
   remember(reply);
@@ -125,15 +165,32 @@ export function signOut() {
   remember({});
 }
 
-export async function call(name, parameters = {}, signal) {
+/**
+ * @template {keyof Calls} Name
+ * @param {Name} name
+ * @param {Calls[Name]['parameters'] & InDatabase} parameters
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<Calls[Name]['reply']>}
+ */
+export async function call(name, parameters, signal) {
   return (await request(name, parameters, signal)).json();
 }
 
-/** Passes each event of a stream to `onEvent`. Returns the event that is `complete`, and throws at any other end. */
+/**
+ * Passes each event of a stream to `onEvent`. Returns the event that is `complete`, and throws at
+ * any other end.
+ *
+ * @template {keyof Streams} Name
+ * @param {Name} name
+ * @param {Streams[Name]['parameters'] & InDatabase} parameters
+ * @param {AbortSignal} signal
+ * @param {(event: Streams[Name]['event']) => void} onEvent
+ * @returns {Promise<Streams[Name]['event']>}
+ */
 export async function stream(name, parameters, signal, onEvent) {
-  const reader = (await request(name, parameters, signal)).body
-    .pipeThrough(new TextDecoderStream())
-    .getReader();
+  const { body } = await request(name, parameters, signal);
+  if (!body) throw new Refusal('The server has closed the connection.', 503);
+  const reader = body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = '';
   for (;;) {
     const { value, done } = await reader
@@ -141,7 +198,7 @@ export async function stream(name, parameters, signal, onEvent) {
       .catch((error) => Promise.reject(unreachable(error)));
     if (done) throw new Refusal('The server has closed the connection.', 503);
     const lines = (rest + value).split('\n');
-    rest = lines.pop();
+    rest = lines.pop() ?? '';
     for (const event of lines.filter(Boolean).map((line) => JSON.parse(line))) {
       if (event.refusal) throw new Refusal(event.refusal, event.status);
       onEvent(event);
@@ -150,17 +207,45 @@ export async function stream(name, parameters, signal, onEvent) {
   }
 }
 
-/** Runs commands. A reply may be an error: { $error }. */
-export const tryAll = (commands) =>
-  commands.length ? call('run', { commands }) : Promise.resolve([]);
-
-export function throwErrors(replies) {
-  const error = replies.find((reply) => reply?.$error)?.$error;
-  if (error) throw new Refusal(error, error.startsWith('NOPERM') ? 403 : 422);
-  return replies;
+/**
+ * Runs commands. Each reply may be an error.
+ *
+ * @template {readonly Command[]} const L
+ * @param {L} commands
+ */
+export async function tryAll(...commands) {
+  const replies = commands.length ? await call('run', { commands }) : [];
+  return /** @type {RepliesTo<L, ErrorReply>} */ (replies);
 }
 
-/** Runs commands, and throws the first error. */
-export const runAll = async (...commands) => throwErrors(await tryAll(commands));
+/**
+ * @param {unknown} reply
+ * @returns {reply is ErrorReply}
+ */
+export const isError = (reply) => reply instanceof Object && '$error' in reply;
 
+/**
+ * Returns a reply, or throws it if it is an error.
+ *
+ * @template T
+ * @param {T | ErrorReply} reply
+ */
+export function orThrow(reply) {
+  if (!isError(reply)) return reply;
+  throw new Refusal(reply.$error, reply.$error.startsWith('NOPERM') ? 403 : 422);
+}
+
+/**
+ * Runs commands, and throws the first error.
+ *
+ * @template {readonly Command[]} const L
+ * @param {L} commands
+ */
+export const runAll = async (...commands) =>
+  /** @type {RepliesTo<L>} */ ((await tryAll(...commands)).map(orThrow));
+
+/**
+ * @template {Command} const C
+ * @param {C} command
+ */
 export const run = async (...command) => (await runAll(command))[0];

@@ -2,19 +2,31 @@
 // Of a very long value, the server sends only { $start, length }.
 
 const strictDecoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+/* eslint-disable no-control-regex -- these patterns are about control characters */
 const CONTROL = /[\0-\x08\x0b-\x1f\x7f]/;
 const INVISIBLE = /[\0-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]/g;
+/* eslint-enable no-control-regex */
 
+/** @param {Bytes} byte */
 export const hex = (byte) => byte.charCodeAt(0).toString(16).padStart(2, '0');
-export const isCut = (value) => value?.$start !== undefined;
+
+/**
+ * @param {unknown} value
+ * @returns {value is Cut}
+ */
+export const isCut = (value) => value instanceof Object && '$start' in value;
+
+/** @param {Scalar} value */
 export const startOf = (value) => (isCut(value) ? value.$start : String(value));
 
+/** @param {Bytes} bytes */
 export function toArray(bytes) {
   const array = new Uint8Array(bytes.length);
   for (let i = 0; i < bytes.length; i++) array[i] = bytes.charCodeAt(i);
   return array;
 }
 
+/** @param {Uint8Array} array */
 export function fromArray(array) {
   let bytes = '';
   for (let i = 0; i < array.length; i += 8192)
@@ -22,9 +34,14 @@ export function fromArray(array) {
   return bytes;
 }
 
+/** @param {string} text */
 export const toBytes = (text) => fromArray(new TextEncoder().encode(text));
 
-/** Decodes UTF-8; null if the bytes are invalid. */
+/**
+ * Decodes UTF-8; null if the bytes are invalid.
+ *
+ * @param {Bytes} bytes
+ */
 export function toText(bytes) {
   try {
     return strictDecoder.decode(toArray(bytes));
@@ -33,21 +50,38 @@ export function toText(bytes) {
   }
 }
 
-/** Drops the last character of UTF-8 that was cut, since it may be incomplete. */
+/**
+ * Drops the last character of UTF-8 that was cut, since it may be incomplete.
+ *
+ * @param {Bytes} bytes
+ */
 export const withoutCutCharacter = (bytes) => bytes.replace(/[\xc0-\xff][\x80-\xbf]{0,2}$/, '');
 
-/** The text of bytes that a text field returns unchanged; null for all others. */
+/**
+ * The text of bytes that a text field returns unchanged; null for all others.
+ *
+ * @param {Bytes} bytes
+ */
 export const toPlainText = (bytes) => (CONTROL.test(bytes) ? null : toText(bytes));
 
-/** Writes \xNN for each byte that is not printable ASCII, and for the backslash. */
+/**
+ * Writes \xNN for each byte that is not printable ASCII, and for the backslash.
+ *
+ * @param {Bytes} bytes
+ */
 export const escape = (bytes) => bytes.replace(/[^ -[\]-~]/g, (byte) => `\\x${hex(byte)}`);
 
+/** @param {string} text */
 export const unescape = (text) =>
   toBytes(text).replace(/\\x([0-9a-f]{2})/gi, (_, digits) =>
     String.fromCharCode(parseInt(digits, 16)),
   );
 
-/** One line of text for any bytes, cut after about `limit` of them. */
+/**
+ * One line of text for any bytes, cut after about `limit` of them.
+ *
+ * @param {Scalar} value
+ */
 export function show(value, limit = 300) {
   const bytes = startOf(value);
   const isLong = isCut(value) || bytes.length > limit;

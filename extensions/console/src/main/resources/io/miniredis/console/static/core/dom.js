@@ -1,23 +1,32 @@
-// Builds Preact's elements with plain calls: div({ class: 'card' }, 'text'). The properties are optional.
+// Builds Preact's elements with plain calls: div({ class: 'card' }, 'text'). Props are optional.
 // Children are always text or elements, so stored data never becomes markup.
-import { h, isValidElement } from 'preact';
+import { createElement, isValidElement } from 'preact';
 
-export { h };
+export const h = /** @type {CreateElement} */ (createElement);
 
-const isProperties = (value) => value?.constructor === Object && !isValidElement(value);
+/**
+ * @param {object | Child} value
+ * @returns {value is preact.HTMLAttributes}
+ */
+const isProps = (value) => value?.constructor === Object && !isValidElement(value);
 
-export const tags = new Proxy(
-  {},
-  {
-    get:
-      (_, tag) =>
-      (...children) =>
-        isProperties(children[0]) ? h(tag, ...children) : h(tag, null, ...children),
-  },
-);
+/** @type {(tag: string) => (...args: (object | Child)[]) => Child} */
+const factory =
+  (tag) =>
+  (...args) =>
+    isProps(args[0])
+      ? createElement(tag, args[0], ...args.slice(1))
+      : createElement(tag, null, ...args);
 
-/** Makes a form's handler from a function that takes the form's fields by their names. */
+export const tags = /** @type {Tags} */ (new Proxy({}, { get: (_, tag) => factory(String(tag)) }));
+
+/**
+ * Makes a form's handler from a function that takes the form's fields, all of which are text.
+ *
+ * @param {(fields: Fields) => void} handle
+ * @returns {preact.SubmitEventHandler<HTMLFormElement>}
+ */
 export const onSubmit = (handle) => (event) => {
   event.preventDefault();
-  handle(Object.fromEntries(new FormData(event.currentTarget)));
+  handle(/** @type {Fields} */ (Object.fromEntries(new FormData(event.currentTarget))));
 };

@@ -2,38 +2,67 @@
 import { hex } from './bytes.js';
 import { createStore } from './store.js';
 
+/** @param {Bytes | number} bytes */
 const encode = (bytes) => String(bytes).replace(/[^\w:.*@-]/g, (byte) => `%${hex(byte)}`);
+
+/** @param {string} text */
 const decode = (text) =>
   text.replace(/%([0-9a-f]{2})/gi, (_, digits) => String.fromCharCode(parseInt(digits, 16)));
 
+/** @returns {{ view: string, params: Params }} */
 function parse() {
-  const [, view, query] = location.hash.match(/^#?\/?([^?]*)\??(.*)$/);
+  const [view, query] = splitAt('?', location.hash.replace(/^#?\/?/, ''));
   const pairs = query
     .split('&')
     .filter(Boolean)
-    .map((pair) => pair.match(/^([^=]*)=?(.*)$/));
-  return {
-    view,
-    params: Object.fromEntries(pairs.map(([, name, value]) => [name, decode(value)])),
-  };
+    .map((pair) => splitAt('=', pair));
+  return { view, params: Object.fromEntries(pairs.map(([name, value]) => [name, decode(value)])) };
+}
+
+/**
+ * The parts before and after the first separator.
+ *
+ * @param {string} separator
+ * @param {string} text
+ */
+function splitAt(separator, text) {
+  const [first, ...rest] = text.split(separator);
+  return [first, rest.join(separator)];
 }
 
 export const route = createStore(parse());
 addEventListener('hashchange', () => route.update(parse()));
 
-/** The link to a view. Parameters that are null or undefined are left out. */
+/**
+ * The link to a view.
+ *
+ * @param {string} view
+ * @param {LinkParams} params
+ */
 export function href(view, params = {}) {
-  const pairs = Object.entries(params).filter(([, value]) => value != null);
-  return `#/${view}${pairs.length ? '?' : ''}${pairs.map(([name, value]) => `${name}=${encode(value)}`).join('&')}`;
+  const pairs = Object.entries(params).flatMap(([name, value]) =>
+    value == null ? [] : `${name}=${encode(value)}`,
+  );
+  return `#/${view}${pairs.length ? '?' : ''}${pairs.join('&')}`;
 }
 
-/** The link to another view of the current database. */
+/**
+ * The link to another view of the current database.
+ *
+ * @param {string} view
+ * @param {LinkParams} [params]
+ */
 export const hrefInDatabase = (view, params) =>
   href(view, { db: route.value.params.db, ...params });
 
-/** The link to the current view, with some parameters changed. */
+/**
+ * The link to the current view, with some parameters changed.
+ *
+ * @param {LinkParams} changes
+ */
 export const hrefWith = (changes) => href(route.value.view, { ...route.value.params, ...changes });
 
+/** @param {LinkParams} changes */
 export function go(changes) {
   location.hash = hrefWith(changes);
 }

@@ -7,6 +7,7 @@ import { readMessagePack } from './message-pack.js';
 
 const MAX_INFLATED_BYTES = 1_000_000;
 const MAX_HEX_BYTES = 16_384;
+/* eslint-disable no-control-regex -- these patterns are about binary data */
 const BINARY = /[\0-\x08\x0e-\x1a\x1c-\x1f]/;
 
 const STRUCTURED = [
@@ -14,7 +15,22 @@ const STRUCTURED = [
   { format: 'MessagePack', begins: /^[\x80-\xbf\xdc-\xdf\xd9-\xdb]/, read: readMessagePack },
 ];
 
-/** Returns { formats, text, isJson, isHex, warning }. */
+/* eslint-enable no-control-regex */
+
+/**
+ * @typedef {object} Decoded
+ * @property {string[]} formats the outermost one first
+ * @property {string} text
+ * @property {boolean} [isJson]
+ * @property {boolean} [isHex]
+ * @property {string} [warning]
+ */
+
+/**
+ * @param {Bytes} bytes
+ * @param {boolean} isCut
+ * @returns {Promise<Decoded>}
+ */
 export async function decode(bytes, isCut) {
   if (!bytes.startsWith('\x1f\x8b')) return decodeUncompressed(bytes, isCut);
   try {
@@ -30,7 +46,11 @@ export async function decode(bytes, isCut) {
   }
 }
 
-/** Feeds the input in small pieces, so that a gzip bomb cannot exceed the limit by much. */
+/**
+ * Feeds the input in small pieces, so that a gzip bomb cannot exceed the limit by much.
+ *
+ * @param {Bytes} bytes
+ */
 async function inflate(bytes) {
   let at = 0;
   const pieces = new ReadableStream({
@@ -48,6 +68,11 @@ async function inflate(bytes) {
   return inflated;
 }
 
+/**
+ * @param {Bytes} bytes
+ * @param {boolean} isCut
+ * @returns {Decoded}
+ */
 function decodeUncompressed(bytes, isCut) {
   const text = BINARY.test(bytes) ? null : toText(isCut ? withoutCutCharacter(bytes) : bytes);
   if (text !== null) {
@@ -65,6 +90,7 @@ function decodeUncompressed(bytes, isCut) {
   return asHex(bytes);
 }
 
+/** @type {(bytes: Bytes, warning?: string) => Decoded} */
 const asHex = (bytes, warning) => ({
   formats: ['binary'],
   text: hexDump(bytes),
@@ -72,6 +98,7 @@ const asHex = (bytes, warning) => ({
   warning,
 });
 
+/** @param {Bytes} bytes */
 export function hexDump(bytes) {
   const lines = [];
   for (let at = 0; at < Math.min(bytes.length, MAX_HEX_BYTES); at += 16) {

@@ -2,29 +2,31 @@
 import { escape } from '../core/bytes.js';
 import { ByteReader } from './byte-reader.js';
 
-const UNSIGNED = ['Uint8', 'Uint16', 'Uint32'];
-const NUMBERS = [
-  'Float32',
-  'Float64',
-  ...UNSIGNED,
-  'BigUint64',
-  'Int8',
-  'Int16',
-  'Int32',
-  'BigInt64',
-];
+/** @import { Plain } from './byte-reader.js' */
 
-/** Decodes one value that fills the bytes, or throws. */
+const UNSIGNED = /** @type {const} */ (['Uint8', 'Uint16', 'Uint32']);
+const SIGNED = /** @type {const} */ (['Int8', 'Int16', 'Int32']);
+
+/**
+ * Decodes one value that fills the bytes, or throws.
+ *
+ * @param {Bytes} bytes
+ */
 export function readMessagePack(bytes) {
   const input = new ByteReader(bytes);
+  /** @param {number} length */
   const array = (length) => input.repeat(length, value);
+  /** @param {number} length */
   const map = (length) => Object.fromEntries(input.repeat(length, () => [value(), value()]));
+  /** @param {number} length */
   const extension = (length) => ({
     extension: input.number('Int8'),
     data: escape(input.bytes(length)),
   });
+  /** @param {number} width */
   const length = (width) => input.number(UNSIGNED[width]);
 
+  /** @returns {Plain} */
   function value() {
     const type = input.number('Uint8');
     if (type <= 0x7f) return type;
@@ -36,7 +38,11 @@ export function readMessagePack(bytes) {
     if (type <= 0xc3) return type === 0xc3;
     if (type <= 0xc6) return escape(input.bytes(length(type - 0xc4)));
     if (type <= 0xc9) return extension(length(type - 0xc7));
-    if (type <= 0xd3) return input.number(NUMBERS[type - 0xca]);
+    if (type <= 0xcb) return input.number(type === 0xca ? 'Float32' : 'Float64');
+    if (type <= 0xce) return input.number(UNSIGNED[type - 0xcc]);
+    if (type === 0xcf) return input.long('BigUint64');
+    if (type <= 0xd2) return input.number(SIGNED[type - 0xd0]);
+    if (type === 0xd3) return input.long('BigInt64');
     if (type <= 0xd8) return extension(2 ** (type - 0xd4));
     if (type <= 0xdb) return input.text(length(type - 0xd9));
     if (type <= 0xdd) return array(length(type - 0xdb));

@@ -1,5 +1,4 @@
 // Hashes, lists, sets and sorted sets, as tables in pages.
-// A kind describes its rows, { id, value }, and the commands that read and write one of them.
 import { useState } from 'preact/hooks';
 import { run } from '../core/api.js';
 import { isCut, show, toPattern } from '../core/bytes.js';
@@ -7,7 +6,7 @@ import { h, tags } from '../core/dom.js';
 import { plural } from '../core/format.js';
 import { useLoad, usePermissions } from '../core/hooks.js';
 import { Dialog, FormDialog, useDialog } from '../ui/dialog.js';
-import { Empty, IconButton, Loaded, mono, SearchBox } from '../ui/parts.js';
+import { Empty, IconButton, Loaded, mono, SearchBox, smallButton } from '../ui/parts.js';
 import { column, Table } from '../ui/table.js';
 import { Value } from '../ui/value.js';
 import { BytesField, changeIfUnchanged, EditDialog, readBytes } from './edit.js';
@@ -18,9 +17,39 @@ const PAGE = 100;
 const MAX_SCAN_STEPS = 50;
 const REMOVED = `removed-${crypto.getRandomValues(new Uint32Array(4)).join('')}`;
 
-/** Scans until a step finds something. The position of a page is its cursor. */
+/**
+ * @typedef {{ id: Scalar, value: Stored }} Row
+ * @typedef {Bytes | number} Id the field, index or member of a row, if it is not cut
+ * @typedef {string | number} Position where a page begins: a cursor or an index
+ * @typedef {{ rows: Row[], next: Position | null }} Page
+ *
+ * @typedef {object} Kind a type of collection, with the commands for one of its rows
+ * @property {string} noun
+ * @property {string} [idTitle]
+ * @property {string} valueTitle
+ * @property {LengthCommand} length
+ * @property {boolean} [searchable]
+ * @property {boolean} [addsWithoutId]
+ * @property {(key: Bytes, position: Position, pattern: Bytes) => Promise<Page>} page
+ * @property {(key: Bytes, id: Id) => ReadCommand} read
+ * @property {number} [expected] the reply to `read` for an unchanged row, if not its value
+ * @property {(key: Bytes, id: Id, value: Bytes) => Command[]} write
+ * @property {(key: Bytes, id: Id) => Command[]} remove
+ * @property {(key: Bytes, id: Bytes, value: Bytes) => Command} add
+ */
+
+/**
+ * Scans until a step finds something. The position of a page is its cursor.
+ *
+ * @param {'HSCAN' | 'SSCAN'} command
+ * @param {Bytes} key
+ * @param {Position} position
+ * @param {Bytes} pattern
+ * @param {(items: Stored[]) => Row[]} toRows
+ */
 async function scanPage(command, key, position, pattern, toRows) {
   let cursor = position;
+  /** @type {Stored[]} */
   let items = [];
   for (
     let step = 0;
@@ -40,17 +69,22 @@ async function scanPage(command, key, position, pattern, toRows) {
   return { rows: toRows(items), next: cursor === '0' ? null : cursor };
 }
 
-/** The position of a page is its first index. One more element shows whether a page follows. */
-async function rangePage(position, read, toRow) {
-  const items = await run(...read(position, position + PAGE));
-  return {
-    rows: items.slice(0, PAGE).map((item, i) => toRow(item, position + i)),
-    next: items.length > PAGE ? position + PAGE : null,
-  };
+/**
+ * The position of a page is its first index. One more element shows whether a page follows.
+ *
+ * @param {Position} position
+ * @param {(from: number, to: number) => Promise<Row[]>} read
+ */
+async function rangePage(position, read) {
+  const from = Number(position);
+  const rows = await read(from, from + PAGE);
+  return { rows: rows.slice(0, PAGE), next: rows.length > PAGE ? from + PAGE : null };
 }
 
+/** @param {Stored[]} items */
 const pairs = (items) => items.flatMap((id, i) => (i % 2 ? [] : [{ id, value: items[i + 1] }]));
 
+/** @type {Kind} */
 export const HASH = {
   noun: 'field',
   idTitle: 'Field',
@@ -58,12 +92,13 @@ export const HASH = {
   length: 'HLEN',
   searchable: true,
   page: (key, position, pattern) => scanPage('HSCAN', key, position, pattern, pairs),
-  read: (key, { id }) => ['HGET', key, id],
-  write: (key, { id }, value) => [['HSETEX', key, 'KEEPTTL', 'FIELDS', 1, id, value]],
-  remove: (key, { id }) => [['HDEL', key, id]],
+  read: (key, id) => ['HGET', key, id],
+  write: (key, id, value) => [['HSETEX', key, 'KEEPTTL', 'FIELDS', 1, id, value]],
+  remove: (key, id) => [['HDEL', key, id]],
   add: (key, id, value) => ['HSETNX', key, id, value],
 };
 
+/** @type {Kind} */
 export const LIST = {
   noun: 'element',
   idTitle: 'Index',
@@ -71,20 +106,20 @@ export const LIST = {
   length: 'LLEN',
   addsWithoutId: true,
   page: (key, position) =>
-    rangePage(
-      position,
-      (from, to) => ['LRANGE', key, from, to],
-      (value, id) => ({ id, value }),
-    ),
-  read: (key, { id }) => ['LINDEX', key, id],
-  write: (key, { id }, value) => [['LSET', key, id, value]],
-  remove: (key, { id }) => [
+    rangePage(position, async (from, to) => {
+      const elements = await run('LRANGE', key, from, to);
+      return elements.map((value, i) => ({ id: from + i, value }));
+    }),
+  read: (key, id) => ['LINDEX', key, id],
+  write: (key, id, value) => [['LSET', key, id, value]],
+  remove: (key, id) => [
     ['LSET', key, id, REMOVED],
     ['LREM', key, 1, REMOVED],
   ], // no command removes by index
   add: (key, _, value) => ['RPUSH', key, value],
 };
 
+/** @type {Kind} */
 export const SET = {
   noun: 'member',
   valueTitle: 'Member',
@@ -93,48 +128,53 @@ export const SET = {
   addsWithoutId: true,
   page: (key, position, pattern) =>
     scanPage('SSCAN', key, position, pattern, (items) => items.map((id) => ({ id, value: id }))),
-  read: (key, { id }) => ['SISMEMBER', key, id],
+  read: (key, id) => ['SISMEMBER', key, id],
   expected: 1,
-  write: (key, { id }, value) => [
-    ['SADD', key, value],
-    ...(value === id ? [] : [['SREM', key, id]]),
-  ],
-  remove: (key, { id }) => [['SREM', key, id]],
+  write: (key, id, value) =>
+    value === id
+      ? [['SADD', key, value]]
+      : [
+          ['SADD', key, value],
+          ['SREM', key, id],
+        ],
+  remove: (key, id) => [['SREM', key, id]],
   add: (key, _, value) => ['SADD', key, value],
 };
 
+/** @type {Kind} */
 export const SORTED_SET = {
   noun: 'member',
   idTitle: 'Member',
   valueTitle: 'Score',
   length: 'ZCARD',
   page: (key, position) =>
-    rangePage(
-      position,
-      (from, to) => ['ZRANGE', key, from, to, 'WITHSCORES'],
-      ([id, value]) => ({ id, value }),
-    ),
-  read: (key, { id }) => ['ZSCORE', key, id],
-  write: (key, { id }, score) => [['ZADD', key, score, id]],
-  remove: (key, { id }) => [['ZREM', key, id]],
+    rangePage(position, async (from, to) => {
+      const members = await run('ZRANGE', key, from, to, 'WITHSCORES');
+      return members.map(([id, value]) => ({ id, value }));
+    }),
+  read: (key, id) => ['ZSCORE', key, id],
+  write: (key, id, score) => [['ZADD', key, score, id]],
+  remove: (key, id) => [['ZREM', key, id]],
   add: (key, id, score) => ['ZADD', key, 'NX', score, id],
 };
 
+/** @type {(kind: Kind) => Component<ValueViewProps>} */
 export const collection = (kind) => (props) => h(Collection, { ...props, kind });
 
+/** @param {ValueViewProps & { kind: Kind }} props */
 function Collection({ kind, name, onChange }) {
   const [search, setSearch] = useState('');
-  const [positions, setPositions] = useState([0]);
+  const [positions, setPositions] = useState(/** @type {Position[]} */ ([0]));
   const [dialog, open] = useDialog();
   const may = usePermissions({
-    edit: kind.write(name, { id: 0 }, '0')[0],
-    remove: kind.remove(name, { id: 0 })[0],
+    edit: kind.write(name, 0, '0')[0],
+    remove: kind.remove(name, 0)[0],
     add: kind.add(name, '0', '0'),
   });
   const page = useLoad(async () => {
     const [length, content] = await Promise.all([
       run(kind.length, name),
-      kind.page(name, positions.at(-1), toPattern(search)),
+      kind.page(name, positions[positions.length - 1], toPattern(search)),
     ]);
     return { length, ...content };
   }, [name, positions, search]);
@@ -143,96 +183,109 @@ function Collection({ kind, name, onChange }) {
     page.reload();
     onChange();
   };
+  /** @param {Bytes | null} text */
   const onSearch = (text) => {
     setSearch(text ?? '');
     setPositions([0]);
   };
-  const guard = (row) => ({
+  /** @type {(id: Id, value: Stored) => Guard} */
+  const guard = (id, value) => ({
     name,
-    read: kind.read(name, row),
-    expected: kind.expected ?? row.value,
+    read: kind.read(name, id),
+    expected: kind.expected ?? value,
     onDone,
   });
-  const edit = (row) =>
+  /** @type {(id: Id, bytes: Bytes) => void} */
+  const edit = (id, bytes) =>
     open(EditDialog, {
-      ...guard(row),
+      ...guard(id, bytes),
       title: `Edit the ${kind.noun}`,
       label: kind.valueTitle,
-      bytes: row.value,
+      bytes,
       rows: kind === SORTED_SET ? 1 : 6,
-      write: (value) => kind.write(name, row, value),
+      write: (value) => kind.write(name, id, value),
     });
-  const controls = (row) =>
-    !isCut(row.id) && [
+  /** @type {(id: Id, value: Stored) => void} */
+  const remove = (id, value) => open(Remove, { ...guard(id, value), kind, id, value });
+  /** @param {Row} row */
+  function controls({ id, value }) {
+    if (isCut(id)) return null;
+    const label = show(id, 40);
+    return [
       may.edit &&
-        !isCut(row.value) &&
-        h(IconButton, {
-          name: 'edit',
-          label: `Edit ${show(row.id, 40)}`,
-          onClick: () => edit(row),
-        }),
+        !isCut(value) &&
+        h(IconButton, { name: 'edit', label: `Edit ${label}`, onClick: () => edit(id, value) }),
       may.remove &&
         h(IconButton, {
           name: 'remove',
-          label: `Remove ${show(row.id, 40)}`,
-          onClick: () => open(Remove, { ...guard(row), kind, row }),
+          label: `Remove ${label}`,
+          onClick: () => remove(id, value),
         }),
     ];
+  }
+  /** @param {Row} row */
   const valueCell = ({ value }) =>
     button(
       { class: 'plain mono', onClick: () => open(Inspect, { value }) },
       show(value, 120) || '(empty)',
     );
 
+  /** @type {TableProps<Row>['columns']} */
+  const columns = [
+    kind.idTitle !== undefined &&
+      column(kind.idTitle, ({ id }) => mono(id, 120), kind === LIST ? '' : 'name'),
+    column(kind.valueTitle, valueCell, 'wide'),
+    (may.edit || may.remove) && column('Actions', controls, 'controls'),
+  ];
+  /** @param {number} length */
+  const toolbar = (length) =>
+    div(
+      { class: 'toolbar' },
+      kind.searchable && h(SearchBox, { label: `Search ${kind.noun}s`, value: search, onSearch }),
+      span({ class: 'muted grow' }, plural(length, kind.noun)),
+      may.add && smallButton('Add', () => open(Add, { kind, name, onDone })),
+    );
+
   return [
     h(Loaded, { from: page }, ({ length, rows, next }) => [
-      div(
-        { class: 'toolbar' },
-        kind.searchable && h(SearchBox, { label: `Search ${kind.noun}s`, value: search, onSearch }),
-        span({ class: 'muted grow' }, plural(length, kind.noun)),
-        may.add &&
-          button({ class: 'small', onClick: () => open(Add, { kind, name, onDone }) }, 'Add'),
-      ),
+      toolbar(length),
       rows.length === 0
-        ? h(
-            Empty,
-            { title: 'No matches' },
-            next === null ? 'Change the search.' : 'The next page continues the search.',
-          )
-        : h(Table, {
-            label: `The ${kind.noun}s`,
-            rows,
-            columns: [
-              kind.idTitle &&
-                column(kind.idTitle, ({ id }) => mono(id, 120), kind === LIST ? '' : 'name'),
-              column(kind.valueTitle, valueCell, 'wide'),
-              (may.edit || may.remove) && column('Actions', controls, 'controls'),
-            ],
-          }),
-      div(
-        { class: 'actions end' },
-        positions.length > 1 &&
-          button(
-            { class: 'small', onClick: () => setPositions(positions.slice(0, -1)) },
-            'Previous page',
-          ),
-        next !== null &&
-          button(
-            { class: 'small', onClick: () => setPositions([...positions, next]) },
-            'Next page',
-          ),
-      ),
+        ? h(NothingFound, { isLastPage: next === null })
+        : h(Table, { label: `The ${kind.noun}s`, rows, columns }),
+      h(Pager, { positions, next, onTurn: setPositions }),
     ]),
     dialog,
   ];
 }
 
+/** @param {{ isLastPage: boolean }} props */
+const NothingFound = ({ isLastPage }) =>
+  h(
+    Empty,
+    { title: 'No matches' },
+    isLastPage ? 'Change the search.' : 'The next page continues the search.',
+  );
+
+/**
+ * @param {{ positions: Position[], next: Position | null, onTurn: (to: Position[]) => void }} props
+ */
+const Pager = ({ positions, next, onTurn }) =>
+  div(
+    { class: 'actions end' },
+    positions.length > 1 && smallButton('Previous page', () => onTurn(positions.slice(0, -1))),
+    next !== null && smallButton('Next page', () => onTurn([...positions, next])),
+  );
+
+/** @param {{ value: Stored, onClose: () => void }} props */
 export const Inspect = ({ value, onClose }) =>
   h(Dialog, { title: 'Value', wide: true, onClose }, h(Value, { bytes: value }));
 
-function Remove({ kind, name, row, read, expected, onDone, onClose }) {
+/** @typedef {{ name: Bytes, read: ReadCommand, expected: Scalar, onDone: () => void }} Guard */
+
+/** @param {Guard & { kind: Kind, id: Id, value: Stored, onClose: () => void }} props */
+function Remove({ kind, name, id, value, read, expected, onDone, onClose }) {
   async function action() {
-    const removed = await changeIfUnchanged(name, read, expected, kind.remove(name, row));
+    const removed = await changeIfUnchanged(name, read, expected, kind.remove(name, id));
     onDone();
     if (!removed)
       throw new Error('The key has changed since you opened it, so nothing was removed.');
@@ -240,11 +293,13 @@ function Remove({ kind, name, row, read, expected, onDone, onClose }) {
   return h(
     FormDialog,
     { title: `Remove the ${kind.noun}`, verb: 'Remove', danger: true, action, onClose },
-    p('This removes ', mono(kind === LIST ? row.value : row.id), '.'),
+    p('This removes ', mono(kind === LIST ? value : id), '.'),
   );
 }
 
+/** @param {{ kind: Kind, name: Bytes, onDone: () => void, onClose: () => void }} props */
 function Add({ kind, name, onDone, onClose }) {
+  /** @param {Fields} fields */
   async function action(fields) {
     const added = await run(
       ...kind.add(name, readBytes({ id: '', ...fields }, 'id'), readBytes(fields, 'value')),
@@ -255,7 +310,7 @@ function Add({ kind, name, onDone, onClose }) {
   return h(
     FormDialog,
     { title: `New ${kind.noun}`, verb: 'Add', action, onClose },
-    !kind.addsWithoutId && h(BytesField, { label: kind.idTitle, name: 'id' }),
+    !kind.addsWithoutId && kind.idTitle && h(BytesField, { label: kind.idTitle, name: 'id' }),
     h(BytesField, { label: kind.valueTitle, name: 'value', rows: kind === SORTED_SET ? 1 : 4 }),
   );
 }

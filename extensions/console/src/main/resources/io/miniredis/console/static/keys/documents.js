@@ -1,7 +1,7 @@
 // Strings and JSON documents: one value, shown whole.
 import { useState } from 'preact/hooks';
 import { run, runAll } from '../core/api.js';
-import { isCut, toBytes, toText } from '../core/bytes.js';
+import { isCut, startOf, toBytes, toText } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { size } from '../core/format.js';
 import { useLoad, usePermissions } from '../core/hooks.js';
@@ -16,6 +16,17 @@ const { button, div } = tags;
 const MAX_STRING_BYTES = 1 << 20;
 const MAX_DOCUMENT_BYTES = 8 << 20;
 
+/**
+ * @param {{
+ *   name: Bytes,
+ *   value: Load<Stored | null>,
+ *   canEdit: boolean,
+ *   draft?: (bytes: Bytes) => Bytes,
+ *   read: ReadCommand,
+ *   write: (bytes: Bytes) => Command[],
+ *   onChange: () => void,
+ * }} props
+ */
 function Editable({ name, value, canEdit, draft = (bytes) => bytes, read, write, onChange }) {
   const may = usePermissions({ edit: write('')[0] });
   const [dialog, open] = useDialog();
@@ -23,6 +34,7 @@ function Editable({ name, value, canEdit, draft = (bytes) => bytes, read, write,
     value.reload();
     onChange();
   };
+  /** @param {Bytes} bytes */
   const edit = (bytes) =>
     open(EditDialog, {
       name,
@@ -34,29 +46,27 @@ function Editable({ name, value, canEdit, draft = (bytes) => bytes, read, write,
       onDone,
     });
   return [
-    h(
-      Loaded,
-      { from: value },
-      (bytes) =>
-        bytes !== null && [
-          h(Value, { bytes }),
-          may.edit &&
-            canEdit &&
-            !isCut(bytes) &&
-            div({ class: 'actions' }, button({ onClick: () => edit(bytes) }, 'Edit the value')),
-        ],
-    ),
+    h(Loaded, { from: value }, (bytes) => {
+      if (bytes === null) return null;
+      const isEditable = may.edit && canEdit && !isCut(bytes);
+      return [
+        h(Value, { bytes }),
+        isEditable &&
+          div({ class: 'actions' }, button({ onClick: () => edit(bytes) }, 'Edit the value')),
+      ];
+    }),
     dialog,
   ];
 }
 
+/** @param {ValueViewProps} props */
 export function StringValue({ name, onChange }) {
   const value = useLoad(async () => {
     const [length, start] = await runAll(
       ['STRLEN', name],
       ['GETRANGE', name, 0, MAX_STRING_BYTES - 1],
     );
-    return length > start.length ? { $start: start, length } : start;
+    return length > start.length ? { $start: startOf(start), length } : start;
   }, [name]);
   return h(Editable, {
     name,
@@ -68,11 +78,15 @@ export function StringValue({ name, onChange }) {
   });
 }
 
+/** @param {ValueViewProps} props */
 export function JsonDocument({ name, bytes, onChange }) {
-  const [path, setPath] = useState(null);
-  const isTooLarge = !path && bytes > MAX_DOCUMENT_BYTES; // the server would have to print all of it
+  const [path, setPath] = useState(/** @type {Bytes | null} */ (null));
+  // The server would have to print all of it.
+  const isTooLarge = !path && bytes > MAX_DOCUMENT_BYTES;
+  /** @type {['JSON.GET', ...Bytes[]]} */
   const read = path ? ['JSON.GET', name, path] : ['JSON.GET', name];
   const value = useLoad(() => (isTooLarge ? null : run(...read)), [read]);
+  /** @param {Bytes} json */
   const draft = (json) => toBytes(formatJson(toText(json) ?? '') ?? '') || json;
   return [
     h(SearchBox, {

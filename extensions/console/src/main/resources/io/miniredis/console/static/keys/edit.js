@@ -1,6 +1,7 @@
-// Edits that lose no update: the server writes only if the value is still the one that the user saw.
+// Edits that lose no update: the server writes only if the value is still the one that the user
+// saw.
 import { useState } from 'preact/hooks';
-import { call, run, throwErrors } from '../core/api.js';
+import { call, orThrow, run } from '../core/api.js';
 import { escape, toBytes, toPlainText, unescape } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { FormDialog } from '../ui/dialog.js';
@@ -8,13 +9,18 @@ import { mono } from '../ui/parts.js';
 
 const { label, p, span, textarea } = tags;
 
-/** A field for bytes. Bytes that a text field would change are edited with escapes. */
+/**
+ * A field for bytes. Bytes that a text field would change are edited with escapes.
+ *
+ * @param {{ label: string, name: string, bytes?: Bytes, rows?: number }} props
+ */
 export function BytesField({ label: text, name, bytes = '', rows = 1 }) {
   const plain = toPlainText(bytes);
+  /** @type {preact.KeyboardEventHandler<HTMLTextAreaElement>} */
   const submitOnEnter = (event) => {
     if (event.key === 'Enter' && (rows === 1 || event.ctrlKey || event.metaKey)) {
       event.preventDefault();
-      event.target.form.requestSubmit();
+      event.currentTarget.form?.requestSubmit();
     }
   };
   return label(
@@ -31,21 +37,45 @@ export function BytesField({ label: text, name, bytes = '', rows = 1 }) {
   );
 }
 
-/** The bytes of a `BytesField` that began with `original`. */
+/**
+ * The bytes of a `BytesField` that began with `original`.
+ *
+ * @param {Fields} fields
+ * @param {string} name
+ */
 export const readBytes = (fields, name, original = '') =>
   (toPlainText(original) === null ? unescape : toBytes)(fields[name]);
 
-/** Runs `commands` if `read` still replies `expected`, and returns whether it did. */
+/**
+ * Runs `commands` if `read` still replies `expected`, and returns whether it did.
+ *
+ * @param {Bytes} key
+ * @param {ReadCommand} read
+ * @param {Scalar | null} expected
+ * @param {Command[]} commands
+ */
 export async function changeIfUnchanged(key, read, expected, commands) {
-  const { conflict, replies } = await call('change', { key, read, expected, commands });
-  return !conflict && Boolean(throwErrors(replies));
+  const result = await call('change', { key, read, expected, commands });
+  if (!result.conflict) result.replies.forEach(orThrow);
+  return !result.conflict;
 }
 
 /**
- * Edits one value. After a conflict it shows the other version, which a second "Save" then replaces.
+ * Edits one value. After a conflict it shows the other version, which a second "Save" then
+ * replaces.
  *
- * @param read the command that replied `expected`
- * @param write makes the commands from the new bytes
+ * @param {{
+ *   name: Bytes,
+ *   title: string,
+ *   label?: string,
+ *   bytes: Bytes,
+ *   rows?: number,
+ *   read: ReadCommand,
+ *   expected: Scalar,
+ *   write: (bytes: Bytes) => Command[],
+ *   onDone: () => void,
+ *   onClose: () => void,
+ * }} props `read` is the command that replied `expected`
  */
 export function EditDialog({
   name,
@@ -59,7 +89,8 @@ export function EditDialog({
   onDone,
   onClose,
 }) {
-  const [other, setOther] = useState(null);
+  const [other, setOther] = useState(/** @type {{ value: Scalar | null } | null} */ (null));
+  /** @param {Fields} fields */
   async function action(fields) {
     const commands = write(readBytes(fields, 'value', bytes));
     if (await changeIfUnchanged(name, read, other ? other.value : expected, commands))

@@ -1,28 +1,40 @@
 // One key: its facts, the actions for every type, and the view of its value.
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { run, throwErrors, tryAll } from '../core/api.js';
+import { isError, orThrow, run, tryAll } from '../core/api.js';
 import { show } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { duration, size } from '../core/format.js';
 import { useLoad, usePermissions } from '../core/hooks.js';
 import { go, hrefWith } from '../core/router.js';
 import { FormDialog, useDialog } from '../ui/dialog.js';
-import { Card, Empty, Field, IconButton, Loaded, mono } from '../ui/parts.js';
+import { Card, Empty, Field, IconButton, Loaded, mono, smallButton } from '../ui/parts.js';
 import { BytesField, readBytes } from './edit.js';
 import { TYPES, typeBadge } from './types.js';
 
-const { a, button, div, h2, p, span } = tags;
+const { a, div, h2, p, span } = tags;
 
+/**
+ * @typedef {object} KeyFacts
+ * @property {string} type
+ * @property {number} ttl as PTTL replies it; NaN if the user may not run that
+ * @property {number} bytes 0 if unknown
+ */
+
+/** @type {(name: Bytes) => Promise<KeyFacts>} */
 async function describe(name) {
-  const [type, ttl, bytes] = await tryAll([
+  const [type, ttl, bytes] = await tryAll(
     ['TYPE', name],
     ['PTTL', name],
     ['MEMORY', 'USAGE', name],
-  ]);
-  throwErrors([type]);
-  return { type, ttl, bytes };
+  );
+  return {
+    type: orThrow(type),
+    ttl: isError(ttl) ? NaN : ttl,
+    bytes: typeof bytes === 'number' ? bytes : 0,
+  };
 }
 
+/** @param {{ name: Bytes, onTreeChange: () => void }} props */
 export function Key({ name, onTreeChange }) {
   const [version, setVersion] = useState(0);
   const facts = useLoad(() => describe(name), [name]);
@@ -32,16 +44,47 @@ export function Key({ name, onTreeChange }) {
     remove: ['UNLINK', name],
   });
   const [dialog, open] = useDialog();
-  const heading = useRef();
-  useEffect(() => heading.current.focus(), []);
+  /** @type {preact.RefObject<HTMLHeadingElement>} */
+  const heading = useRef(null);
+  useEffect(() => heading.current?.focus(), []);
   const refresh = () => {
     facts.reload();
     setVersion(version + 1);
   };
+  /** @param {Bytes | null} key */
   const showOther = (key) => {
     go({ key });
     onTreeChange();
   };
+
+  /** @param {number} ttl */
+  const actions = (ttl) =>
+    div(
+      { class: 'actions' },
+      may.rename && smallButton('Rename', () => open(Rename, { name, onDone: showOther })),
+      may.expire && smallButton('Expire', () => open(Expire, { name, ttl, onDone: refresh })),
+      may.remove &&
+        smallButton(
+          'Delete',
+          () => open(Delete, { name, onDone: () => showOther(null) }),
+          'danger',
+        ),
+    );
+
+  /** @param {KeyFacts} facts */
+  function content({ type, ttl, bytes }) {
+    if (type === 'none') return h(Missing);
+    const view = TYPES.get(type)?.view ?? NoView;
+    return [
+      div(
+        { class: 'toolbar key-facts' },
+        typeBadge(type),
+        h(SizeAndExpiry, { bytes, ttl }),
+        actions(ttl),
+      ),
+      h(view, { key: version, name, bytes, onChange: facts.reload }),
+    ];
+  }
 
   return h(
     Card,
@@ -55,63 +98,39 @@ export function Key({ name, onTreeChange }) {
       ),
       h(IconButton, { name: 'refresh', label: 'Reload', onClick: refresh }),
     ),
-    h(Loaded, { from: facts }, ({ type, ttl, bytes }) =>
-      type === 'none'
-        ? h(
-            Empty,
-            { title: 'This key does not exist' },
-            'It was deleted or has expired. Choose another one.',
-          )
-        : [
-            div(
-              { class: 'toolbar key-facts' },
-              typeBadge(type),
-              span(
-                { class: 'muted grow' },
-                [
-                  bytes > 0 && size(bytes),
-                  ttl >= 0 && `expires in ${duration(ttl)}`,
-                  ttl === -1 && 'no expiry',
-                ]
-                  .filter(Boolean)
-                  .join(' · '),
-              ),
-              div(
-                { class: 'actions' },
-                may.rename &&
-                  button(
-                    { class: 'small', onClick: () => open(Rename, { name, onDone: showOther }) },
-                    'Rename',
-                  ),
-                may.expire &&
-                  button(
-                    { class: 'small', onClick: () => open(Expire, { name, ttl, onDone: refresh }) },
-                    'Expire',
-                  ),
-                may.remove &&
-                  button(
-                    {
-                      class: 'small danger',
-                      onClick: () => open(Delete, { name, onDone: () => showOther(null) }),
-                    },
-                    'Delete',
-                  ),
-              ),
-            ),
-            TYPES.has(type)
-              ? h(TYPES.get(type).view, { key: version, name, bytes, onChange: facts.reload })
-              : h(
-                  Empty,
-                  { title: 'The console has no view for this type' },
-                  'Read the value on the command line.',
-                ),
-          ],
-    ),
+    h(Loaded, { from: facts }, content),
     dialog,
   );
 }
 
+const Missing = () =>
+  h(
+    Empty,
+    { title: 'This key does not exist' },
+    'It was deleted or has expired. Choose another one.',
+  );
+
+/** @type {Component<ValueViewProps>} */
+const NoView = () =>
+  h(
+    Empty,
+    { title: 'The console has no view for this type' },
+    'Read the value on the command line.',
+  );
+
+/** @param {{ bytes: number, ttl: number }} props */
+function SizeAndExpiry({ bytes, ttl }) {
+  const parts = [
+    bytes > 0 && size(bytes),
+    ttl >= 0 && `expires in ${duration(ttl)}`,
+    ttl === -1 && 'no expiry',
+  ];
+  return span({ class: 'muted grow' }, parts.filter(Boolean).join(' · '));
+}
+
+/** @param {{ name: Bytes, onDone: (target: Bytes) => void, onClose: () => void }} props */
 function Rename({ name, onDone, onClose }) {
+  /** @param {Fields} fields */
   async function action(fields) {
     const target = readBytes(fields, 'target', name);
     if (target !== name && (await run('RENAMENX', name, target)) === 0)
@@ -125,9 +144,11 @@ function Rename({ name, onDone, onClose }) {
   );
 }
 
+/** @param {{ name: Bytes, ttl: number, onDone: () => void, onClose: () => void }} props */
 function Expire({ name, ttl, onDone, onClose }) {
+  /** @param {Fields} fields */
   const action = ({ seconds }) =>
-    run(...(seconds ? ['EXPIRE', name, seconds] : ['PERSIST', name])).then(onDone);
+    (seconds ? run('EXPIRE', name, seconds) : run('PERSIST', name)).then(onDone);
   return h(
     FormDialog,
     { title: 'Set the expiry', verb: 'Save', action, onClose },
@@ -136,11 +157,12 @@ function Expire({ name, ttl, onDone, onClose }) {
       name: 'seconds',
       type: 'number',
       min: 1,
-      defaultValue: ttl > 0 ? Math.ceil(ttl / 1000) : '',
+      defaultValue: ttl > 0 ? String(Math.ceil(ttl / 1000)) : '',
     }),
   );
 }
 
+/** @param {{ name: Bytes, onDone: () => void, onClose: () => void }} props */
 const Delete = ({ name, onDone, onClose }) =>
   h(
     FormDialog,

@@ -7,25 +7,24 @@ import { Tree } from './tree.js';
 
 const { div } = tags;
 
+/** @param {{ params: Params }} props */
 export function Keys({ params }) {
   const [changes, setChanges] = useState(0);
-  const hasKey = params.key !== undefined;
+  const name = params.key;
+  const onTreeChange = () => setChanges(changes + 1);
   return [
     h(PageHead, { title: 'Keys' }, h(DatabasePicker)),
     div(
-      { class: hasKey ? 'split has-detail' : 'split' },
+      { class: name === undefined ? 'split' : 'split has-detail' },
       h(Tree, { params, changes }),
-      hasKey
-        ? h(Key, { key: params.key, name: params.key, onTreeChange: () => setChanges(changes + 1) })
-        : h(
-            Card,
-            { class: 'detail' },
-            h(
-              Empty,
-              { title: 'No key is selected' },
-              'Open a branch, and choose a key to see its value.',
-            ),
-          ),
+      name === undefined ? h(NoKey) : h(Key, { key: name, name, onTreeChange }),
     ),
   ];
 }
+
+const NoKey = () =>
+  h(
+    Card,
+    { class: 'detail' },
+    h(Empty, { title: 'No key is selected' }, 'Open a branch, and choose a key to see its value.'),
+  );

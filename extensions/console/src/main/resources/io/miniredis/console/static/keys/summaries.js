@@ -13,6 +13,7 @@ const { a } = tags;
 
 const MAX_POINTS = 500;
 
+/** @param {Bytes} name */
 async function loadSeries(name) {
   const info = await run('TS.INFO', name);
   const bucket =
@@ -34,35 +35,35 @@ async function loadSeries(name) {
   };
 }
 
+/** @param {ValueViewProps} props */
 export function TimeSeries({ name }) {
-  return h(
-    Loaded,
-    { from: useLoad(() => loadSeries(name), [name]) },
-    ({ info, bucket, times, values }) => [
-      h(Chart, {
-        title: bucket ? `Mean value of ${duration(bucket)}` : 'Value',
-        times,
-        series: [{ values }],
-        format: precise,
-        height: 260,
-        fromZero: false,
-      }),
-      h(Facts, {
-        facts: {
-          Samples: count(info.totalSamples),
-          First: info.totalSamples > 0 && dateTime(info.firstTimestamp),
-          Last: info.totalSamples > 0 && dateTime(info.lastTimestamp),
-          Retention: info.retentionTime ? duration(info.retentionTime) : 'forever',
-          Labels:
-            Object.entries(info.labels)
-              .map((label) => show(label.join('=')))
-              .join(', ') || null,
-        },
-      }),
-    ],
-  );
+  const series = useLoad(() => loadSeries(name), [name]);
+  return h(Loaded, { from: series }, ({ info, bucket, times, values }) => [
+    h(Chart, {
+      title: bucket ? `Mean value of ${duration(bucket)}` : 'Value',
+      times,
+      series: [{ values }],
+      format: precise,
+      height: 260,
+      fromZero: false,
+    }),
+    h(Facts, { facts: seriesFacts(info) }),
+  ]);
 }
 
+/** @param {SeriesInfo} info */
+function seriesFacts(info) {
+  const labels = Object.entries(info.labels).map((label) => show(label.join('=')));
+  return {
+    Samples: count(info.totalSamples),
+    First: info.totalSamples > 0 && dateTime(info.firstTimestamp),
+    Last: info.totalSamples > 0 && dateTime(info.lastTimestamp),
+    Retention: info.retentionTime ? duration(info.retentionTime) : 'forever',
+    Labels: labels.join(', ') || null,
+  };
+}
+
+/** @param {ValueViewProps} props */
 export const QueueLink = ({ name }) =>
   h(
     Empty,
@@ -70,24 +71,32 @@ export const QueueLink = ({ name }) =>
     a({ href: hrefInDatabase('queues', { queue: name }) }, 'See its jobs'),
   );
 
-/** The view of a type that has a command for its facts, and perhaps one for its first elements. */
+/**
+ * The view of a type that has a command for its facts, and perhaps one for its first elements.
+ *
+ * @param {FactsCommand} infoCommand
+ * @param {(key: Bytes) => [ElementsCommand, ...(Bytes | number)[]]} [elementsCommand]
+ * @returns {Component<ValueViewProps>}
+ */
 export const described = (infoCommand, elementsCommand) =>
   function Described({ name }) {
     const replies = useLoad(
       () => runAll([infoCommand, name], ...(elementsCommand ? [elementsCommand(name)] : [])),
       [name],
     );
-    return h(Loaded, { from: replies }, ([info, elements]) => [
-      h(Facts, {
-        facts: Object.fromEntries(
-          Object.entries(info).map(([fact, value]) => [fact, show(value ?? '–')]),
-        ),
-      }),
-      elements &&
-        h(Table, {
-          label: 'First elements',
-          rows: elements.filter((element) => element !== null),
-          columns: [column('First elements', (element) => mono(element))],
-        }),
-    ]);
+    return h(Loaded, { from: replies }, ([info, elements]) => {
+      const facts = Object.entries(info).map(([fact, value]) => [fact, show(value ?? '–')]);
+      return [
+        h(Facts, { facts: Object.fromEntries(facts) }),
+        elements && h(FirstElements, { elements }),
+      ];
+    });
   };
+
+/** @param {{ elements: (Stored | null)[] }} props */
+const FirstElements = ({ elements }) =>
+  h(Table, {
+    label: 'First elements',
+    rows: elements.filter((element) => element !== null),
+    columns: [column('First elements', (element) => mono(element))],
+  });

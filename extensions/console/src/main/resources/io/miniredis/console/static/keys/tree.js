@@ -1,4 +1,5 @@
-// One level of the tree, or the flat result of a search. The server counts it, and streams its progress.
+// One level of the tree, or the flat result of a search. The server counts it, and streams its
+// progress.
 import { stream } from '../core/api.js';
 import { show, toPattern } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
@@ -8,17 +9,29 @@ import { go, hrefWith } from '../core/router.js';
 import { BulkDialog } from '../ui/bulk-dialog.js';
 import { useDialog } from '../ui/dialog.js';
 import { icon } from '../ui/icons.js';
-import { Card, Empty, IconButton, Loaded, mono, Notice, SearchBox, Tabs } from '../ui/parts.js';
+import {
+  Card,
+  Empty,
+  IconButton,
+  Loaded,
+  mono,
+  Notice,
+  SearchBox,
+  smallButton,
+  Tabs,
+} from '../ui/parts.js';
 import { TYPES, typeBadge } from './types.js';
 
-const { a, button, div, li, nav, option, p, select, span, ul } = tags;
+const { a, div, li, nav, option, p, select, span, ul } = tags;
 
+/** @type {[title: string, order?: string][]} */
 const ORDERS = [
   ['By name', undefined],
   ['By size', 'size'],
   ['Largest keys', 'largest'],
 ];
 
+/** @param {{ params: Params, changes: number }} props */
 export function Tree({ params: { prefix = '', q, type, order, after, key }, changes }) {
   const filter = { prefix, pattern: toPattern(q), type };
   const query = {
@@ -27,83 +40,95 @@ export function Tree({ params: { prefix = '', q, type, order, after, key }, chan
     flat: Boolean(q) || order === 'largest',
     bySize: Boolean(order),
   };
+  /** @type {Load<TreeLevel>} */
   const level = useLoad(
     (signal, update) => stream('keys', query, signal, update),
     [query, changes],
   );
   const isFiltered = Boolean(q || type);
 
+  /** @param {TreeLevel} data */
+  const content = (data) => [
+    h(Summary, { ...data, filter, isFiltered, onDeleted: level.reload }),
+    data.complete && data.keys === 0 && h(NoKeys, { isWhole: !isFiltered && !prefix }),
+    h(Rows, { level: data, prefix, selected: key }),
+    data.partial &&
+      h(
+        Notice,
+        null,
+        'This level has too many branches to rank them all. “Largest keys” covers every key.',
+      ),
+    (after || (data.more && !order)) && h(Pager, { level: data, isFirst: !after }),
+  ];
+
   return h(
     Card,
     { class: 'master', 'aria-label': 'Tree of keys' },
-    div(
-      { class: 'toolbar' },
-      h(SearchBox, {
-        label: 'Search keys',
-        placeholder: 'Text or a pattern',
-        value: q,
-        onSearch: (text) => go({ q: text, after: null }),
-      }),
-      select(
-        {
-          'aria-label': 'Type',
-          value: type ?? '',
-          onChange: ({ target }) => go({ type: target.value || null, after: null }),
-        },
-        option({ value: '' }, 'All types'),
-        [...TYPES].map(([name, { title }]) => option({ value: name }, title)),
-      ),
-    ),
-    div(
-      { class: 'toolbar' },
-      h(Tabs, {
-        label: 'Order',
-        tabs: ORDERS.map(([title, each]) => ({
-          title,
-          href: hrefWith({ order: each, after: null }),
-          current: each === order,
-        })),
-      }),
-      span({ class: 'grow' }),
-      h(IconButton, { name: 'refresh', label: 'Recount', onClick: level.reload }),
-    ),
+    h(Filters, { search: q, type }),
+    h(Orders, { order, onRefresh: level.reload }),
     h(Path, { prefix }),
-    h(Loaded, { from: level }, (data) => [
-      h(Summary, { ...data, filter, isFiltered, onDeleted: level.reload }),
-      data.complete && data.keys === 0 && h(NoKeys, { isWhole: !isFiltered && !prefix }),
-      ul(
-        { class: 'tree' },
-        data.rows.map((row) =>
-          h(Row, { ...row, key: row.name, prefix, total: data.bytes, selected: key }),
-        ),
-      ),
-      data.partial &&
-        h(
-          Notice,
-          null,
-          'This level has too many branches to rank them all. “Largest keys” covers every key.',
-        ),
-      (after || (data.more && !order)) &&
-        div(
-          { class: 'actions end' },
-          after && a({ class: 'button small', href: hrefWith({ after: null }) }, 'First page'),
-          data.more &&
-            a(
-              { class: 'button small', href: hrefWith({ after: data.rows.at(-1).name }) },
-              'Next page',
-            ),
-        ),
-    ]),
+    h(Loaded, { from: level }, content),
   );
 }
 
+/** @param {{ search?: Bytes, type?: string }} props */
+function Filters({ search, type = '' }) {
+  /** @param {Bytes | null} q */
+  const onSearch = (q) => go({ q, after: null });
+  /** @type {preact.GenericEventHandler<HTMLSelectElement>} */
+  const onChange = ({ currentTarget }) => go({ type: currentTarget.value || null, after: null });
+  const types = [...TYPES].map(([name, { title }]) => option({ value: name }, title));
+  return div(
+    { class: 'toolbar' },
+    h(SearchBox, {
+      label: 'Search keys',
+      placeholder: 'Text or a pattern',
+      value: search,
+      onSearch,
+    }),
+    select(
+      { 'aria-label': 'Type', value: type, onChange },
+      option({ value: '' }, 'All types'),
+      types,
+    ),
+  );
+}
+
+/** @param {{ order?: string, onRefresh: () => void }} props */
+function Orders({ order, onRefresh }) {
+  const tabs = ORDERS.map(([title, each]) => ({
+    title,
+    href: hrefWith({ order: each, after: null }),
+    current: each === order,
+  }));
+  return div(
+    { class: 'toolbar' },
+    h(Tabs, { label: 'Order', tabs }),
+    span({ class: 'grow' }),
+    h(IconButton, { name: 'refresh', label: 'Recount', onClick: onRefresh }),
+  );
+}
+
+/** @param {{ level: TreeLevel, isFirst: boolean }} props */
+function Pager({ level, isFirst }) {
+  /** @type {(title: string, after?: Bytes) => Child} */
+  const link = (title, after) => a({ class: 'button small', href: hrefWith({ after }) }, title);
+  return div(
+    { class: 'actions end' },
+    !isFirst && link('First page'),
+    level.more && link('Next page', level.rows.at(-1)?.name),
+  );
+}
+
+/** @param {{ prefix: Bytes }} props */
 function Path({ prefix }) {
   const segments = prefix.match(/[^:]*:|[^:]+/g) ?? [];
+  /** @type {(title: Child, depth: number) => Child} */
   const step = (title, depth) =>
     a(
       {
         href: hrefWith({ prefix: segments.slice(0, depth).join('') || null, after: null }),
-        'aria-current': depth === segments.length ? 'location' : null,
+        'aria-current': depth === segments.length ? 'location' : undefined,
       },
       title,
     );
@@ -114,6 +139,7 @@ function Path({ prefix }) {
   );
 }
 
+/** @param {TreeLevel & { filter: KeyFilter, isFiltered: boolean, onDeleted: () => void }} props */
 function Summary({ keys, bytes, complete, filter, isFiltered, onDeleted }) {
   const may = usePermissions({ remove: ['UNLINK', `${filter.prefix}*`] });
   const [dialog, open] = useDialog();
@@ -146,11 +172,12 @@ function Summary({ keys, bytes, complete, filter, isFiltered, onDeleted }) {
     may.remove &&
       keys > 0 &&
       (filter.prefix || isFiltered) &&
-      button({ class: 'small danger', onClick: confirm }, title),
+      smallButton(title, confirm, 'danger'),
     dialog,
   );
 }
 
+/** @param {{ isWhole: boolean }} props */
 const NoKeys = ({ isWhole }) =>
   isWhole
     ? h(
@@ -160,6 +187,16 @@ const NoKeys = ({ isWhole }) =>
       )
     : h(Empty, { title: 'No keys here' }, 'Change the search, or go up to “All keys”.');
 
+/** @param {{ level: TreeLevel, prefix: Bytes, selected?: Bytes }} props */
+const Rows = ({ level, prefix, selected }) =>
+  ul(
+    { class: 'tree' },
+    level.rows.map((row) =>
+      h(Row, { ...row, key: row.name, prefix, total: level.bytes, selected }),
+    ),
+  );
+
+/** @param {TreeNode & { prefix: Bytes, total: number, selected?: Bytes }} props */
 function Row({ name, kind, type, keys, bytes, prefix, total, selected }) {
   const isBranch = kind === 'branch';
   const content = [
@@ -177,6 +214,6 @@ function Row({ name, kind, type, keys, bytes, prefix, total, selected }) {
   const href = hrefWith(isBranch ? { prefix: name, after: null } : { key: name });
   return li(
     { class: kind },
-    a({ href, 'aria-current': !isBranch && name === selected ? 'true' : null }, content),
+    a({ href, 'aria-current': !isBranch && name === selected ? 'true' : undefined }, content),
   );
 }

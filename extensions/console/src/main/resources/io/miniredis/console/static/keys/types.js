@@ -6,6 +6,7 @@ import { JsonDocument, StringValue } from './documents.js';
 import { Stream } from './stream.js';
 import { described, QueueLink, TimeSeries } from './summaries.js';
 
+/** @type {Map<string, { title: string, tone?: string, view: Component<ValueViewProps> }>} */
 export const TYPES = new Map([
   ['string', { title: 'string', tone: 'info', view: StringValue }],
   ['hash', { title: 'hash', tone: 'good', view: collection(HASH) }],
@@ -28,6 +29,7 @@ export const TYPES = new Map([
   ['TDIS-TYPE', { title: 't-digest', view: described('TDIGEST.INFO') }],
 ]);
 
+/** @param {string} type */
 export const typeBadge = (type) =>
   h(
     Badge,

@@ -14,136 +14,171 @@ const { b, button, div, span } = tags;
 const MAX_ENTRIES = 200;
 const JOURNAL_POLL_MILLIS = 1000;
 
-const quoted = (word) => (/^[^\s"]+$/.test(word) ? show(word, 100) : `"${show(word, 100)}"`);
-const TIME = column('Time', ({ time }) => span({ class: 'muted' }, clock(time)), 'unbroken');
-const CLIENT = minor(
-  column(
-    'Client',
-    ({ client, database }) =>
-      span({ class: 'muted' }, show(client), database > 0 && ` db ${database}`),
-    'unbroken',
-  ),
-);
-const COMMAND = column(
-  'Command',
-  ({ command: [name, ...rest] }) =>
-    span({ class: 'mono' }, b(show(name)), ' ', rest.map(quoted).join(' ')),
-  'wide',
-);
+/**
+ * @typedef {{ text?: Bytes, isPaused: boolean }} ListProps
+ * @typedef {{ name: string, title: string, filter: string, list: Component<ListProps> }} Source
+ */
 
-const SOURCES = new Map([
-  [
-    'monitor',
-    {
-      title: 'Monitor',
-      filter: 'Filter commands',
-      columns: [TIME, CLIENT, COMMAND],
-      empty:
-        'Commands of all clients appear here as they run. MONITOR slows a busy server, so pause it when you are done.',
-    },
-  ],
-  [
-    'subscribe',
-    {
-      title: 'Subscription',
-      filter: 'Channel or pattern',
-      columns: [
-        TIME,
-        column('Channel', ({ channel }) => mono(channel), 'name'),
-        column('Message', ({ message }) => mono(message), 'wide'),
-      ],
-      empty: 'Messages appear here as they are published.',
-    },
-  ],
-  [
-    'journal',
-    {
-      title: 'Journal',
-      filter: 'Filter commands',
-      columns: [
-        CLIENT,
-        COMMAND,
-        column('Reply', ({ reply }) => div({ class: 'clamped' }, mono(reply, 120)), 'name'),
-      ],
-      empty: 'The commands of your program appear here, with their replies.',
-    },
-  ],
-]);
+/** @type {Source[]} */
+const SOURCES = [
+  { name: 'monitor', title: 'Monitor', filter: 'Filter commands', list: Monitor },
+  { name: 'subscribe', title: 'Subscription', filter: 'Channel or pattern', list: Subscription },
+  { name: 'journal', title: 'Journal', filter: 'Filter commands', list: Journal },
+];
 
-export function Live({ params: { source, q } }) {
-  const name = SOURCES.has(source) ? source : 'monitor';
+/** @param {{ params: Params }} props */
+export function Live({ params }) {
+  const source = SOURCES.find(({ name }) => name === params.source) ?? SOURCES[0];
   const [isPaused, setPaused] = useState(false);
-  const tabs = [...SOURCES].map(([each, { title }]) => ({
+  const tabs = SOURCES.map(({ name, title }) => ({
     title,
-    href: hrefInDatabase('live', { source: each }),
-    current: each === name,
+    href: hrefInDatabase('live', { source: name }),
+    current: name === source.name,
   }));
+  const toolbar = div(
+    { class: 'toolbar' },
+    h(SearchBox, { label: source.filter, value: params.q, onSearch: (q) => go({ q }) }),
+    button({ onClick: () => setPaused(!isPaused) }, isPaused ? 'Resume' : 'Pause'),
+  );
   return [
     h(PageHead, { title: 'Live' }, h(Tabs, { label: 'Source', tabs })),
-    h(
-      Card,
-      null,
-      div(
-        { class: 'toolbar' },
-        h(SearchBox, {
-          label: SOURCES.get(name).filter,
-          value: q,
-          onSearch: (text) => go({ q: text }),
-        }),
-        button({ onClick: () => setPaused(!isPaused) }, isPaused ? 'Resume' : 'Pause'),
-      ),
-      name === 'subscribe' && !q
-        ? h(
-            Empty,
-            { title: 'No subscription yet', example: 'orders.*' },
-            'Enter a channel or a pattern above.',
-          )
-        : h(Entries, { key: `${name} ${q}`, name, text: q, isPaused }),
-    ),
+    h(Card, null, toolbar, h(source.list, { key: params.q, text: params.q, isPaused })),
   ];
 }
 
-function Entries({ name, text, isPaused }) {
-  const latest = useRef({ entries: [], skipped: 0 });
-  const list = useLoad(
-    async (signal, update) => {
-      if (isPaused) return latest.current;
-      if (name === 'journal') return (latest.current = await call('journal', { text }, signal));
-      return stream(name, { text, pattern: text, database: 0 }, signal, (batch) => {
-        const arrived = batch.entries.map((entry) => ({ time: Date.now(), ...entry })).reverse();
-        latest.current = {
-          entries: [...arrived, ...latest.current.entries].slice(0, MAX_ENTRIES),
-          skipped: latest.current.skipped + batch.skipped,
-        };
-        update(latest.current);
-      });
-    },
-    [isPaused],
-    name === 'journal' && JOURNAL_POLL_MILLIS,
-  );
+/** @param {Bytes} word */
+const quoted = (word) => (/^[^\s"]+$/.test(word) ? show(word, 100) : `"${show(word, 100)}"`);
 
-  const { title, columns, empty } = SOURCES.get(name);
-  return h(Loaded, { from: list }, ({ entries, skipped }) => {
-    if (!entries)
-      return h(
-        Empty,
-        { title: 'This server has no journal', example: 'MiniRedis.builder().journal().console()' },
-        'Turn it on in the builder, or set journal-max-len.',
-      );
+/** @param {{ time: number }} entry */
+const timeCell = ({ time }) => span({ class: 'muted' }, clock(time));
+
+/** @param {ObservedCommand} entry */
+const clientCell = ({ client, database }) =>
+  span({ class: 'muted' }, show(client), database > 0 && ` db ${database}`);
+
+/** @param {ObservedCommand} entry */
+const commandCell = ({ command: [name, ...rest] }) =>
+  span({ class: 'mono' }, b(show(name)), ' ', rest.map(quoted).join(' '));
+
+const TIME = column('Time', timeCell, 'unbroken');
+const CLIENT = minor(column('Client', clientCell, 'unbroken'));
+const COMMAND = column('Command', commandCell, 'wide');
+
+/** @type {Column<MonitorEntry>[]} */
+const MONITOR_COLUMNS = [TIME, CLIENT, COMMAND];
+
+/** @type {Column<ChannelMessage & { time: number }>[]} */
+const MESSAGE_COLUMNS = [
+  TIME,
+  column('Channel', ({ channel }) => mono(channel), 'name'),
+  column('Message', ({ message }) => mono(message), 'wide'),
+];
+
+/** @type {Column<JournalEntry>[]} */
+const JOURNAL_COLUMNS = [
+  CLIENT,
+  COMMAND,
+  column('Reply', ({ reply }) => div({ class: 'clamped' }, mono(reply, 120)), 'name'),
+];
+
+/** @param {ListProps} props */
+function Monitor({ text, isPaused }) {
+  const list = useNewest('monitor', { text }, isPaused);
+  const hint =
+    'Commands of all clients appear here as they run. MONITOR slows a busy server, so pause it when you are done.';
+  return h(Loaded, { from: list }, ({ entries, skipped }) => [
+    h(Status, { isPaused, hasFailed: Boolean(list.error), skipped }),
+    tableOrHint({ label: 'Monitor', rows: entries, columns: MONITOR_COLUMNS }, hint),
+  ]);
+}
+
+/** @param {ListProps} props */
+function Subscription(props) {
+  if (props.text) return h(Messages, props);
+  return h(
+    Empty,
+    { title: 'No subscription yet', example: 'orders.*' },
+    'Enter a channel or a pattern above.',
+  );
+}
+
+/** @param {ListProps} props */
+function Messages({ text, isPaused }) {
+  const list = useNewest('subscribe', { pattern: text }, isPaused);
+  const hint = 'Messages appear here as they are published.';
+  return h(Loaded, { from: list }, ({ entries, skipped }) => [
+    h(Status, { isPaused, hasFailed: Boolean(list.error), skipped }),
+    tableOrHint({ label: 'Subscription', rows: entries, columns: MESSAGE_COLUMNS }, hint),
+  ]);
+}
+
+/** @param {ListProps} props */
+function Journal({ text, isPaused }) {
+  const latest = useRef(/** @type {Calls['journal']['reply']} */ ({ entries: [] }));
+  /** @param {AbortSignal} signal */
+  async function load(signal) {
+    if (!isPaused) latest.current = await call('journal', { text }, signal);
+    return latest.current;
+  }
+  const list = useLoad(load, [isPaused], JOURNAL_POLL_MILLIS);
+  const hint = 'The commands of your program appear here, with their replies.';
+  return h(Loaded, { from: list }, ({ entries }) => {
+    if (!entries) return h(NoJournal);
     return [
-      div(
-        { class: 'actions', role: 'status' },
-        !list.error &&
-          h(Badge, { tone: isPaused ? 'warn' : 'good' }, isPaused ? 'paused' : 'listening'),
-        span(
-          { class: 'muted', 'aria-live': 'off' },
-          'The newest entry is first.',
-          skipped > 0 && ` ${count(skipped)} came too fast to be shown.`,
-        ),
-      ),
-      entries.length
-        ? h(Table, { label: title, rows: entries, columns })
-        : h(Empty, { title: 'Nothing yet' }, empty),
+      h(Status, { isPaused, hasFailed: Boolean(list.error) }),
+      tableOrHint({ label: 'Journal', rows: entries, columns: JOURNAL_COLUMNS }, hint),
     ];
   });
 }
+
+const NoJournal = () =>
+  h(
+    Empty,
+    { title: 'This server has no journal', example: 'MiniRedis.builder().journal().console()' },
+    'Turn it on in the builder, or set journal-max-len.',
+  );
+
+/**
+ * Follows a stream unless it is paused, and keeps its newest entries. An entry without a time gets
+ * that of its arrival.
+ *
+ * @template {'monitor' | 'subscribe'} Name
+ * @param {Name} name
+ * @param {Streams[Name]['parameters']} parameters
+ * @param {boolean} isPaused
+ */
+function useNewest(name, parameters, isPaused) {
+  /** @typedef {Batch<Streams[Name]['event']['entries'][number] & { time: number }>} Newest */
+  const latest = useRef(/** @type {Newest} */ ({ entries: [], skipped: 0 }));
+
+  /** @type {(signal: AbortSignal, update: (newest: Newest) => void) => Promise<Newest>} */
+  async function follow(signal, update) {
+    if (isPaused) return latest.current;
+    await stream(name, { ...parameters, database: 0 }, signal, (batch) => {
+      const { entries, skipped } = latest.current;
+      const arrived = batch.entries.map((entry) => ({ time: Date.now(), ...entry })).reverse();
+      latest.current = {
+        entries: [...arrived, ...entries].slice(0, MAX_ENTRIES),
+        skipped: skipped + batch.skipped,
+      };
+      update(latest.current);
+    });
+    return latest.current;
+  }
+  return useLoad(follow, [isPaused]);
+}
+
+/** @param {{ isPaused: boolean, hasFailed: boolean, skipped?: number }} props */
+function Status({ isPaused, hasFailed, skipped = 0 }) {
+  const badge = h(Badge, { tone: isPaused ? 'warn' : 'good' }, isPaused ? 'paused' : 'listening');
+  const loss = skipped > 0 && ` ${count(skipped)} came too fast to be shown.`;
+  return div(
+    { class: 'actions', role: 'status' },
+    !hasFailed && badge,
+    span({ class: 'muted', 'aria-live': 'off' }, 'The newest entry is first.', loss),
+  );
+}
+
+/** @type {<Row>(table: TableProps<Row>, hint: string) => Child} */
+const tableOrHint = (table, hint) =>
+  table.rows.length ? h(Table, table) : h(Empty, { title: 'Nothing yet' }, hint);

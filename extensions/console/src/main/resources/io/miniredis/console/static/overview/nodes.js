@@ -5,6 +5,16 @@ import { Badge, Card, mono } from '../ui/parts.js';
 import { column, numberColumn, Table } from '../ui/table.js';
 import { fieldsLike } from './samples.js';
 
+/**
+ * @typedef {object} NodeRow
+ * @property {string} address
+ * @property {string} role
+ * @property {string} state
+ * @property {number | null} [lag]
+ * @property {string} [slots]
+ */
+
+/** @type {(shards: Shard[]) => NodeRow[]} */
 function ofCluster(shards) {
   return shards.flatMap(({ slots, nodes }) => {
     const master = nodes.find((node) => node.role === 'master');
@@ -21,7 +31,12 @@ function ofCluster(shards) {
   });
 }
 
-/** A replica knows only its master; the master knows the lag of all replicas. */
+/**
+ * A replica knows only its master; the master knows the lag of all replicas.
+ *
+ * @param {ServerInfo} info
+ * @returns {NodeRow[]}
+ */
 function ofReplication(info) {
   const self = {
     address: `this node, port ${info.tcp_port}`,
@@ -31,7 +46,7 @@ function ofReplication(info) {
     address: `${ip}:${port}`,
     role: 'replica',
     state,
-    lag: info.master_repl_offset - offset,
+    lag: Number(info.master_repl_offset) - Number(offset),
   }));
   if (info.role === 'master')
     return replicas.length || info.replication_group_state
@@ -45,29 +60,19 @@ function ofReplication(info) {
   return [master, { ...self, role: 'replica' }, ...replicas];
 }
 
+/** @param {{ info: ServerInfo, shards?: Shard[] | null }} props */
 export function Nodes({ info, shards }) {
   const rows = shards ? ofCluster(shards) : ofReplication(info);
   const unit = shards || info.replication_group_state ? 'log entries' : 'bytes';
+  /** @type {TableProps<NodeRow>['columns']} */
+  const columns = [
+    column('Node', ({ address }) => mono(address)),
+    column('Role', ({ role }) => h(Badge, { tone: role === 'master' ? 'info' : '' }, role)),
+    column('State', ({ state }) => h(Badge, { tone: state === 'online' ? 'good' : 'bad' }, state)),
+    shards && column('Slots', ({ slots }) => slots),
+    numberColumn(`Lag, in ${unit}`, ({ lag }) => (lag == null ? '–' : count(Math.max(0, lag)))),
+  ];
   return (
-    rows.length > 0 &&
-    h(
-      Card,
-      { title: 'Nodes' },
-      h(Table, {
-        label: 'Nodes',
-        rows,
-        columns: [
-          column('Node', ({ address }) => mono(address)),
-          column('Role', ({ role }) => h(Badge, { tone: role === 'master' ? 'info' : '' }, role)),
-          column('State', ({ state }) =>
-            h(Badge, { tone: state === 'online' ? 'good' : 'bad' }, state),
-          ),
-          shards && column('Slots', ({ slots }) => slots),
-          numberColumn(`Lag, in ${unit}`, ({ lag }) =>
-            lag == null ? '–' : count(Math.max(0, lag)),
-          ),
-        ],
-      }),
-    )
+    rows.length > 0 && h(Card, { title: 'Nodes' }, h(Table, { label: 'Nodes', rows, columns }))
   );
 }

@@ -11,12 +11,14 @@ import { Nodes } from './nodes.js';
 import { BusiestCommands, Persistence, SlowCommands, Stalls } from './panels.js';
 import { keyCount, withSample } from './samples.js';
 
+/** @import { Metric, Sample } from './samples.js' */
+
 const { a, div, meter } = tags;
 
 const SAMPLE_MILLIS = 1000;
 
 export function Overview() {
-  const samples = useRef([]);
+  const samples = useRef(/** @type {Sample[]} */ ([]));
   const overview = useLoad(
     async (signal) => {
       const data = await call('overview', { database: 0 }, signal);
@@ -29,36 +31,43 @@ export function Overview() {
 
   return [
     h(PageHead, { title: 'Overview', note: overview.data?.info && summary(overview.data.info) }),
-    h(Loaded, { from: overview }, (data) => [
-      data.info
-        ? [h(Charts, { ...data, samples: samples.current }), h(Nodes, data)]
-        : h(
-            Card,
-            null,
-            h(
-              Empty,
-              { title: 'This user may not run INFO' },
-              'The charts need that permission. ',
-              a({ href: hrefInDatabase('keys') }, 'Browse your keys'),
-              ' instead.',
-            ),
-          ),
-      div(
-        { class: 'columns' },
-        data.slow && h(SlowCommands, data),
-        data.info && h(BusiestCommands, data),
-        data.stalls && h(Stalls, data),
-        data.info && h(Persistence, data),
-      ),
-    ]),
+    h(Loaded, { from: overview }, (data) => h(Content, { ...data, samples: samples.current })),
   ];
 }
 
-const summary = (info) =>
-  `${info.role === 'master' ? 'Master' : 'Replica'} on port ${info.tcp_port} · up for ${duration(info.uptime_in_seconds * 1000)}`;
+/** @param {OverviewReply & { samples: Sample[] }} props */
+const Content = ({ info, countsKeys, slow, stalls, settings, shards, samples }) => [
+  info ? [h(Charts, { info, countsKeys, samples }), h(Nodes, { info, shards })] : h(NoInfo),
+  div(
+    { class: 'columns' },
+    slow && h(SlowCommands, { slow }),
+    info && h(BusiestCommands, { info }),
+    stalls && h(Stalls, { stalls, settings }),
+    info && h(Persistence, { info, settings }),
+  ),
+];
 
+function NoInfo() {
+  const link = a({ href: hrefInDatabase('keys') }, 'Browse your keys');
+  const hint = ['The charts need that permission. ', link, ' instead.'];
+  return h(Card, null, h(Empty, { title: 'This user may not run INFO' }, hint));
+}
+
+/** @param {ServerInfo} info */
+const summary = (info) =>
+  `${info.role === 'master' ? 'Master' : 'Replica'} on port ${info.tcp_port} · up for ${duration(Number(info.uptime_in_seconds) * 1000)}`;
+
+/** @param {{ info: ServerInfo, countsKeys: boolean, samples: Sample[] }} props */
 function Charts({ info, countsKeys, samples }) {
   const times = samples.map((sample) => sample.time);
+
+  /**
+   * @param {string} title
+   * @param {Metric} field
+   * @param {(value: number) => string} format
+   * @param {Child} note
+   * @param {{ max?: number }} [more]
+   */
   const chart = (title, field, format, note, more) =>
     h(Chart, {
       title,
@@ -79,11 +88,11 @@ function Charts({ info, countsKeys, samples }) {
       'Operations per second',
       'operations',
       compact,
-      `${compact(info.total_commands_processed)} in total`,
+      `${compact(Number(info.total_commands_processed))} in total`,
     ),
     chart('Latency', 'latency', micros, 'mean time of a command'),
     chart('Memory', 'memory', size, memoryNote),
-    chart('Clients', 'clients', compact, `${count(info.blocked_clients)} blocked`),
+    chart('Clients', 'clients', compact, `${count(Number(info.blocked_clients))} blocked`),
     chart('Hit rate', 'hitRate', percent, `${plural(Number(info.keyspace_hits), 'hit')} in total`, {
       max: 100,
     }),

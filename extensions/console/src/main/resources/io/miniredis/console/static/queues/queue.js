@@ -1,6 +1,6 @@
 // One queue: its counts, jobs, rates, consumers and repeating jobs.
 import { useRef } from 'preact/hooks';
-import { run, throwErrors, tryAll } from '../core/api.js';
+import { isError, orThrow, run, tryAll } from '../core/api.js';
 import { h, tags } from '../core/dom.js';
 import { compact, count, dateTime, duration } from '../core/format.js';
 import { useAction, useLoad, usePermissions } from '../core/hooks.js';
@@ -11,29 +11,27 @@ import { column, numberColumn, Table } from '../ui/table.js';
 import { oldest, POLL_MILLIS, STATES, statusBadge, withRates } from './figures.js';
 import { Jobs } from './jobs.js';
 
+/** @import { JobRate, QueueSample } from './figures.js' */
+
 const { a, button, div, span } = tags;
 
 const MAX_SAMPLES = 300;
 
-export function Queue({ params }) {
-  const name = params.queue;
-  const samples = useRef([]);
-  const queue = useLoad(
-    async () => {
-      const [reply, consumers, repeats] = await tryAll([
-        ['Q.INFO', name],
-        ['Q.CONSUMERS', name],
-        ['Q.REPEATS', name],
-      ]);
-      if (reply === null || reply.$error?.startsWith('NOQUEUE')) return null;
-      throwErrors([reply]);
-      const info = withRates(reply, samples.current.at(-1));
-      samples.current = [...samples.current.slice(1 - MAX_SAMPLES), info];
-      return { info, consumers, repeats };
-    },
-    [name],
-    POLL_MILLIS,
-  );
+/** @param {{ name: Bytes, params: Params }} props */
+export function Queue({ name, params }) {
+  const samples = useRef(/** @type {QueueSample[]} */ ([]));
+  async function load() {
+    const [reply, consumers, repeats] = await tryAll(
+      ['Q.INFO', name],
+      ['Q.CONSUMERS', name],
+      ['Q.REPEATS', name],
+    );
+    if (isError(reply) && reply.$error.startsWith('NOQUEUE')) return null;
+    const info = withRates(orThrow(reply), samples.current.at(-1));
+    samples.current = [...samples.current.slice(1 - MAX_SAMPLES), info];
+    return { info, consumers, repeats };
+  }
+  const queue = useLoad(load, [name], POLL_MILLIS);
 
   const info = queue.data?.info;
   const may = usePermissions({ 'Q.PAUSE': ['Q.PAUSE', name], 'Q.RESUME': ['Q.RESUME', name] });
@@ -50,74 +48,97 @@ export function Queue({ params }) {
     h(Problem, { error: toggle.error }),
     h(Loaded, { from: queue }, (data) =>
       data
-        ? h(Content, { ...data, params, samples: samples.current, onChange: queue.reload })
-        : h(
-            Card,
-            null,
-            h(Empty, { title: 'This queue does not exist' }, 'It appears with its first job.'),
-          ),
+        ? h(Content, { ...data, name, params, samples: samples.current, onChange: queue.reload })
+        : h(Missing),
     ),
   ];
 }
 
-function Content({ params, info, consumers, repeats, samples, onChange }) {
-  const shown = params.state ?? 'ready';
-  const tab = ({ state, title }) => ({
-    title,
-    href: hrefWith({ state, job: null }),
-    current: state === shown,
-    detail: span({ class: `figure ${info[state] ? `jobs-${state}` : ''}` }, count(info[state])),
-  });
-  const rates = (name) => ({ name, values: samples.map((sample) => sample.rates?.[name] ?? null) });
+const Missing = () =>
+  h(Card, null, h(Empty, { title: 'This queue does not exist' }, 'It appears with its first job.'));
+
+/**
+ * @param {{
+ *   name: Bytes,
+ *   params: Params,
+ *   info: QueueInfo,
+ *   consumers: QueueConsumer[] | ErrorReply,
+ *   repeats: RepeatingJob[] | ErrorReply,
+ *   samples: QueueSample[],
+ *   onChange: () => void,
+ * }} props
+ */
+function Content({ name, params, info, consumers, repeats, samples, onChange }) {
+  const { state } = STATES.find((each) => each.state === params.state) ?? STATES[0];
+  const aside = div(
+    { class: 'stack' },
+    h(Rates, { samples }),
+    !isError(consumers) && h(Consumers, { consumers }),
+    !isError(repeats) && h(Repeats, { repeats }),
+    h(Rules, { info }),
+  );
   return [
-    h(Tabs, { label: 'States', class: 'state-tabs', tabs: STATES.map(tab) }),
+    h(StateTabs, { info, current: state }),
     div(
       { class: 'with-aside' },
-      h(Jobs, {
-        name: params.queue,
-        state: shown,
-        search: params.q,
-        selected: params.job,
-        info,
-        onChange,
-      }),
-      div(
-        { class: 'stack' },
-        h(Chart, {
-          title: 'Jobs per second',
-          times: samples.map((sample) => sample.time),
-          series: ['enqueued', 'done', 'failed'].map(rates),
-          format: compact,
-          height: 110,
-        }),
-        Array.isArray(consumers) && h(Consumers, { consumers }),
-        Array.isArray(repeats) && h(Repeats, { repeats }),
-        h(Rules, { info }),
-      ),
+      h(Jobs, { name, state, search: params.q, selected: params.job, info, onChange }),
+      aside,
     ),
   ];
 }
 
+/** @param {{ info: QueueInfo, current: JobState }} props */
+function StateTabs({ info, current }) {
+  const tabs = STATES.map(({ state, title }) => ({
+    title,
+    href: hrefWith({ state, job: null }),
+    current: state === current,
+    detail: span({ class: `figure ${info[state] ? `jobs-${state}` : ''}` }, count(info[state])),
+  }));
+  return h(Tabs, { label: 'States', class: 'state-tabs', tabs });
+}
+
+/** @param {{ samples: QueueSample[] }} props */
+function Rates({ samples }) {
+  /** @param {JobRate} name */
+  const rates = (name) => ({ name, values: samples.map((sample) => sample.rates?.[name] ?? null) });
+  return h(Chart, {
+    title: 'Jobs per second',
+    times: samples.map((sample) => sample.time),
+    series: [rates('enqueued'), rates('done'), rates('failed')],
+    format: compact,
+    height: 110,
+  });
+}
+
+/** @type {Column<QueueConsumer>[]} */
+const CONSUMER_COLUMNS = [
+  column('Name', ({ name }) => mono(name), 'wide'),
+  numberColumn('Leased', ({ leased }) => count(leased)),
+  numberColumn('Idle', ({ waiting, idle }) => (waiting ? 'waits' : duration(idle))),
+];
+
+/** @param {{ consumers: QueueConsumer[] }} props */
 const Consumers = ({ consumers }) =>
   h(
     Card,
     { title: 'Consumers' },
     consumers.length === 0
       ? h(Empty, { title: 'No consumers' }, 'Start a worker, or take a job with Q.GET.')
-      : h(Table, {
-          label: 'Consumers',
-          rows: consumers,
-          columns: [
-            column('Name', ({ name }) => mono(name), 'wide'),
-            numberColumn('Leased', ({ leased }) => count(leased)),
-            numberColumn('Idle', ({ waiting, idle }) => (waiting ? 'waits' : duration(idle))),
-          ],
-        }),
+      : h(Table, { label: 'Consumers', rows: consumers, columns: CONSUMER_COLUMNS }),
   );
 
+/** @param {RepeatingJob} job */
 const schedule = ({ every, cron, zone }) =>
-  every ? `every ${duration(every)}` : [mono(cron), ` ${zone ?? ''}`];
+  every === null ? [mono(cron), ` ${zone ?? ''}`] : `every ${duration(every)}`;
 
+/** @type {Column<RepeatingJob>[]} */
+const REPEAT_COLUMNS = [
+  column('Name', (job) => [mono(job.name), div({ class: 'muted' }, schedule(job))], 'wide'),
+  numberColumn('Next', ({ next }) => (next > 0 ? dateTime(next) : '–')),
+];
+
+/** @param {{ repeats: RepeatingJob[] }} props */
 const Repeats = ({ repeats }) =>
   h(
     Card,
@@ -128,35 +149,21 @@ const Repeats = ({ repeats }) =>
           { title: 'No repeating jobs' },
           'Q.REPEAT adds one, with an interval or a cron expression.',
         )
-      : h(Table, {
-          label: 'Repeating jobs',
-          rows: repeats,
-          columns: [
-            column(
-              'Name',
-              (job) => [mono(job.name), div({ class: 'muted' }, schedule(job))],
-              'wide',
-            ),
-            numberColumn('Next', ({ next }) => (next > 0 ? dateTime(next) : '–')),
-          ],
-        }),
+      : h(Table, { label: 'Repeating jobs', rows: repeats, columns: REPEAT_COLUMNS }),
   );
 
-const Rules = ({ info }) =>
-  h(
-    Card,
-    { title: 'Details' },
-    h(Facts, {
-      facts: {
-        'Oldest ready job': oldest(info),
-        Order: info.order,
-        Lease: info.lease ? duration(info.lease) : 'none',
-        'Maximum deliveries': info.maxdeliveries || 'no limit',
-        'Rate limit': info.rate > 0 && `${count(info.rate)} in ${duration(info.ratewindow)}`,
-        'Dead letters':
-          info.deadletter &&
-          a({ href: hrefInDatabase('queues', { queue: info.deadletter }) }, mono(info.deadletter)),
-        'Lost in a crash': info['crash-loses'],
-      },
-    }),
-  );
+/** @param {{ info: QueueInfo }} props */
+function Rules({ info }) {
+  const facts = {
+    'Oldest ready job': oldest(info),
+    Order: info.order,
+    Lease: info.lease ? duration(info.lease) : 'none',
+    'Maximum deliveries': info.maxdeliveries || 'no limit',
+    'Rate limit': info.rate > 0 && `${count(info.rate)} in ${duration(info.ratewindow)}`,
+    'Dead letters':
+      info.deadletter &&
+      a({ href: hrefInDatabase('queues', { queue: info.deadletter }) }, mono(info.deadletter)),
+    'Lost in a crash': info['crash-loses'],
+  };
+  return h(Card, { title: 'Details' }, h(Facts, { facts }));
+}

@@ -19,14 +19,21 @@ import { column, minor, numberColumn, Table } from '../ui/table.js';
 import { oldest, POLL_MILLIS, STATES, statusBadge, withRates } from './figures.js';
 import { Queue } from './queue.js';
 
+/** @import { JobRate, QueueSample } from './figures.js' */
+
 const { a, span } = tags;
 
+/** @param {{ params: Params }} props */
 export const Queues = ({ params }) =>
-  params.queue === undefined ? h(QueueList, { params }) : h(Queue, { key: params.queue, params });
+  params.queue === undefined
+    ? h(QueueList, { params })
+    : h(Queue, { key: params.queue, name: params.queue, params });
 
-const link = (name, params, ...content) =>
-  a({ href: hrefInDatabase('queues', { queue: name, ...params }) }, ...content);
+/** @type {(name: Bytes, params: LinkParams, content: Child) => Child} */
+const link = (name, params, content) =>
+  a({ href: hrefInDatabase('queues', { queue: name, ...params }) }, content);
 
+/** @type {(each: { state: JobState, title: string }) => Column<Named<QueueSample>>} */
 const stateColumn = ({ state, title }) =>
   numberColumn(title, ({ name, info }) =>
     info[state] === 0
@@ -34,9 +41,11 @@ const stateColumn = ({ state, title }) =>
       : link(name, { state }, span({ class: `jobs-${state}` }, count(info[state]))),
   );
 
+/** @type {(title: string, total: JobRate) => Column<Named<QueueSample>>} */
 const rateColumn = (title, total) =>
   numberColumn(title, ({ info }) => (info.rates ? compact(info.rates[total]) : '–'));
 
+/** @type {Column<Named<QueueSample>>[]} */
 const COLUMNS = [
   column('Queue', ({ name, info }) => [link(name, {}, mono(name)), ' ', statusBadge(info)], 'name'),
   ...STATES.map((each) =>
@@ -48,8 +57,9 @@ const COLUMNS = [
   minor(numberColumn('Idle consumers', ({ info }) => count(info['waiting-gets']))),
 ];
 
+/** @param {{ params: Params }} props */
 function QueueList({ params: { q } }) {
-  const earlier = useRef(new Map());
+  const earlier = useRef(/** @type {Map<Bytes, QueueSample>} */ (new Map()));
   const list = useLoad(
     async (signal) => {
       const { total, queues } = await call('queues', { text: q }, signal);
@@ -72,23 +82,25 @@ function QueueList({ params: { q } }) {
     h(
       Card,
       null,
-      h(Loaded, { from: list }, ({ total, rows }) => [
-        rows.length > 0 && h(Table, { label: 'Queues', rows, columns: COLUMNS }),
-        total > rows.length &&
-          h(
-            Notice,
-            null,
-            `These are ${count(rows.length)} of the queues. Search to find the others.`,
-          ),
-        total === 0 &&
-          (q
-            ? h(Empty, { title: 'No queue has this name' }, 'Change the search.')
-            : h(
-                Empty,
-                { title: 'No queues yet', example: 'Q.PUT emails "to: you"' },
-                'The first job creates its queue.',
-              )),
-      ]),
+      h(Loaded, { from: list }, (data) => h(Found, { ...data, isSearch: Boolean(q) })),
     ),
   ];
 }
+
+/** @param {{ total: number, rows: Named<QueueSample>[], isSearch: boolean }} props */
+const Found = ({ total, rows, isSearch }) => [
+  rows.length > 0 && h(Table, { label: 'Queues', rows, columns: COLUMNS }),
+  total > rows.length &&
+    h(Notice, null, `These are ${count(rows.length)} of the queues. Search to find the others.`),
+  total === 0 && h(NoQueues, { isSearch }),
+];
+
+/** @param {{ isSearch: boolean }} props */
+const NoQueues = ({ isSearch }) =>
+  isSearch
+    ? h(Empty, { title: 'No queue has this name' }, 'Change the search.')
+    : h(
+        Empty,
+        { title: 'No queues yet', example: 'Q.PUT emails "to: you"' },
+        'The first job creates its queue.',
+      );

@@ -1,6 +1,6 @@
 // The search indexes with their progress, and a query box.
 import { call, run } from '../core/api.js';
-import { show, toBytes, toText } from '../core/bytes.js';
+import { isCut, show, toBytes, toText } from '../core/bytes.js';
 import { h, onSubmit, tags } from '../core/dom.js';
 import { count, percent, plural } from '../core/format.js';
 import { useLoad } from '../core/hooks.js';
@@ -14,51 +14,44 @@ const POLL_MILLIS = 2000;
 const PAGE = 20;
 const MAX_COLUMNS = 6;
 
+/** @param {IndexInfo} info */
 function state({ indexing, percent_indexed: share, hash_indexing_failures: failures }) {
-  if (Number(indexing))
+  if (indexing)
     return [
       progress({ value: share, max: 1, 'aria-label': 'Indexing progress' }),
-      ` ${percent(100 * share)}`,
+      ` ${percent(100 * Number(share))}`,
     ];
   return [
     h(Badge, { tone: 'good' }, 'indexed'),
     ' ',
-    failures > 0 && h(Badge, { tone: 'bad' }, plural(Number(failures), 'failure')),
+    failures > 0 && h(Badge, { tone: 'bad' }, plural(failures, 'failure')),
   ];
 }
 
+/** @param {IndexInfo} info */
+const prefixes = (info) =>
+  mono(info.index_definition.prefixes.map((prefix) => `${prefix}*`).join(' ') || '*');
+
+/** @param {IndexInfo} info */
+const attributes = (info) =>
+  info.attributes.map(({ attribute, type }) =>
+    span({ class: 'pair' }, mono(attribute), span({ class: 'muted' }, ` ${type.toLowerCase()}`)),
+  );
+
+/** @param {Named<IndexInfo>} index */
+const indexLink = ({ name }) =>
+  a({ href: hrefWith({ index: name, q: '*', start: null }) }, mono(name));
+
+/** @type {Column<Named<IndexInfo>>[]} */
 const INDEX_COLUMNS = [
-  column(
-    'Index',
-    ({ name }) => a({ href: hrefWith({ index: name, q: '*', start: null }) }, mono(name)),
-    'name',
-  ),
-  minor(
-    column(
-      'Keys',
-      ({ info }) =>
-        mono(info.index_definition.prefixes.map((prefix) => `${prefix}*`).join(' ') || '*'),
-      'name',
-    ),
-  ),
-  minor(
-    column(
-      'Fields',
-      ({ info }) =>
-        info.attributes.map(({ attribute, type }) =>
-          span(
-            { class: 'pair' },
-            mono(attribute),
-            span({ class: 'muted' }, ` ${type.toLowerCase()}`),
-          ),
-        ),
-      'wide',
-    ),
-  ),
+  column('Index', indexLink, 'name'),
+  minor(column('Keys', ({ info }) => prefixes(info), 'name')),
+  minor(column('Fields', ({ info }) => attributes(info), 'wide')),
   numberColumn('Documents', ({ info }) => count(info.num_docs)),
   column('Progress', ({ info }) => state(info), 'unbroken'),
 ];
 
+/** @param {Calls['indexes']['reply']} props */
 function Indexes({ indexes }) {
   if (!indexes)
     return h(
@@ -78,11 +71,10 @@ function Indexes({ indexes }) {
       );
 }
 
-export function Search({ params: { index, q, start = 0 } }) {
+/** @param {{ params: Params }} props */
+export function Search({ params: { index, q, start } }) {
   const list = useLoad((signal) => call('indexes', { database: 0 }, signal), [], POLL_MILLIS);
   const suggested = index ?? list.data?.indexes?.[0]?.name ?? '';
-  const submit = (fields) =>
-    go({ index: toBytes(fields.index), q: toBytes(fields.query) || '*', start: null });
   return [
     h(PageHead, { title: 'Search' }),
     h(
@@ -93,28 +85,32 @@ export function Search({ params: { index, q, start = 0 } }) {
     h(
       Card,
       { title: 'Query' },
-      form(
-        { key: `${suggested} ${q}`, class: 'query', onSubmit: onSubmit(submit) },
-        h(Field, {
-          label: 'Index',
-          name: 'index',
-          required: true,
-          defaultValue: toText(suggested),
-        }),
-        h(Field, {
-          label: 'Query',
-          name: 'query',
-          class: 'mono',
-          placeholder: '@price:[10 50] coffee',
-          defaultValue: toText(q ?? ''),
-        }),
-        button({ class: 'primary' }, 'Search'),
-      ),
+      h(QueryForm, { key: `${suggested} ${q}`, index: suggested, query: q }),
       index && q && h(Results, { index, query: q, start: Number(start) || 0 }),
     ),
   ];
 }
 
+/** @param {{ index: Bytes, query?: Bytes }} props */
+function QueryForm({ index, query = '' }) {
+  /** @param {Fields} fields */
+  const submit = (fields) =>
+    go({ index: toBytes(fields.index), q: toBytes(fields.query) || '*', start: null });
+  return form(
+    { class: 'query', onSubmit: onSubmit(submit) },
+    h(Field, { label: 'Index', name: 'index', required: true, defaultValue: toText(index) ?? '' }),
+    h(Field, {
+      label: 'Query',
+      name: 'query',
+      class: 'mono',
+      placeholder: '@price:[10 50] coffee',
+      defaultValue: toText(query) ?? '',
+    }),
+    button({ class: 'primary' }, 'Search'),
+  );
+}
+
+/** @param {{ index: Bytes, query: Bytes, start: number }} props */
 function Results({ index, query, start }) {
   const reply = useLoad(
     () => run('FT.SEARCH', index, query, 'LIMIT', start, PAGE, 'DIALECT', 2),
@@ -123,25 +119,35 @@ function Results({ index, query, start }) {
   return h(Loaded, { from: reply }, ({ total_results: total, results }) => {
     if (total === 0)
       return h(Empty, { title: 'No documents match' }, 'The query * finds all documents.');
-    const fields = [
-      ...new Set(results.flatMap((result) => Object.keys(result.extra_attributes ?? {}))),
-    ].slice(0, MAX_COLUMNS);
-    const turn = (title, to) =>
-      a({ class: 'button small', href: hrefWith({ start: to || null }) }, title);
-    const columns = [
-      column('Key', ({ id }) => a({ href: href('keys', { key: id }) }, mono(id)), 'name'),
-      ...fields.map((field) =>
-        column(show(field), (result) => show(result.extra_attributes?.[field] ?? '', 160), 'name'),
-      ),
-    ];
     return [
       p({ class: 'muted', role: 'status' }, plural(total, 'document')),
-      h(Table, { label: 'Results', rows: results, columns }),
-      div(
-        { class: 'actions end' },
-        start > 0 && turn('Previous page', start - PAGE),
-        start + PAGE < total && turn('Next page', start + PAGE),
-      ),
+      h(Table, { label: 'Results', rows: results, columns: resultColumns(results) }),
+      h(Pager, { start, total }),
     ];
   });
+}
+
+/** @param {SearchResult} result */
+const keyLink = ({ id }) =>
+  isCut(id) ? mono(id) : a({ href: href('keys', { key: id }) }, mono(id));
+
+/** @type {(results: SearchResult[]) => Column<SearchResult>[]} */
+function resultColumns(results) {
+  const fields = new Set(results.flatMap((result) => Object.keys(result.extra_attributes ?? {})));
+  /** @type {(field: Bytes) => Column<SearchResult>} */
+  const fieldColumn = (field) =>
+    column(show(field), (result) => show(result.extra_attributes?.[field] ?? '', 160), 'name');
+  return [column('Key', keyLink, 'name'), ...[...fields].slice(0, MAX_COLUMNS).map(fieldColumn)];
+}
+
+/** @param {{ start: number, total: number }} props */
+function Pager({ start, total }) {
+  /** @type {(title: string, to: number) => Child} */
+  const link = (title, to) =>
+    a({ class: 'button small', href: hrefWith({ start: to || null }) }, title);
+  return div(
+    { class: 'actions end' },
+    start > 0 && link('Previous page', start - PAGE),
+    start + PAGE < total && link('Next page', start + PAGE),
+  );
 }

@@ -2,7 +2,9 @@
 import { hex, show, toText } from '../core/bytes.js';
 import { count } from '../core/format.js';
 
+/** @type {Partial<Record<string, Bytes>>} */
 const ESCAPES = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
+/** @type {Partial<Record<Bytes, string>>} */
 const LETTERS = Object.fromEntries(Object.entries(ESCAPES).map(([letter, byte]) => [byte, letter]));
 const WORD =
   /[ \t\r\n]*(?![ \t\r\n])([^ \t\r\n"']*)(?:"((?:[^"\\]|\\.)*)"|'((?:\\'|[^'])*)')?(?=[ \t\r\n]|$)/sy;
@@ -14,14 +16,19 @@ const EMPTY = {
   '~': '(empty set)',
   '>': '(empty push)',
 };
-const MARKS = { '%': '#', '~': '~' };
+const MARKS = { '*': ')', '%': '#', '~': '~', '>': ')' };
 
+/** @param {Bytes} text */
 const unquote = (text) =>
   text.replace(/\\(?:x([0-9a-fA-F]{2})|(.))/gs, (_, digits, char) =>
     digits ? String.fromCharCode(parseInt(digits, 16)) : (ESCAPES[char] ?? char),
   );
 
-/** Splits a line of bytes into words; null if its quotes are unbalanced. */
+/**
+ * Splits a line of bytes into words; null if its quotes are unbalanced.
+ *
+ * @param {Bytes} line
+ */
 export function splitLine(line) {
   const words = [];
   const trimmed = line.replace(/[ \t\r\n]+$/, '');
@@ -34,26 +41,43 @@ export function splitLine(line) {
   return words;
 }
 
+/** @param {string} line */
 export const hasSecrets = (line) =>
   /^\s*(auth|acl\s+setuser|(hello|migrate)\s.*\bauth2?|config\s+set\s.*(pass|auth|secret)\S*)\s/i.test(
     line,
   );
 
-/** The line as the output repeats it. */
+/**
+ * The line as the output repeats it.
+ *
+ * @param {string} line
+ * @param {Bytes[] | null} words
+ */
 export const withoutSecrets = (line, words) =>
   hasSecrets(line) ? `${show(words?.[0] ?? '')} (redacted)` : line;
 
+/** @param {Bytes} bytes */
 const quote = (bytes) =>
   `"${bytes.replace(/[^ -~]|["\\]/g, (byte) => `\\${LETTERS[byte] ?? (/["\\]/.test(byte) ? byte : `x${hex(byte)}`)}`)}"`;
+
+/** @param {Bytes} bytes */
 const raw = (bytes) => toText(bytes) ?? bytes;
 
-/** Formats a reply, [type, content, omitted], to a command. */
+/**
+ * Formats the reply to a command.
+ *
+ * @param {TypedReply} reply
+ * @param {Bytes[]} command
+ */
 export function formatReply(reply, command) {
-  const isRaw = '$='.includes(reply[0]) && PRINTED_RAW.test(command.join(' '));
-  return isRaw ? raw(reply[1]).replaceAll('\r', '').trimEnd() : format(reply, '');
+  const [type, content] = reply;
+  const isRaw = (type === '$' || type === '=') && PRINTED_RAW.test(command.join(' '));
+  return isRaw ? raw(content).replaceAll('\r', '').trimEnd() : format(reply, '');
 }
 
+/** @type {(reply: TypedReply, indent: string) => string} */
 function format([type, content, omitted], indent) {
+  /** @param {string} unit */
   const rest = (unit) => (omitted ? ` … (${count(omitted)} more ${unit} are not shown)` : '');
   switch (type) {
     case '+':
@@ -81,13 +105,14 @@ function format([type, content, omitted], indent) {
   }
 }
 
+/** @type {(type: AggregateType, elements: TypedReply[], indent: string) => string} */
 function formatElements(type, elements, indent) {
   const step = type === '%' ? 2 : 1;
   const width = String(Math.ceil(elements.length / step)).length;
   const inner = indent + ' '.repeat(width + 2);
   const lines = [];
   for (let i = 0; i < elements.length; i += step) {
-    const number = `${String(i / step + 1).padStart(width)}${MARKS[type] ?? ')'} `;
+    const number = `${String(i / step + 1).padStart(width)}${MARKS[type]} `;
     const value = step === 2 && elements[i + 1];
     const arrow = value
       ? ` => ${isMultiline(value) ? `\n${inner}` : ''}${format(value, inner)}`
@@ -97,7 +122,8 @@ function formatElements(type, elements, indent) {
   return lines.join(`\n${indent}`);
 }
 
+/** @type {(reply: TypedReply) => boolean} */
 function isMultiline([type, content]) {
   if (!Array.isArray(content) || content.length === 0) return false;
-  return content.length > (type === '%' ? 2 : 1) || isMultiline(content.at(-1));
+  return content.length > (type === '%' ? 2 : 1) || isMultiline(content[content.length - 1]);
 }

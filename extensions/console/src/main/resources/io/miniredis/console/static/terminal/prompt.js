@@ -1,10 +1,12 @@
 // The input of the command line: a combo box with completion and a history.
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { call, run } from '../core/api.js';
-import { onSubmit, tags } from '../core/dom.js';
+import { h, onSubmit, tags } from '../core/dom.js';
 import { useLoad } from '../core/hooks.js';
 import { hasSecrets } from './cli.js';
 import { complete, toCatalogue } from './completion.js';
+
+/** @import { KnownCommand, Suggestion } from './completion.js' */
 
 const { div, form, input, li, p, span, ul } = tags;
 
@@ -13,6 +15,7 @@ async function loadCatalogue() {
   return isAllowed ? toCatalogue(await run('COMMAND', 'DOCS')) : [];
 }
 
+/** @param {{ onEnter: (line: string) => void }} props */
 export function Prompt({ onEnter }) {
   const { data: catalogue = [] } = useLoad(loadCatalogue, []);
   const [{ line, isOpen, active, back }, setState] = useState({
@@ -21,15 +24,18 @@ export function Prompt({ onEnter }) {
     active: 0,
     back: 0,
   });
-  const history = useRef([]);
-  const field = useRef();
-  useEffect(() => field.current.focus(), []);
+  const history = useRef(/** @type {string[]} */ ([]));
+  /** @type {preact.RefObject<HTMLInputElement>} */
+  const field = useRef(null);
+  useEffect(() => field.current?.focus(), []);
 
   const { command, suggestions: all } = complete(catalogue, line);
   const suggestions = isOpen ? all : [];
+  /** @type {(text: string, more?: { isOpen?: boolean, active?: number, back?: number }) => void} */
   const setLine = (text, more) =>
     setState({ line: text, isOpen: false, active: 0, back: 0, ...more });
 
+  /** @param {-1 | 1} step */
   function move(step) {
     if (suggestions.length)
       return setLine(line, {
@@ -37,9 +43,10 @@ export function Prompt({ onEnter }) {
         active: (active + step + suggestions.length) % suggestions.length,
       });
     const steps = Math.max(0, Math.min(history.current.length, back - step));
-    setLine(steps ? history.current.at(-steps) : '', { back: steps });
+    setLine(history.current[history.current.length - steps] ?? '', { back: steps });
   }
 
+  /** @param {KeyboardEvent} event */
   function onKeyDown(event) {
     if (event.key === 'ArrowUp') move(-1);
     else if (event.key === 'ArrowDown') move(1);
@@ -50,40 +57,18 @@ export function Prompt({ onEnter }) {
     event.preventDefault();
   }
 
+  /** @param {Fields} fields */
   function submit({ line: entered }) {
     if (!entered.trim()) return;
     if (!hasSecrets(entered)) history.current.push(entered);
-    field.current.value = '';
+    if (field.current) field.current.value = '';
     setLine('');
     onEnter(entered);
   }
 
-  const suggestion = ({ title, summary, line: completed }, i) =>
-    li(
-      {
-        id: `suggestion-${i}`,
-        role: 'option',
-        'aria-selected': i === active,
-        onMouseDown: (event) => {
-          event.preventDefault(); // keeps the focus in the field
-          setLine(completed);
-        },
-      },
-      span({ class: 'mono' }, title),
-      span({ class: 'muted' }, summary),
-    );
-
   return form(
     { class: 'prompt', onSubmit: onSubmit(submit) },
-    ul(
-      {
-        id: 'suggestions',
-        role: 'listbox',
-        'aria-label': 'Completions',
-        hidden: suggestions.length === 0,
-      },
-      suggestions.map(suggestion),
-    ),
+    h(Suggestions, { suggestions, active, onChoose: setLine }),
     div(
       { class: 'prompt-line' },
       input({
@@ -92,7 +77,7 @@ export function Prompt({ onEnter }) {
         class: 'mono',
         value: line,
         onKeyDown,
-        onInput: ({ target }) => setLine(target.value, { isOpen: true }),
+        onInput: ({ currentTarget }) => setLine(currentTarget.value, { isOpen: true }),
         spellcheck: false,
         autocapitalize: 'off',
         autocomplete: 'off',
@@ -102,15 +87,35 @@ export function Prompt({ onEnter }) {
         'aria-controls': 'suggestions',
         'aria-describedby': 'usage',
         'aria-expanded': suggestions.length > 0,
-        'aria-activedescendant': suggestions.length ? `suggestion-${active}` : null,
+        'aria-activedescendant': suggestions.length ? `suggestion-${active}` : undefined,
       }),
     ),
-    p(
-      { id: 'usage', class: 'muted' },
-      command && [
-        span({ class: 'mono' }, `${command.name} ${command.usage}`),
-        ` · ${command.summary}`,
-      ],
-    ),
+    p({ id: 'usage', class: 'muted' }, command && h(Usage, command)),
   );
+}
+
+/** @param {KnownCommand} props */
+const Usage = ({ name, usage, summary }) => [
+  span({ class: 'mono' }, `${name} ${usage}`),
+  summary && ` · ${summary}`,
+];
+
+/**
+ * @param {{ suggestions: Suggestion[], active: number, onChoose: (line: string) => void }} props
+ */
+function Suggestions({ suggestions, active, onChoose }) {
+  const options = suggestions.map(({ title, summary, line }, i) => {
+    /** @param {MouseEvent} event */
+    const onMouseDown = (event) => {
+      event.preventDefault(); // keeps the focus in the field
+      onChoose(line);
+    };
+    return li(
+      { id: `suggestion-${i}`, role: 'option', 'aria-selected': i === active, onMouseDown },
+      span({ class: 'mono' }, title),
+      span({ class: 'muted' }, summary),
+    );
+  });
+  const hidden = options.length === 0;
+  return ul({ id: 'suggestions', role: 'listbox', 'aria-label': 'Completions', hidden }, options);
 }

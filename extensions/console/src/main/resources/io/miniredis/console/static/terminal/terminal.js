@@ -12,15 +12,32 @@ const { button, div, p, pre } = tags;
 
 const MAX_ENTRIES = 500;
 
+/**
+ * @typedef {{ id: number, kind: 'command' | 'reply' | 'error' | 'note', text: string }} Entry
+ *
+ * @typedef {object} Link an open connection
+ * @property {number} id
+ * @property {{ command: Bytes[], entry?: number }[]} unanswered
+ * @property {Promise<unknown>} sending
+ */
+
+/** @param {{ params: Params }} props */
 export function Terminal({ params }) {
-  const [entries, setEntries] = useState([]);
+  const [entries, setEntries] = useState(/** @type {Entry[]} */ ([]));
   const [waits, setWaits] = useState(false);
   const [isConnected, setConnected] = useState(false);
   const printed = useRef(0);
-  const link = useRef(null); // the open connection: its id, and the commands without a reply
-  const output = useRef();
+  const link = useRef(/** @type {Link | null} */ (null));
+  /** @type {preact.RefObject<HTMLDivElement>} */
+  const output = useRef(null);
 
-  /** Adds an entry, and returns its id. A reply goes directly after the entry of its command. */
+  /**
+   * Adds an entry, and returns its id. A reply goes directly after the entry of its command.
+   *
+   * @param {Entry['kind']} kind
+   * @param {string} text
+   * @param {number} [after]
+   */
   function print(kind, text, after) {
     const entry = { id: ++printed.current, kind, text };
     setEntries((old) =>
@@ -31,9 +48,12 @@ export function Terminal({ params }) {
     return entry.id;
   }
 
-  /** @param entry the id of the printed command; none for a command of the console itself */
-  function send(command, entry) {
-    const current = link.current;
+  /**
+   * @param {Link} current
+   * @param {Bytes[]} command
+   * @param {number} [entry] the id of the printed command; none for a command of the console itself
+   */
+  function send(current, command, entry) {
     current.unanswered.push({ command, entry });
     setWaits(true);
     current.sending = current.sending // one request at a time, to keep the order
@@ -50,13 +70,15 @@ export function Terminal({ params }) {
     setConnected(false);
   }
 
+  /** @param {Streams['terminal']['event']} event */
   function onEvent({ id, reply }) {
-    if (id) {
+    if (!reply) {
       link.current = { id, unanswered: [], sending: Promise.resolve() };
-      if (Number(params.db)) send(['SELECT', params.db]);
+      if (params.db && Number(params.db)) send(link.current, ['SELECT', params.db]);
       setConnected(true);
       return setWaits(false);
     }
+    if (!link.current) return; // a late reply on a connection that the user has replaced
     const { command = [], entry } = (reply[0] !== '>' && link.current.unanswered.shift()) || {};
     const isError = reply[0] === '-';
     if (entry || isError || command.length === 0)
@@ -79,12 +101,13 @@ export function Terminal({ params }) {
     [],
   );
 
+  /** @param {string} line */
   function enter(line) {
     const command = splitLine(toBytes(line));
     const entry = print('command', withoutSecrets(line, command));
     if (!command) print('error', 'Invalid argument(s)');
     else if (/^clear$/i.test(line.trim())) setEntries([]);
-    else if (link.current) send(command, entry);
+    else if (link.current) send(link.current, command, entry);
     else
       print(
         'error',
@@ -98,7 +121,9 @@ export function Terminal({ params }) {
     print('note', 'A new connection was opened.');
   }
 
-  useEffect(() => output.current.scrollTo(0, output.current.scrollHeight), [entries]);
+  useEffect(() => {
+    output.current?.scrollTo(0, output.current.scrollHeight);
+  }, [entries]);
 
   return [
     h(

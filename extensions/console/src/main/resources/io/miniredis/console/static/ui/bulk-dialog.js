@@ -9,10 +9,22 @@ import { Problem } from './parts.js';
 const { p } = tags;
 
 /**
- * Changes all keys or jobs that a filter finds, after it has shown their number, and never more than that.
+ * Changes all keys or jobs that a filter finds, after it has shown their number, and never more
+ * than that.
  * Closing it stops the change.
  *
- * @param counting, changing the names of the two streams, which take the same `filter`
+ * @param {{
+ *   title: string,
+ *   verb: string,
+ *   noun: string,
+ *   danger?: boolean,
+ *   counting: 'keys' | 'jobs',
+ *   changing: 'delete-keys' | 'change-jobs',
+ *   filter: KeyFilter | JobFilter,
+ *   description: Child,
+ *   onDone: () => void,
+ *   onClose: () => void,
+ * }} props `counting` and `changing` name the two streams, which take the same `filter`
  */
 export function BulkDialog({
   title,
@@ -27,14 +39,15 @@ export function BulkDialog({
   onClose,
 }) {
   const [round, setRound] = useState(0);
+  /** @type {Load<Streams['keys' | 'jobs']['event']>} */
   const found = useLoad(
     (signal, update) => stream(counting, { ...filter, countOnly: true }, signal, update),
     [filter, round],
   );
-  const [progress, setProgress] = useState(null);
+  const [progress, setProgress] = useState(/** @type {BulkProgress | null} */ (null));
   const abort = useMemo(() => new AbortController(), []);
   useEffect(() => () => abort.abort(), []);
-  const total = found.data?.count ?? found.data?.keys ?? 0;
+  const total = !found.data ? 0 : 'count' in found.data ? found.data.count : found.data.keys;
   const counted = Boolean(found.data?.complete);
 
   async function action() {

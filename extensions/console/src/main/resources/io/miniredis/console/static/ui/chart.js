@@ -14,26 +14,53 @@ const AXIS = {
 };
 const SECONDS_PER_DAY = 86400;
 
+/**
+ * @typedef {{ name?: string, values: (number | null)[] }} Series
+ *
+ * @typedef {object} ChartProps
+ * @property {string} title
+ * @property {Child} [note]
+ * @property {number[]} times milliseconds since the epoch
+ * @property {Series[]} series the first one is the headline
+ * @property {(value: number) => string} format
+ * @property {number} [height]
+ * @property {boolean} [fromZero]
+ * @property {number} [max]
+ */
+
+/** @type {(plot: uPlot, ticks: number[]) => string[]} */
+function timeLabels(plot, ticks) {
+  const { min, max } = plot.scales.x;
+  const spansDays = (max ?? 0) - (min ?? 0) > SECONDS_PER_DAY;
+  return ticks.map((seconds) =>
+    spansDays ? dateTime(seconds * 1000).slice(0, 16) : clock(seconds * 1000),
+  );
+}
+
+/** @type {(colour: string) => uPlot.Series} */
+const line = (colour) => ({
+  stroke: colour,
+  fill: `${colour}1c`,
+  width: 2,
+  points: { show: (plot) => plot.data[0].length < 3 },
+});
+
+/**
+ * @param {Pick<ChartProps, 'series' | 'format' | 'fromZero' | 'max'> & { height: number }} props
+ * @param {(index: number | null) => void} onHover
+ * @returns {uPlot.Options}
+ */
 function options({ series, format, height, fromZero, max }, onHover) {
-  const spansDays = ({ scales: { x } }) => x.max - x.min > SECONDS_PER_DAY;
-  const timeLabel = (plot, seconds) =>
-    spansDays(plot) ? dateTime(seconds * 1000).slice(0, 16) : clock(seconds * 1000);
   return {
     width: 0,
     height,
     padding: [8, 20, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { x: false } },
-    hooks: { setCursor: [(plot) => onHover(plot.cursor.idx)] },
+    hooks: { setCursor: [(plot) => onHover(plot.cursor.idx ?? null)] },
     scales: { y: fromZero ? { range: (_, __, highest) => [0, max ?? (highest * 1.15 || 1)] } : {} },
     axes: [
-      {
-        ...AXIS,
-        size: 26,
-        space: 110,
-        grid: { show: false },
-        values: (plot, ticks) => ticks.map((tick) => timeLabel(plot, tick)),
-      },
+      { ...AXIS, size: 26, space: 110, grid: { show: false }, values: timeLabels },
       {
         ...AXIS,
         size: 56,
@@ -42,57 +69,49 @@ function options({ series, format, height, fromZero, max }, onHover) {
         values: (_, ticks) => ticks.map(format),
       },
     ],
-    series: [
-      {},
-      ...series.map((_, i) => ({
-        stroke: COLOURS[i],
-        fill: `${COLOURS[i]}1c`,
-        width: 2,
-        points: { show: (plot) => plot.data[0].length < 3 },
-      })),
-    ],
+    series: [{}, ...series.map((_, i) => line(COLOURS[i]))],
   };
 }
 
 /**
  * A line chart, headed by its last value or the value under the pointer.
  *
- * @param times milliseconds since the epoch
- * @param series each { name, values }; the first one is the headline
+ * @param {ChartProps} props
  */
 export function Chart({ title, note, times, series, format, height = 130, fromZero = true, max }) {
-  const element = useRef();
-  const plot = useRef();
-  const [hovered, setHovered] = useState(null);
+  /** @type {preact.RefObject<HTMLDivElement>} */
+  const element = useRef(null);
+  /** @type {preact.RefObject<uPlot>} */
+  const plot = useRef(null);
+  const [hovered, setHovered] = useState(/** @type {number | null} */ (null));
 
   useLayoutEffect(() => {
-    plot.current = new uPlot(
-      options({ series, format, height, fromZero, max }, setHovered),
-      [[], ...series.map(() => [])],
-      element.current,
-    );
+    if (!element.current) return;
+    const settings = options({ series, format, height, fromZero, max }, setHovered);
+    const created = new uPlot(settings, [[], ...series.map(() => [])], element.current);
+    plot.current = created;
     const resizing = new ResizeObserver(([{ contentRect }]) =>
-      plot.current.setSize({ width: contentRect.width, height }),
+      created.setSize({ width: contentRect.width, height }),
     );
     resizing.observe(element.current);
     return () => {
       resizing.disconnect();
-      plot.current.destroy();
+      created.destroy();
     };
   }, []);
-  useEffect(
-    () =>
-      plot.current.setData([
-        times.map((time) => time / 1000),
-        ...series.map(({ values }) => values),
-      ]),
-    [times],
-  );
+  useEffect(() => {
+    plot.current?.setData([
+      times.map((time) => time / 1000),
+      ...series.map(({ values }) => values),
+    ]);
+  }, [times]);
 
+  /** @param {Series} series */
   const valueOf = ({ values }) => {
     const value = values[hovered ?? values.length - 1];
     return value == null ? '–' : format(value);
   };
+  /** @type {(each: Series, i: number) => Child} */
   const legend = (each, i) =>
     span({ class: `legend series-${i}` }, `${each.name} ${valueOf(each)}`);
   return section(
@@ -101,7 +120,10 @@ export function Chart({ title, note, times, series, format, height = 130, fromZe
     p(
       { class: 'chart-values' },
       series.length === 1 ? span({ class: 'figure' }, valueOf(series[0])) : series.map(legend),
-      span({ class: 'muted' }, times[hovered] ? dateTime(times[hovered]) : note),
+      span(
+        { class: 'muted' },
+        hovered !== null && times[hovered] ? dateTime(times[hovered]) : note,
+      ),
     ),
     div({
       ref: element,

@@ -5,26 +5,40 @@ import { IconButton, Problem } from './parts.js';
 
 const { button, dialog, div, form, h2 } = tags;
 
-/** Returns the open dialog, if any, and a function that opens a component as one. The component gets `onClose`. */
+/**
+ * Returns the open dialog, if any, and a function that opens a component as one. The component gets
+ * `onClose`.
+ *
+ * @returns {[Child, OpenDialog]}
+ */
 export function useDialog() {
-  const [current, setCurrent] = useState(null);
-  return [
-    current && h(current.component, { ...current.props, onClose: () => setCurrent(null) }),
-    (component, props) => setCurrent({ component, props }),
-  ];
+  const [current, setCurrent] = useState(/** @type {Child} */ (null));
+  const onClose = () => setCurrent(null);
+  /** @type {(component: Component<never>, props: object) => void} */
+  const open = (component, props) =>
+    setCurrent(
+      h(/** @type {Component<{ onClose: () => void }>} */ (component), { ...props, onClose }),
+    );
+  return [current, open];
 }
 
-/** A modal dialog. The browser keeps the focus inside, and closes it on Escape. */
+/**
+ * A modal dialog. The browser keeps the focus inside, and closes it on Escape.
+ *
+ * @param {{ title: string, wide?: boolean, onClose: () => void, children?: Child }} props
+ */
 export function Dialog({ title, wide, onClose, children }) {
-  const element = useRef();
+  /** @type {preact.RefObject<HTMLDialogElement>} */
+  const element = useRef(null);
   useLayoutEffect(() => {
     const node = element.current;
-    node.showModal();
-    node.querySelector('input, textarea')?.focus();
-    return () => node.close(); // returns the focus
+    node?.showModal();
+    const field = node?.querySelector('input, textarea');
+    if (field instanceof HTMLElement) field.focus();
+    return () => node?.close(); // returns the focus
   }, []);
   return dialog(
-    { ref: element, class: wide && 'wide', 'aria-label': title, onCancel: onClose },
+    { ref: element, class: wide ? 'wide' : undefined, 'aria-label': title, onCancel: onClose },
     div(
       { class: 'card-head' },
       h2(title),
@@ -34,31 +48,35 @@ export function Dialog({ title, wide, onClose, children }) {
   );
 }
 
-/** A dialog that passes its fields to `action`. It closes on success, and keeps the input after an error. */
+/**
+ * A dialog that passes its fields to `action`. It closes on success, and keeps the input after an
+ * error.
+ *
+ * @param {{
+ *   title: string,
+ *   verb: string,
+ *   danger?: boolean,
+ *   ready?: boolean,
+ *   action: (fields: Fields) => unknown,
+ *   onClose: () => void,
+ *   children?: Child,
+ * }} props
+ */
 export function FormDialog({ title, verb, danger, ready = true, action, onClose, children }) {
-  const submit = useAction(async (fields) => {
+  const submit = useAction(async (/** @type {Fields} */ fields) => {
     await action(fields);
     onClose();
   });
+  const look = danger ? 'primary danger' : 'primary';
+  const buttons = div(
+    { class: 'actions end' },
+    button({ type: 'button', onClick: onClose }, 'Back'),
+    button({ class: look, disabled: !ready, 'aria-busy': submit.busy }, verb),
+  );
+  const content = [children, h(Problem, { error: submit.error }), buttons];
   return h(
     Dialog,
     { title, onClose },
-    form(
-      { class: 'stack', onSubmit: onSubmit(submit.run) },
-      children,
-      h(Problem, { error: submit.error }),
-      div(
-        { class: 'actions end' },
-        button({ type: 'button', onClick: onClose }, 'Back'),
-        button(
-          {
-            class: danger ? 'primary danger' : 'primary',
-            disabled: !ready,
-            'aria-busy': submit.busy,
-          },
-          verb,
-        ),
-      ),
-    ),
+    form({ class: 'stack', onSubmit: onSubmit(submit.run) }, ...content),
   );
 }

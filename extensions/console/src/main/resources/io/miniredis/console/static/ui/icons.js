@@ -18,6 +18,9 @@ const PATHS = {
   close: 'M6 6l12 12M18 6L6 18',
 };
 
+/** @typedef {keyof typeof PATHS} IconName */
+
+/** @param {IconName} name */
 export const icon = (name) =>
   tags.svg(
     { class: 'icon', viewBox: '0 0 24 24', 'aria-hidden': true },

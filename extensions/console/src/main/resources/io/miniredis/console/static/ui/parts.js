@@ -1,12 +1,16 @@
 // The small parts that all views share.
+import { statusOf } from '../core/api.js';
 import { show, toBytes, toText } from '../core/bytes.js';
 import { h, onSubmit, tags } from '../core/dom.js';
 import { go, route } from '../core/router.js';
 import { icon } from './icons.js';
 
+/** @import { IconName } from './icons.js' */
+
 const { a, button, code, dd, div, dl, dt, form, h1, h2, input, label, nav, p, pre, section, span } =
   tags;
 
+/** @param {{ title: Child, note?: Child, children?: Child }} props */
 export const PageHead = ({ title, note, children }) =>
   div(
     { class: 'page-head' },
@@ -14,6 +18,15 @@ export const PageHead = ({ title, note, children }) =>
     div({ class: 'actions' }, children),
   );
 
+/**
+ * @param {{
+ *   title?: string,
+ *   actions?: Child,
+ *   class?: string,
+ *   'aria-label'?: string,
+ *   children?: Child,
+ * }} props
+ */
 export const Card = ({ title, actions, children, ...rest }) =>
   section(
     { ...rest, class: `card ${rest.class ?? ''}` },
@@ -21,7 +34,11 @@ export const Card = ({ title, actions, children, ...rest }) =>
     children,
   );
 
-/** An empty state: it says what to do next, perhaps with a command to try. */
+/**
+ * An empty state: it says what to do next, perhaps with a command to try.
+ *
+ * @param {{ title: string, example?: string, children?: Child }} props
+ */
 export const Empty = ({ title, example, children }) =>
   div(
     { class: 'empty' },
@@ -30,32 +47,57 @@ export const Empty = ({ title, example, children }) =>
     example && pre(code(example)),
   );
 
-/** An error. The frame reports an outage once, so views leave that out unless it ended an action. */
+/**
+ * An error. The frame reports an outage once, so views leave that out unless it ended an action.
+ *
+ * @param {{ error?: Error }} props
+ */
 export const Problem = ({ error }) =>
   error && p({ class: 'notice bad', role: 'alert' }, error.message);
 
+/** @param {{ children?: Child }} props */
 export const Notice = ({ children }) => p({ class: 'notice', role: 'status' }, children);
 
-/** Shows the error of `useLoad`, and its data through the function `children`. */
+/**
+ * Shows the error of `useLoad`, and its data through the function `children`.
+ *
+ * @template T
+ * @param {LoadedProps<T>} props
+ */
 export function Loaded({ from: { data, error }, children }) {
   return [
-    error?.status !== 0 && h(Problem, { error }),
+    statusOf(error) !== 0 && h(Problem, { error }),
     data !== undefined ? children(data) : !error && p({ class: 'loading' }, 'Loading…'),
   ];
 }
 
+/** @param {{ tone?: string, children?: Child }} props */
 export const Badge = ({ tone = '', children }) => span({ class: `badge ${tone}` }, children);
 
+/** @param {{ name: IconName, label: string, onClick: () => void }} props */
 export const IconButton = ({ name, label, onClick }) =>
   button(
     { type: 'button', class: 'icon-button', 'aria-label': label, title: label, onClick },
     icon(name),
   );
 
-/** Bytes in one line of code. */
+/** @type {(title: string, onClick: () => void, look?: 'danger') => Child} */
+export const smallButton = (title, onClick, look) =>
+  button({ class: look ? `small ${look}` : 'small', onClick }, title);
+
+/**
+ * Bytes in one line of code.
+ *
+ * @param {Scalar} bytes
+ * @param {number} [limit]
+ */
 export const mono = (bytes, limit) => span({ class: 'mono' }, show(bytes, limit));
 
-/** Pairs of a name and a value. Pairs without a value are left out. */
+/**
+ * Pairs of a name and a value. Pairs without a value are left out.
+ *
+ * @param {{ facts: Record<string, Child> }} props
+ */
 export const Facts = ({ facts }) =>
   dl(
     { class: 'facts' },
@@ -64,6 +106,7 @@ export const Facts = ({ facts }) =>
       .map(([name, value]) => div(dt(name), dd(value))),
   );
 
+/** @param {{ label: string } & preact.JSX.IntrinsicElements['input']} props */
 export const Field = ({ label: text, ...rest }) =>
   label(
     { class: 'field' },
@@ -71,20 +114,35 @@ export const Field = ({ label: text, ...rest }) =>
     input({ spellcheck: false, autocapitalize: 'off', autocomplete: 'off', ...rest }),
   );
 
-/** Links to the parts of a view: { title, href, current, detail }. */
+/** @typedef {{ title: string, href: string, current: boolean, detail?: Child }} Tab */
+
+/**
+ * Links to the parts of a view.
+ *
+ * @param {{ label: string, tabs: Tab[], class?: string }} props
+ */
 export const Tabs = ({ label: text, tabs, class: look = 'tabs' }) =>
   nav(
     { class: look, 'aria-label': text },
     tabs.map((tab) =>
       a(
-        { href: tab.href, 'aria-current': tab.current ? 'page' : null },
+        { href: tab.href, 'aria-current': tab.current ? 'page' : undefined },
         span(tab.title),
         tab.detail,
       ),
     ),
   );
 
-/** A search field for bytes. `onSearch` gets them, or null for none. */
+/**
+ * A search field for bytes. `onSearch` gets them, or null for none.
+ *
+ * @param {{
+ *   label: string,
+ *   placeholder?: string,
+ *   value?: Bytes,
+ *   onSearch: (bytes: Bytes | null) => void,
+ * }} props
+ */
 export const SearchBox = ({ label: text, placeholder = text, value = '', onSearch }) =>
   form(
     { class: 'search-box', onSubmit: onSubmit((fields) => onSearch(toBytes(fields.text) || null)) },
@@ -99,13 +157,20 @@ export const SearchBox = ({ label: text, placeholder = text, value = '', onSearc
       spellcheck: false,
       autocapitalize: 'off',
       autocomplete: 'off',
-      onInput: (event) => event.target.value || onSearch(null),
+      onInput: (event) => event.currentTarget.value || onSearch(null),
     }),
   );
 
 export function DatabasePicker() {
-  const choose = ({ target }) =>
-    go({ db: Number(target.value) || null, key: null, queue: null, prefix: null, after: null });
+  /** @type {preact.GenericEventHandler<HTMLInputElement>} */
+  const choose = ({ currentTarget }) =>
+    go({
+      db: Number(currentTarget.value) || null,
+      key: null,
+      queue: null,
+      prefix: null,
+      after: null,
+    });
   return label(
     { class: 'database' },
     'Database',

@@ -12,6 +12,7 @@ const { button, div, pre, span } = tags;
 const MAX_SHOWN_CHARACTERS = 200_000;
 const MAX_COLOURED_CHARACTERS = 50_000;
 
+/** @param {string} json */
 function coloured(json) {
   if (json.length > MAX_COLOURED_CHARACTERS) return json;
   return json.split(new RegExp(`(${JSON_TOKEN.source})`)).map((token, i, all) => {
@@ -21,40 +22,33 @@ function coloured(json) {
   });
 }
 
-/** A value in the most readable form that the console can decode, or in hex. */
+/**
+ * A value in the most readable form that the console can decode, or in hex.
+ *
+ * @param {{ bytes: Stored, label?: string }} props
+ */
 export function Value({ bytes, label = 'Value' }) {
   const [asHex, setAsHex] = useState(false);
   const { data } = useLoad(() => decode(startOf(bytes), isCut(bytes)), [bytes]);
   if (!data) return null;
   const text = asHex ? hexDump(startOf(bytes)) : data.text;
   const shown = text.slice(0, MAX_SHOWN_CHARACTERS);
+  const onClick = () => setAsHex(!asHex);
+  const toggle = button({ type: 'button', class: 'small', 'aria-pressed': asHex, onClick }, 'Hex');
+  const look = asHex || data.isHex ? 'code hex' : 'code';
   return div(
     { class: 'value' },
     div(
       { class: 'actions' },
       data.formats.map((format) => h(Badge, null, format)),
       span({ class: 'muted grow' }, size(bytes.length)),
-      data.formats[0] !== 'binary' &&
-        button(
-          {
-            type: 'button',
-            class: 'small',
-            'aria-pressed': asHex,
-            onClick: () => setAsHex(!asHex),
-          },
-          'Hex',
-        ),
+      data.formats[0] !== 'binary' && toggle,
     ),
     data.warning && h(Notice, null, data.warning),
     (isCut(bytes) || shown !== text) &&
       h(Notice, null, 'The value is large, so only its beginning is shown.'),
     pre(
-      {
-        class: asHex || data.isHex ? 'code hex' : 'code',
-        tabIndex: 0,
-        role: 'group',
-        'aria-label': label,
-      },
+      { class: look, tabIndex: 0, role: 'group', 'aria-label': label },
       data.isJson && !asHex ? coloured(shown) : shown,
     ),
   );

@@ -1,0 +1,122 @@
+// The requests below api/, as io.miniredis.console.api.Api routes them.
+
+/** The requests with one reply. */
+interface Calls {
+  run: { parameters: { commands: readonly Command[] }; reply: unknown[] };
+  may: { parameters: { commands: readonly Command[] }; reply: boolean[] };
+  change: {
+    parameters: { key: Bytes; read: Command; expected: Scalar | null; commands: Command[] };
+    reply: { conflict: true } | { conflict: false; replies: unknown[] };
+  };
+  overview: { parameters: {}; reply: OverviewReply };
+  queues: { parameters: { text?: Bytes }; reply: { total: number; queues: Named<QueueInfo>[] } };
+  indexes: { parameters: {}; reply: { indexes?: Named<IndexInfo>[] } };
+  journal: { parameters: { text?: Bytes }; reply: { entries?: JournalEntry[] } };
+  type: { parameters: { id: number; command: Bytes[] }; reply: {} };
+}
+
+/** The requests that are answered with one event in each line. */
+interface Streams {
+  keys: { parameters: KeyQuery; event: TreeLevel };
+  'delete-keys': { parameters: KeyFilter & { limit: number }; event: BulkProgress };
+  jobs: { parameters: JobFilter; event: Walk & { count: number; ids: Bytes[] } };
+  'change-jobs': { parameters: JobFilter & { limit: number }; event: BulkProgress };
+  monitor: { parameters: { text?: Bytes }; event: Batch<MonitorEntry> };
+  subscribe: { parameters: { pattern?: Bytes }; event: Batch<ChannelMessage> };
+  terminal: {
+    parameters: {};
+    event: { id: number; reply?: undefined } | { id?: undefined; reply: TypedReply };
+  };
+}
+
+/** Overrides the database that the URL names. */
+type InDatabase = { database?: number };
+
+type Named<Info> = { name: Bytes; info: Info };
+
+/** Empty if the server needs a password. */
+type SignInReply = { token?: string; user?: Bytes };
+
+/** A report of CursorWalk. Only the last one has `complete`. */
+type Walk = { complete?: true };
+
+type KeyFilter = { prefix: Bytes; pattern: Bytes; type?: string };
+type KeyQuery = KeyFilter & { after?: Bytes; flat?: boolean; bySize?: boolean; countOnly?: true };
+
+type JobAction = 'retry' | 'start' | 'cancel';
+type JobFilter = { key: Bytes; state: JobState; pattern: Bytes; action?: JobAction };
+
+interface TreeLevel extends Walk {
+  keys: number;
+  bytes: number;
+  rows: TreeNode[];
+  more: boolean;
+  partial: boolean;
+}
+
+interface TreeNode {
+  name: Bytes;
+  kind: 'branch' | 'key' | 'long_key';
+  type: string;
+  keys: number;
+  bytes: number;
+}
+
+interface BulkProgress extends Walk {
+  changed: number;
+  failed: number;
+  error: Bytes;
+  stopped: boolean;
+}
+
+type Batch<Entry> = { entries: Entry[]; skipped: number };
+type ObservedCommand = { client: Bytes; database: number; command: Bytes[] };
+type MonitorEntry = ObservedCommand & { time: number };
+type JournalEntry = ObservedCommand & { reply: Bytes };
+type ChannelMessage = { channel: Bytes; message: Bytes };
+
+/** A reply with RESP's types, in the form of RespValue.typed(). */
+type TypedReply =
+  | [type: '+' | '-' | ':' | ',' | '(' | '#' | '_' | '=' | '$', content: Bytes, omitted: number]
+  | [type: AggregateType, content: TypedReply[], omitted: number];
+type AggregateType = '*' | '%' | '~' | '>';
+
+/** A part is null if the user may not run its command. */
+interface OverviewReply {
+  info: ServerInfo | null;
+  countsKeys: boolean;
+  slow: SlowCommand[] | null;
+  stalls: Stall[] | null;
+  settings: { 'latency-monitor-threshold': string; save: string } | null;
+  shards?: Shard[] | null;
+}
+
+type SlowCommand = { time: number; micros: number; command: Bytes[] };
+
+/** The fields of INFO that Overview.java passes on. */
+type ServerInfo = Record<
+  | 'run_id'
+  | 'uptime_in_seconds'
+  | 'tcp_port'
+  | `${'connected' | 'blocked'}_clients`
+  | 'used_memory'
+  | 'maxmemory'
+  | 'maxmemory_policy'
+  | 'jvm_heap_limit'
+  | 'loading'
+  | `rdb_${'last_save_time' | 'last_bgsave_status' | 'bgsave_in_progress' | 'saves'}`
+  | `aof_${'enabled' | 'last_write_status' | 'rewrite_in_progress'}`
+  | 'total_commands_processed'
+  | 'instantaneous_ops_per_sec'
+  | `keyspace_${'hits' | 'misses'}`
+  | 'role'
+  | 'master_repl_offset',
+  string
+> & {
+  rdb_changes_since_last_save?: string;
+  master_host?: string;
+  master_port?: string;
+  master_link_status?: string;
+  replication_group_state?: string;
+  [field: `${'db' | 'slave' | 'cmdstat_' | 'latency_percentiles_usec_'}${string}`]: string;
+};

@@ -1,0 +1,190 @@
+// The replies of the commands that views run, in the form of RespValue.plain(): RESP3 as JSON, with
+// doubles as strings. Only the fields that the console reads are listed.
+
+/** A string with one byte in each character. */
+type Bytes = string;
+
+/** The beginning of a string that is too long to be sent whole. */
+type Cut = { $start: Bytes; length: number };
+
+/** Data of the user, which may have any length. */
+type Stored = Bytes | Cut;
+
+type Scalar = Stored | number;
+type ErrorReply = { $error: Bytes };
+type Command = readonly [name: string, ...args: (Bytes | number)[]];
+
+/** The reply to a command: by its first two words, else by its name, else unknown. */
+type ReplyTo<C extends Command> = `${C[0]} ${C[1]}` extends infer Words extends keyof Replies
+  ? Replies[Words]
+  : C[0] extends keyof Replies
+    ? Replies[C[0]]
+    : unknown;
+
+/** The replies to a list of commands. Each may also be an `Other`. */
+type RepliesTo<L extends readonly Command[], Other = never> = {
+  -readonly [I in keyof L]: ReplyTo<L[I]> | Other;
+};
+
+type FactsCommand = 'ARINFO' | 'VINFO' | `${'BF' | 'CF' | 'CMS' | 'TOPK' | 'TDIGEST'}.INFO`;
+type ElementsCommand = 'ARGETRANGE' | 'VRANGE' | 'TOPK.LIST';
+type LengthCommand = 'HLEN' | 'LLEN' | 'SCARD' | 'ZCARD';
+
+interface Replies
+  extends
+    Record<FactsCommand, Record<string, Scalar | null>>,
+    Record<ElementsCommand, (Stored | null)[]>,
+    Record<LengthCommand, number> {
+  'COMMAND DOCS': Record<string, CommandDoc>;
+  'FT.SEARCH': { total_results: number; results: SearchResult[] };
+  GET: Stored | null;
+  GETRANGE: Stored;
+  HGET: Stored | null;
+  HSCAN: [cursor: string, fieldsAndValues: Stored[]];
+  'JSON.GET': Stored | null;
+  LINDEX: Stored | null;
+  LRANGE: Stored[];
+  'MEMORY USAGE': number | null;
+  PTTL: number;
+  'Q.CONSUMERS': QueueConsumer[];
+  'Q.INFO': QueueInfo;
+  'Q.JOB': QueueJob | null;
+  'Q.PEEK': QueueJob[];
+  'Q.REPEATS': RepeatingJob[];
+  RENAMENX: number;
+  SISMEMBER: number;
+  SSCAN: [cursor: string, members: Stored[]];
+  STRLEN: number;
+  'TS.INFO': SeriesInfo;
+  'TS.RANGE': [time: number, value: string][];
+  TYPE: string;
+  'XINFO GROUPS': ConsumerGroup[];
+  XLEN: number;
+  XREVRANGE: StreamEntry[];
+  ZRANGE: [member: Stored, score: string][];
+  ZSCORE: string | null;
+}
+
+/** A command that reads one value, so that an edit can detect a conflict. */
+type ReadCommand = readonly [
+  'GET' | 'HGET' | 'JSON.GET' | 'LINDEX' | 'SISMEMBER' | 'ZSCORE',
+  ...(Bytes | number)[],
+];
+
+type StreamEntry = [id: string, fieldsAndValues: Stored[]];
+
+interface ConsumerGroup {
+  name: Stored;
+  consumers: number;
+  pending: number;
+  lag: number | null;
+  'last-delivered-id': string;
+}
+
+interface SeriesInfo {
+  totalSamples: number;
+  firstTimestamp: number;
+  lastTimestamp: number;
+  retentionTime: number;
+  labels: Record<Bytes, Bytes>;
+}
+
+/** The states by which a queue counts and lists its jobs. */
+type JobState = 'ready' | 'delayed' | 'leased' | 'dead' | 'finished';
+type JobOutcome = 'done' | 'cancelled' | 'stale' | 'moved' | 'discarded';
+type JobTotal = 'put' | 'done' | 'failed';
+
+interface QueueInfo extends Record<JobState | `total-${JobTotal}`, number> {
+  paused: number;
+  shutdown: number;
+  order: string;
+  lease: number;
+  maxdeliveries: number;
+  rate: number;
+  ratewindow: number;
+  deadletter?: Bytes | null;
+  'next-age': number;
+  'waiting-gets': number;
+  'crash-loses': string;
+}
+
+interface QueueJob {
+  id: Stored;
+  state: Exclude<JobState, 'finished'> | JobOutcome;
+  payload: Stored | null;
+  deliveries: number;
+  priority: number;
+  put: number;
+  'due-in': number;
+  error: Stored | null;
+  finished?: number;
+  group?: Stored;
+  consumer?: Stored;
+  headers?: Bytes[];
+  origin?: Stored;
+  progress?: number;
+  'progress-message'?: Bytes;
+  attempts?: JobAttempt[];
+}
+
+interface JobAttempt {
+  started: number;
+  duration: number;
+  error: Stored | null;
+}
+
+interface QueueConsumer {
+  name: Stored;
+  leased: number;
+  waiting: number;
+  idle: number;
+}
+
+type RepeatingJob = { name: Stored; next: number } & (
+  { every: number; cron: null; zone: null } | { every: null; cron: string; zone: string | null }
+);
+
+interface IndexInfo {
+  index_definition: { prefixes: Bytes[] };
+  attributes: { attribute: Bytes; type: string }[];
+  num_docs: number;
+  indexing: number;
+  percent_indexed: string;
+  hash_indexing_failures: number;
+}
+
+interface SearchResult {
+  id: Stored;
+  extra_attributes?: Record<Bytes, Stored>;
+}
+
+interface CommandDoc {
+  summary?: string;
+  arguments?: ArgumentDoc[];
+  subcommands?: Record<string, CommandDoc>;
+}
+
+interface ArgumentDoc {
+  name: string;
+  type: string;
+  token?: string;
+  display_text?: string;
+  flags?: string[];
+  arguments?: ArgumentDoc[];
+}
+
+/** An element of CLUSTER SHARDS. */
+interface Shard {
+  slots: number[];
+  nodes: {
+    endpoint: string;
+    port?: number;
+    'tls-port'?: number;
+    role: string;
+    health: string;
+    'replication-offset': number;
+  }[];
+}
+
+/** An element of LATENCY LATEST. */
+type Stall = [event: string, seconds: number, latestMillis: number, longestMillis: number];

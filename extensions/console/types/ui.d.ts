@@ -1,0 +1,65 @@
+// The types that all components share.
+
+/** Narrower than Preact's ComponentChildren, which accepts any object, so also misspelt props. */
+type Child = preact.VNode | string | number | boolean | null | undefined | Child[];
+
+type Component<Props> = (props: Props) => Child;
+
+/** A function for each HTML and SVG element, with Preact's types of its attributes. */
+type Tags = {
+  [Tag in keyof preact.JSX.IntrinsicElements]: {
+    (props: preact.JSX.IntrinsicElements[Tag] & DataAttributes, ...children: Child[]): preact.VNode;
+    (...children: Child[]): preact.VNode;
+  };
+};
+type DataAttributes = { [name: `data-${string}`]: string | boolean };
+
+/**
+ * Preact's `h` for components. The first two forms serve the generic components `Loaded` and
+ * `Table`, whose type parameter the general form could not infer.
+ */
+interface CreateElement {
+  <T>(
+    component: Component<LoadedProps<NoInfer<T>>>,
+    props: { from: Load<T> },
+    children: (data: T) => Child,
+  ): preact.VNode;
+  <Row>(component: Component<TableProps<NoInfer<Row>>>, props: TableProps<Row>): preact.VNode;
+  (component: Component<{}>, props?: null, ...children: Child[]): preact.VNode;
+  <Props>(
+    component: Component<Props>,
+    props: NoInfer<Props> & preact.Attributes,
+    ...children: Child[]
+  ): preact.VNode;
+}
+
+/** The result of `useLoad`. It has neither data nor an error until the first reply. */
+type Load<T> = { data?: T; error?: Error; reload: () => void };
+type LoadedProps<T> = { from: Load<T>; children: (data: T) => Child };
+
+type Column<Row> = { title: string; cell: (row: Row) => Child; class?: string };
+
+/** Columns that are not objects are left out. */
+type TableProps<Row> = {
+  label: string;
+  rows: Row[];
+  columns: (Column<NoInfer<Row>> | false | null | undefined)[];
+};
+
+/** The fields of a submitted form, by their names. */
+type Fields = Record<string, string>;
+
+/** The parameters in the URL. */
+type Params = Partial<Record<string, Bytes>>;
+
+/** The parameters for a link. Those that are null or undefined are left out. */
+type LinkParams = Record<string, Bytes | number | null | undefined>;
+
+/** The props of the view of a key's value. `bytes` is its memory usage, or 0 if that is unknown. */
+type ValueViewProps = { name: Bytes; bytes: number; onChange: () => void };
+
+/** Opens a component as a dialog, and passes it `onClose`. */
+type OpenDialog = <Props extends { onClose: () => void }>(
+  component: Component<Props>,
+  props: NoInfer<Omit<Props, 'onClose'>>,
+) => void;
