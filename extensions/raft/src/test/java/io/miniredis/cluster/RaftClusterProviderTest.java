@@ -4,10 +4,10 @@ import static io.miniredis.testkit.Await.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.cluster.testing.Addresses;
-import io.miniredis.cluster.testing.Directories;
 import io.miniredis.cluster.testing.RespClient;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.testkit.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
-import io.miniredis.cluster.testing.Directories;
 import io.miniredis.cluster.testing.VolatileDisk;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.testkit.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.miniredis.cluster.testing.Directories;
 import io.miniredis.cluster.testing.VolatileDisk;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.testkit.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.miniredis.cluster.chaos;
 
-import io.miniredis.cluster.testing.Directories;
+import io.miniredis.testkit.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,9 +3,9 @@ package io.miniredis.cluster.chaos;
 import static io.miniredis.testkit.Await.patiently;
 
 import io.miniredis.cluster.testing.Addresses;
-import io.miniredis.cluster.testing.Directories;
 import io.miniredis.cluster.testing.RespClient;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.testkit.Directories;
 import io.miniredis.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

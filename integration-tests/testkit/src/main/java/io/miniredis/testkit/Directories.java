@@ -1,4 +1,4 @@
-package io.miniredis.cluster.testing;
+package io.miniredis.testkit;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Empties the disk of a node. */
+/** Deletes a directory with all that it contains. */
 public final class Directories {
   private Directories() {}
 
