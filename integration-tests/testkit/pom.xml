@@ -12,12 +12,10 @@
 
   <artifactId>mini-redis-testkit</artifactId>
   <name>Mini-Redis test kit</name>
-  <description>A RESP client, free ports and waiting, for the tests of this project. Not published.</description>
+  <description>A RESP client, child processes, a TCP proxy and a simulated disk, for the tests of this project. Not published.</description>
 
   <!-- The tests of all modules may use this one, so it must depend on none of them. -->
   <properties>
-    <!-- It has no tests of its own, and no JUnit, without which Surefire refuses our options. -->
-    <maven.test.skip>true</maven.test.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
@@ -28,6 +26,16 @@
       <artifactId>opentest4j</artifactId>
       <version>${opentest4j.version}</version>
       <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -2,6 +2,7 @@ package io.miniredis.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.testkit.TcpProxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,7 +27,7 @@ final class ChaosRound {
   private static final int WINDOW = 100;
 
   private final ChaosServer server;
-  private final FaultProxy network;
+  private final TcpProxy network;
   private final String name;
   private final Random random;
   private final ChaosCounts counts;
@@ -41,7 +42,7 @@ final class ChaosRound {
   private final AtomicInteger timeouts = new AtomicInteger(); // some handlers had just finished
   private final Set<String> handledTwice = ConcurrentHashMap.newKeySet();
   private final List<MiniRedisQueues> clients = new ArrayList<>();
-  private final List<FaultProxy> lines = new ArrayList<>();
+  private final List<TcpProxy> lines = new ArrayList<>();
   private final List<Program> workers = new ArrayList<>();
   private volatile boolean producing = true;
 
@@ -78,7 +79,7 @@ final class ChaosRound {
     }
     finish();
     clients.forEach(MiniRedisQueues::close);
-    lines.forEach(FaultProxy::close);
+    lines.forEach(TcpProxy::close);
     makeUpAccounts();
   }
 
@@ -106,7 +107,7 @@ final class ChaosRound {
     server.call(words.toArray());
   }
 
-  private MiniRedisQueues connect(FaultProxy line) {
+  private MiniRedisQueues connect(TcpProxy line) {
     while (true) {
       try {
         MiniRedisQueues client = MiniRedisQueues.connect(line.uri() + "?timeout=5s");
@@ -176,10 +177,10 @@ final class ChaosRound {
   }
 
   /** A worker with a client and a network connection of its own. */
-  private record Program(FaultProxy line, MiniRedisQueues client, Worker worker) {}
+  private record Program(TcpProxy line, MiniRedisQueues client, Worker worker) {}
 
   private Program startWorker(long seed) {
-    FaultProxy line = new FaultProxy(network.port());
+    TcpProxy line = new TcpProxy(network.port());
     lines.add(line);
     MiniRedisQueues client = connect(line);
     Random mine = new Random(seed);

@@ -3,16 +3,17 @@ package io.miniredis.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.testkit.ErrorReply;
+import io.miniredis.testkit.TcpProxy;
 import io.miniredis.testkit.TestClient;
 import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * A server that persists every acknowledged write, behind a {@link FaultProxy}. It can be killed at
+ * A server that persists every acknowledged write, behind a {@link TcpProxy}. It can be killed at
  * any moment, and its wall clock jumps.
  */
 final class ChaosServer implements AutoCloseable {
-  final FaultProxy network;
+  final TcpProxy network;
   private final Path folder;
   private long wallMillis = 1_700_000_000_000L;
   private ServerProcess process;
@@ -22,7 +23,7 @@ final class ChaosServer implements AutoCloseable {
     this.folder = folder;
     process = new ServerProcess(folder, wallMillis);
     client = new TestClient(process.port()).timeout(Duration.ZERO);
-    network = new FaultProxy(process.port());
+    network = new TcpProxy(process.port());
   }
 
   Object call(Object... words) {

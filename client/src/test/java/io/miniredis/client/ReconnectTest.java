@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.TcpProxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,14 +23,14 @@ class ReconnectTest {
   private static final Duration LONG = Duration.ofSeconds(20);
 
   private TestServer server;
-  private FaultProxy network;
+  private TcpProxy network;
   private MiniRedisQueues queues;
   private Queue<String> queue;
 
   @BeforeEach
   void start() {
     server = new TestServer();
-    network = new FaultProxy(server.port());
+    network = new TcpProxy(server.port());
     queues = MiniRedisQueues.connect(network.uri());
     queue = queues.queue("q", Codec.string());
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
+import io.miniredis.testkit.TcpProxy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,7 +77,7 @@ class ReplicationGroupTest {
     MiniRedis replica = group.replicas().get(0);
     String other = ",127.0.0.1:" + replica.port();
     group.stop(replica); // so that the client reaches the leader through the proxy
-    try (FaultProxy leader = new FaultProxy(group.leader().port());
+    try (TcpProxy leader = new TcpProxy(group.leader().port());
         MiniRedisQueues queues = MiniRedisQueues.connect(leader.uri() + other + "?timeout=10m");
         JobFlow flow = new JobFlow(queues.queue("emails", Codec.string()))) {
       group.start(replica);

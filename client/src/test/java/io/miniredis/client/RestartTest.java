@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.ManualTime;
+import io.miniredis.testkit.TcpProxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,14 +27,14 @@ class RestartTest {
   @TempDir Path folder;
   private final ManualTime clock = new ManualTime(1_700_000_000_000L);
   private TestServer server;
-  private FaultProxy network;
+  private TcpProxy network;
   private MiniRedisQueues queues;
   private Queue<String> queue;
 
   @BeforeEach
   void start() {
     server = new TestServer(clock, folder);
-    network = new FaultProxy(server.port());
+    network = new TcpProxy(server.port());
     queues = MiniRedisQueues.connect(network.uri());
     queue = queues.queue("q", Codec.string());
   }

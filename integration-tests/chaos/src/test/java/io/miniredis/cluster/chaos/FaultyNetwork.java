@@ -7,18 +7,15 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import io.miniredis.cluster.bus.BusService;
 import io.miniredis.cluster.raft.RaftCodec;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.testkit.TcpProxy;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 /** Proxies in front of the bus ports, which cut a node off from the others but not from clients. */
 final class FaultyNetwork implements Closeable {
@@ -49,23 +46,13 @@ final class FaultyNetwork implements Closeable {
       boolean carriesRaftRequests,
       boolean carriesRaftResponses) {}
 
-  private final List<ServerSocket> listeners = new ArrayList<>();
-  private final ExecutorService threads =
-      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
+  private final List<TcpProxy> proxies = new ArrayList<>();
   private volatile NodeAddress isolated;
   private volatile boolean forging;
 
   /** Forwards the announced bus port of a node to the port that it listens on. */
-  void proxy(NodeAddress node, int realPort) throws IOException {
-    ServerSocket listener = new ServerSocket(node.busPort(), 50, InetAddress.getLoopbackAddress());
-    listeners.add(listener);
-    threads.submit(
-        () -> {
-          while (true) {
-            Socket accepted = listener.accept();
-            threads.submit(() -> connect(accepted, node, realPort));
-          }
-        });
+  void proxy(NodeAddress node, int realPort) {
+    proxies.add(new TcpProxy(node.busPort(), realPort, (from, to) -> connect(from, to, node)));
   }
 
   /** Holds back all frames from and to a node. As with TCP, they arrive late after the cut. */
@@ -90,37 +77,32 @@ final class FaultyNetwork implements Closeable {
     notifyAll();
   }
 
-  private Void connect(Socket accepted, NodeAddress receiver, int realPort) throws Exception {
-    try (accepted;
-        Socket target = new Socket(InetAddress.getLoopbackAddress(), realPort)) {
-      Frame greeting = Frame.read(new DataInputStream(accepted.getInputStream()));
-      greeting.write(target);
-      String[] words = new String(greeting.payload, UTF_8).split(" ");
-      NodeAddress sender = NodeAddress.parse(words[2]);
-
-      BusService service = BusService.valueOf(words[1]);
-      boolean raft = service == BusService.RAFT || service == BusService.HEARTBEAT;
-      threads.submit(() -> forward(target, accepted, new Route(receiver, sender, false, raft)));
-      return forward(accepted, target, new Route(sender, receiver, raft, false));
-    }
+  private TcpProxy.Directions connect(Socket accepted, Socket target, NodeAddress receiver)
+      throws IOException {
+    Frame greeting = Frame.read(new DataInputStream(accepted.getInputStream()));
+    greeting.write(target);
+    String[] words = new String(greeting.payload, UTF_8).split(" ");
+    NodeAddress sender = NodeAddress.parse(words[2]);
+    BusService service = BusService.valueOf(words[1]);
+    boolean raft = service == BusService.RAFT || service == BusService.HEARTBEAT;
+    return new TcpProxy.Directions(
+        () -> forward(accepted, target, new Route(sender, receiver, raft, false)),
+        () -> forward(target, accepted, new Route(receiver, sender, false, raft)));
   }
 
-  private Void forward(Socket from, Socket to, Route route) throws Exception {
-    try (from;
-        to) {
-      to.setTcpNoDelay(true);
-      DataInputStream in = new DataInputStream(new BufferedInputStream(from.getInputStream()));
-      try {
-        while (true) {
-          Frame frame = Frame.read(in);
-          if (!forge(frame, from, route)) {
-            awaitHealing(route);
-            frame.write(to);
-          }
+  private void forward(Socket from, Socket to, Route route)
+      throws IOException, InterruptedException {
+    DataInputStream in = new DataInputStream(new BufferedInputStream(from.getInputStream()));
+    try {
+      while (true) {
+        Frame frame = Frame.read(in);
+        if (!forge(frame, from, route)) {
+          awaitHealing(route);
+          frame.write(to);
         }
-      } finally {
-        awaitHealing(route); // a close does not cross the cut either
       }
+    } finally {
+      awaitHealing(route); // a close does not cross the cut either
     }
   }
 
@@ -149,10 +131,7 @@ final class FaultyNetwork implements Closeable {
   }
 
   @Override
-  public void close() throws IOException {
-    threads.shutdownNow();
-    for (ServerSocket listener : listeners) {
-      listener.close();
-    }
+  public void close() {
+    proxies.forEach(TcpProxy::close);
   }
 }

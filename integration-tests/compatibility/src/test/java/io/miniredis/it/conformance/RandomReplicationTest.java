@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.backport.Threads;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.TcpProxy;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -68,6 +69,7 @@ class RandomReplicationTest {
 
   private final long seed = Long.getLong("seed", 1);
   private final Random random = new Random(seed);
+  private final Random cuts = new Random(seed);
   private final AtomicLong commands = new AtomicLong();
 
   @TempDir Path directory;
@@ -79,7 +81,7 @@ class RandomReplicationTest {
             pair == Pair.REDIS_TO_OURS ? RealRedis.start() : ours("master", false);
         TestServer replica =
             pair == Pair.OURS_TO_REDIS ? RealRedis.start() : ours("replica", true);
-        CuttingProxy proxy = new CuttingProxy(master.port(), new Random(seed));
+        TcpProxy proxy = new TcpProxy(master.port());
         TestClient toMaster = new TestClient(master.port()).timeout(PATIENCE);
         TestClient toReplica = new TestClient(replica.port()).timeout(PATIENCE)) {
       String version = (pair == Pair.OURS_TO_REDIS ? replica : master).version();
@@ -136,7 +138,7 @@ class RandomReplicationTest {
   }
 
   private void runRound(
-      Pair pair, int round, List<RandomCommands> generators, int port, CuttingProxy proxy)
+      Pair pair, int round, List<RandomCommands> generators, int port, TcpProxy proxy)
       throws Exception {
     AtomicBoolean running = new AtomicBoolean(true);
     List<FutureTask<Boolean>> clients = new ArrayList<>();
@@ -160,7 +162,7 @@ class RandomReplicationTest {
         Await.patiently(
             "the clients have written", () -> commands.get() > until || clients.get(0).isDone());
         long before = synchronizations(master);
-        proxy.cut();
+        proxy.cutWithinNextReply(cuts);
         if (i == 0) { // the other cuts may hit a handshake or follow each other at once
           Await.patiently("the replica is back", () -> synchronizations(master) > before);
         }
