@@ -27,7 +27,7 @@ class BusyLoopTest {
 
   @Test
   void leavesOtherVirtualThreadsTheirShareOfTheOnlyProcessor() throws Exception {
-    assertThat(ChildJvm.run(OneProcessor.class, "-XX:ActiveProcessorCount=1"))
+    assertThat(ChildJvm.of(OneProcessor.class, "-XX:ActiveProcessorCount=1").run())
         .contains("the other thread ran");
   }
 
@@ -55,7 +55,7 @@ class BusyLoopTest {
 
   @Test
   void aLoopOnPlatformThreadsIsNotStarvedByVirtualThreads() throws Exception {
-    assertThat(ChildJvm.run(BesideACalculation.class, "-XX:ActiveProcessorCount=1"))
+    assertThat(ChildJvm.of(BesideACalculation.class, "-XX:ActiveProcessorCount=1").run())
         .contains("the loop ran");
   }
 
@@ -94,7 +94,7 @@ class BusyLoopTest {
 
   @Test
   void aLoopThatVirtualThreadsStarveLogsTheReason() throws Exception {
-    assertThat(ChildJvm.run(Starved.class, "-XX:ActiveProcessorCount=1"))
+    assertThat(ChildJvm.of(Starved.class, "-XX:ActiveProcessorCount=1").run())
         .contains("newPlatformEventLoop()");
   }
 }

@@ -3,15 +3,14 @@ package io.miniredis.async;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.IOException;
+import io.miniredis.testkit.Launcher;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -112,31 +111,18 @@ class CpythonComparisonTest {
     try (InputStream source = CpythonComparisonTest.class.getResourceAsStream("programs.py")) {
       Files.copy(source, script);
     }
-    Path input = folder.resolve("input");
+
     StringBuilder text = new StringBuilder();
     programs.forEach(p -> text.append(String.join("\n", p)).append("\n.\n"));
-    Files.writeString(input, text);
-    Path output = folder.resolve("output");
-    Process process =
-        new ProcessBuilder("python3", script.toString())
-            .redirectInput(input.toFile())
-            .redirectOutput(output.toFile())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    assertThat(process.waitFor(120, TimeUnit.SECONDS)).isTrue();
-    assertThat(process.exitValue()).isZero();
-    String all = Files.readString(output, StandardCharsets.UTF_8);
+    String all = Launcher.of("python3", script).input(text.toString()).separateErrors().run();
     return List.of(all.split("(?m)^\\.\\n"));
   }
 
-  private static boolean hasPython(int minor) throws InterruptedException {
+  private static boolean hasPython(int minor) {
     try {
-      return new ProcessBuilder(
-                  "python3", "-c", "import sys; sys.exit(sys.version_info < (3, " + minor + "))")
-              .start()
-              .waitFor()
-          == 0;
-    } catch (IOException missing) {
+      String check = "import sys; sys.exit(sys.version_info < (3, " + minor + "))";
+      return Launcher.of("python3", "-c", check).tryRun().status() == 0;
+    } catch (UncheckedIOException missing) {
       return false;
     }
   }

@@ -23,7 +23,7 @@ class ErrorReporterTest {
 
   @Test
   void writesToTheStandardErrorStreamIfNoLoggerIsInstalled() throws Exception {
-    assertThat(ChildJvm.run(UnheardException.class))
+    assertThat(ChildJvm.of(UnheardException.class).run())
         .contains("exception of task Task-2 was never retrieved")
         .contains("IllegalStateException: unheard");
   }

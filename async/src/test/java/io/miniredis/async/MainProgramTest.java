@@ -2,7 +2,8 @@ package io.miniredis.async;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.BufferedReader;
+import io.miniredis.testkit.ChildProcess;
+import io.miniredis.testkit.Launcher;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -83,14 +84,11 @@ class MainProgramTest {
     }
   }
 
-  private static List<String> outputAfterASignal(Class<?> main) throws Exception {
-    Process program = ChildJvm.start(main);
-    try (BufferedReader output = program.inputReader()) {
-      assertThat(output.readLine()).isEqualTo("ready");
-      program.toHandle().destroy();
-      List<String> lines = output.lines().toList();
-      assertThat(program.waitFor()).isEqualTo(128 + 15);
-      return lines;
+  private static List<String> outputAfterASignal(Class<?> main) {
+    try (ChildProcess program = ChildJvm.of(main).start()) {
+      assertThat(program.nextLine()).isEqualTo("ready");
+      program.terminate().awaitExit(128 + 15);
+      return program.remainingLines();
     }
   }
 
@@ -112,16 +110,14 @@ class MainProgramTest {
 
   @Test
   void exitInACoroutineEndsTheProgramAtOnce() throws Exception {
-    Process program = ChildJvm.start(Exiting.class);
-    try (BufferedReader output = program.inputReader()) {
-      // The shutdown hook would log this after waiting in vain.
-      assertThat(output.lines()).noneMatch(line -> line.contains("has not exited yet"));
-    }
-    assertThat(program.waitFor()).isEqualTo(3);
+    Launcher.Result result = ChildJvm.of(Exiting.class).tryRun();
+    // The shutdown hook would log this after waiting in vain.
+    assertThat(result.output()).doesNotContain("has not exited yet");
+    assertThat(result.status()).isEqualTo(3);
   }
 
   @Test
   void aProgramEndsWithItsMainCoroutine() throws Exception {
-    assertThat(ChildJvm.run(Ending.class)).isEqualToIgnoringNewLines("done");
+    assertThat(ChildJvm.of(Ending.class).run()).isEqualToIgnoringNewLines("done");
   }
 }

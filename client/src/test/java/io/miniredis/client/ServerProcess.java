@@ -2,17 +2,15 @@ package io.miniredis.client;
 
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.testkit.ChildProcess;
+import io.miniredis.testkit.Launcher;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -20,27 +18,19 @@ import java.util.concurrent.atomic.AtomicLong;
  * a folder, and loads existing data.
  */
 final class ServerProcess {
-  private final Process process;
-  private final PrintStream clock;
+  private final ChildProcess process;
   private final int port;
 
   /**
    * @param millis the wall-clock time at the start
    */
   ServerProcess(Path folder, long millis) {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-    command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.addAll(List.of(ServerProcess.class.getName(), folder.toString(), "" + millis));
-    try {
-      process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-      clock = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
-      port = Integer.parseInt(process.inputReader().readLine());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    process =
+        Launcher.java(ManagementFactory.getRuntimeMXBean().getInputArguments(), "-Xmx256m")
+            .arguments("-cp", Launcher.CLASS_PATH, ServerProcess.class.getName(), folder, millis)
+            .separateErrors()
+            .start();
+    port = Integer.parseInt(process.nextLine());
   }
 
   int port() {
@@ -49,17 +39,17 @@ final class ServerProcess {
 
   /** Lets time pass. */
   void advance(Duration time) {
-    clock.println("advance " + time.toMillis());
+    process.write("advance " + time.toMillis() + "\n");
   }
 
   /** Sets the wall clock forward or back; the time that has passed stays the same. */
   void setWallClock(long millis) {
-    clock.println("set " + millis);
+    process.write("set " + millis + "\n");
   }
 
   /** Ends the process as {@code kill -9} does. */
   void kill() {
-    process.destroyForcibly().onExit().join();
+    process.kill();
   }
 
   public static void main(String[] arguments) throws IOException {

@@ -2,32 +2,17 @@ package io.miniredis.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import io.miniredis.testkit.Launcher;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Runs a program without Jackson and Micrometer, which are optional. */
 class WithoutOptionalLibrariesTest {
   @Test
-  void aWorkerRunsWithoutJacksonAndMicrometer() throws IOException, InterruptedException {
-    String classPath =
-        Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(entry -> !entry.contains("jackson") && !entry.contains("micrometer"))
-            .collect(Collectors.joining(File.pathSeparator));
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    List<String> command = new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1"));
-    command.addAll(List.of("-cp", classPath, Program.class.getName()));
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
-    assertThat(output).contains("handled a");
+  void aWorkerRunsWithoutJacksonAndMicrometer() {
+    String classPath = Launcher.classPathWithout("jackson", "micrometer");
+    assertThat(Launcher.java("-cp", classPath, Program.class.getName()).run())
+        .contains("handled a");
   }
 
   /** The program. */

@@ -2,6 +2,7 @@ package io.miniredis.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.testkit.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -27,9 +28,7 @@ class KeyValueServerExampleTest {
             .start(
                 () ->
                     new KeyValueServerExample().run(output.stream(), Arguments.of("--port", "0")));
-    while (output.lines().isEmpty()) {
-      Thread.onSpinWait();
-    }
+    Await.until("the server listens", () -> !output.lines().isEmpty());
     String line = output.lines().get(0);
     port = Integer.parseInt(line.replaceAll(".* (\\d+)$", "$1"));
   }

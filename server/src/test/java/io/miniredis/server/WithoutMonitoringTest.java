@@ -3,8 +3,7 @@ package io.miniredis.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.settings.ConfigException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import io.miniredis.testkit.Launcher;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -33,18 +32,8 @@ class WithoutMonitoringTest {
   }
 
   @Test
-  void onlyTheMetricsEndpointNeedsIt() throws Exception {
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                Program.class.getName())
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).isZero();
-    assertThat(output)
+  void onlyTheMetricsEndpointNeedsIt() {
+    assertThat(Launcher.mainClass(Program.class).run())
         .contains("serves true", "refused: metrics-port needs io.miniredis:mini-redis-monitoring")
         .doesNotContain("serves metrics");
   }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.miniredis.async.Async;
 import io.miniredis.async.AsyncRunnable;
 import io.miniredis.async.Coroutine;
+import io.miniredis.testkit.Launcher;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -18,7 +19,6 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -40,31 +40,11 @@ class TlsTest {
   @BeforeAll
   static void makeCertificate(@TempDir Path directory) throws Exception {
     Path file = directory.resolve("keys.p12");
-    Process keytool =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                "-genkeypair",
-                "-alias",
-                "test",
-                "-keyalg",
-                "EC",
-                "-validity",
-                "2",
-                "-dname",
-                "CN=streams.test",
-                "-ext",
-                "san=dns:streams.test",
-                "-storetype",
-                "PKCS12",
-                "-storepass",
-                "password",
-                "-keystore",
-                file.toString())
-            .redirectErrorStream(true)
-            .start();
-    keytool.getOutputStream().close();
-    keytool.getInputStream().readAllBytes();
-    assertThat(keytool.waitFor(60, TimeUnit.SECONDS)).isTrue();
+    Launcher.of(Launcher.JDK.resolve("bin/keytool"), "-J-XX:TieredStopAtLevel=1", "-genkeypair")
+        .arguments("-alias", "test", "-keyalg", "EC", "-validity", "2")
+        .arguments("-dname", "CN=streams.test", "-ext", "san=dns:streams.test")
+        .arguments("-storetype", "PKCS12", "-storepass", "password", "-keystore", file)
+        .run();
     KeyStore keys = KeyStore.getInstance("PKCS12");
     try (InputStream in = Files.newInputStream(file)) {
       keys.load(in, PASSWORD);

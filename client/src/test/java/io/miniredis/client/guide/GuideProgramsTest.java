@@ -3,6 +3,8 @@ package io.miniredis.client.guide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.MiniRedis;
+import io.miniredis.testkit.ChildProcess;
+import io.miniredis.testkit.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,14 +17,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs the whole programs of the queue's pages, each in a JVM of its own. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class GuideProgramsTest {
-  private static Process start(Class<?> program, String uri) throws IOException {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    String classPath = System.getProperty("java.class.path");
-    return new ProcessBuilder(
-            java, "-XX:TieredStopAtLevel=1", "-cp", classPath, program.getName(), uri)
-        .redirectError(ProcessBuilder.Redirect.DISCARD)
-        .start();
-  }
 
   @ParameterizedTest
   @CsvSource({"EmailProducer, queue-java.md", "EmailWorker, queue-production.md"})
@@ -34,21 +28,15 @@ class GuideProgramsTest {
 
   @Test
   @Tag("slow")
-  void theProducerEndsAndTheWorkerRunsUntilItsSignal() throws Exception {
-    try (MiniRedis server = MiniRedis.builder().port(0).build()) {
-      Process worker = start(EmailWorker.class, server.uri());
-      try {
-        assertThat(start(EmailProducer.class, server.uri()).waitFor()).isZero();
-        assertThat(worker.inputReader().readLine()).isEqualTo("sending to: you");
-        assertThat(worker.isAlive()).isTrue();
-
-        worker.toHandle().destroy();
-
-        worker.waitFor();
-        assertThat(server.execute("Q.JOIN", "emails", "TIMEOUT", "1").text()).isEqualTo("OK");
-      } finally {
-        worker.destroyForcibly();
-      }
+  void theProducerEndsAndTheWorkerRunsUntilItsSignal() {
+    try (MiniRedis server = MiniRedis.builder().port(0).build();
+        ChildProcess worker =
+            Launcher.mainClass(EmailWorker.class, server.uri()).separateErrors().start()) {
+      Launcher.mainClass(EmailProducer.class, server.uri()).run();
+      assertThat(worker.nextLine()).isEqualTo("sending to: you");
+      assertThat(worker.isAlive()).isTrue();
+      worker.terminate().awaitExit();
+      assertThat(server.execute("Q.JOIN", "emails", "TIMEOUT", "1").text()).isEqualTo("OK");
     }
   }
 }

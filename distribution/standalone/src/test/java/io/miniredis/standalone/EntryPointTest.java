@@ -1,13 +1,11 @@
 package io.miniredis.standalone;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.testkit.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,18 +37,14 @@ class EntryPointTest {
           REDIS_DATA_DIR=/usr | redis-server | --dir /usr
           """)
   void theVariablesOfRedisStackBecomeArguments(String variable, String command, String arguments)
-      throws IOException, InterruptedException {
+      throws IOException {
     program("redis-server", "echo \"$*\"");
     program("redis-stack-server", "echo \"$*\"");
     program("setpriv", "false"); // root stays root, and changes no file's owner
-    List<String> words =
-        new ArrayList<>(List.of("env", "-i", "PATH=" + directory, variable, "/bin/bash"));
-    words.add(Path.of("docker/docker-entrypoint.sh").toAbsolutePath().toString());
-    words.addAll(List.of(command.split(" ")));
-    Process process =
-        new ProcessBuilder(words).directory(directory.toFile()).redirectErrorStream(true).start();
-    assertThat(new String(process.getInputStream().readAllBytes(), UTF_8))
-        .isEqualTo(arguments + "\n");
-    assertThat(process.waitFor()).isZero();
+    Launcher entryPoint =
+        Launcher.of("env", "-i", "PATH=" + directory, variable, "/bin/bash")
+            .arguments(Path.of("docker/docker-entrypoint.sh").toAbsolutePath(), command.split(" "))
+            .directory(directory);
+    assertThat(entryPoint.run()).isEqualTo(arguments + "\n");
   }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.miniredis.testkit.ChildProcess;
+import io.miniredis.testkit.Launcher;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -13,7 +15,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.Executors;
@@ -26,20 +27,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the programs of {@code docs/async.md}, and ends them as Ctrl-C does. */
+/** Runs the programs of {@code docs/async.md}, and ends them with SIGTERM, which acts as Ctrl-C. */
 @Timeout(120)
 class GuideProgramsTest {
-  private static Process start(Class<?> program, String... arguments) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), program.getName()));
-    command.addAll(List.of(arguments));
-    return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-  }
-
-  /** Ends a program as Ctrl-C does, which programs started in the background ignore. */
-  private static void terminate(Process program) throws Exception {
-    new ProcessBuilder("kill", "-TERM", String.valueOf(program.pid())).start().waitFor();
+  private static Launcher program(Class<?> main, Object... arguments) {
+    return Launcher.mainClass(main, arguments).separateErrors();
   }
 
   @ParameterizedTest
@@ -54,17 +46,14 @@ class GuideProgramsTest {
   }
 
   @Test
-  void twoCoroutinesWaitAtTheSameTime() throws Exception {
-    try (BufferedReader output = start(TwoPages.class).inputReader()) {
-      assertThat(output.lines()).containsExactly("[page a, page b]");
-    }
+  void twoCoroutinesWaitAtTheSameTime() {
+    assertThat(program(TwoPages.class).run().lines()).containsExactly("[page a, page b]");
   }
 
   @Test
   void theChatServerSendsEachLineToAllClients() throws Exception {
-    Process program = start(ChatServer.class, "0");
-    try (BufferedReader output = program.inputReader()) {
-      int port = Integer.parseInt(output.readLine().replaceAll("\\D", ""));
+    try (ChildProcess program = program(ChatServer.class, 0).start()) {
+      int port = Integer.parseInt(program.nextLine().replaceAll("\\D", ""));
       try (Socket one = new Socket("127.0.0.1", port);
           Socket two = new Socket("127.0.0.1", port)) {
         for (Socket from : List.of(one, two)) {
@@ -73,11 +62,11 @@ class GuideProgramsTest {
           assertThat(line(from)).isEqualTo("hello");
         }
         assertThat(line(one)).isEqualTo("hello");
-        terminate(program);
+        program.terminate();
         assertThat(one.getInputStream().read()).isEqualTo(-1);
       }
+      program.awaitExit(143);
     }
-    assertThat(program.waitFor()).isEqualTo(143);
   }
 
   private static String line(Socket socket) throws IOException {
@@ -106,11 +95,10 @@ class GuideProgramsTest {
           reply(page, "<a href=\"/\">home</a> <a href=\"http://elsewhere.invalid/\">other</a>");
         });
     site.start();
-    Process program = start(Crawler.class, "http://127.0.0.1:" + site.getAddress().getPort() + "/");
-    try (BufferedReader output = program.inputReader()) {
-      assertThat(output.lines()).hasSize(21).allMatch(line -> line.startsWith("200 "));
-    }
-    assertThat(program.waitFor()).isZero();
+    String address = "http://127.0.0.1:" + site.getAddress().getPort() + "/";
+    assertThat(program(Crawler.class, address).run().lines())
+        .hasSize(21)
+        .allMatch(line -> line.startsWith("200 "));
     assertThat(most).hasValue(10);
     site.stop(0);
   }
@@ -138,17 +126,15 @@ class GuideProgramsTest {
   }
 
   @Test
-  void allThatWasProducedIsConsumedAfterTheSignalToEnd() throws Exception {
-    Process program = start(ProducerConsumer.class);
+  void allThatWasProducedIsConsumedAfterTheSignalToEnd() {
     List<String> lines;
-    try (BufferedReader output = program.inputReader()) {
-      assertThat(output.readLine()).isEqualTo("produced 1");
-      terminate(program);
-      lines = output.lines().toList();
+    try (ChildProcess program = program(ProducerConsumer.class).start()) {
+      assertThat(program.nextLine()).isEqualTo("produced 1");
+      program.terminate().awaitExit(143);
+      lines = program.remainingLines();
     }
     long produced = 1 + lines.stream().filter(line -> line.startsWith("produced")).count();
     assertThat(lines).filteredOn(line -> line.contains(" consumed ")).hasSize((int) produced);
     assertThat(lines).last().isEqualTo("all consumed");
-    assertThat(program.waitFor()).isEqualTo(143);
   }
 }

@@ -2,14 +2,9 @@ package io.miniredis.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
+import io.miniredis.testkit.Launcher;
+import java.time.Duration;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Runs the compiled tests with the newest supported JUnit and with an older one. */
@@ -51,33 +46,14 @@ class JUnitVersionsTest {
         PARALLEL_BY_DEFAULT);
   }
 
-  private static void run(String version, List<Class<?>> tests, String... parameters)
-      throws Exception {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-jar",
-                System.getProperty("junit-consoles") + "/" + version + ".jar",
-                "execute",
-                "--disable-banner",
-                "--details=summary",
-                "--fail-if-no-tests",
-                "-cp",
-                classPathWithoutJUnit()));
-    List.of(parameters).forEach(parameter -> command.add("--config=" + parameter));
-    tests.forEach(test -> command.addAll(List.of("-c", test.getName())));
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
-    assertThat(output).contains(" 0 tests failed").doesNotContain("CloseableResource");
-  }
-
-  private static String classPathWithoutJUnit() {
-    return Stream.of(System.getProperty("java.class.path"))
-        .flatMap(path -> Arrays.stream(path.split(File.pathSeparator)))
-        .filter(entry -> !entry.contains("junit-jupiter") && !entry.contains("junit-platform"))
-        .collect(Collectors.joining(File.pathSeparator));
+  private static void run(String version, List<Class<?>> tests, String... parameters) {
+    Launcher console =
+        Launcher.java("-jar", System.getProperty("junit-consoles") + "/" + version + ".jar")
+            .arguments("execute", "--disable-banner", "--details=summary", "--fail-if-no-tests")
+            .arguments("-cp", Launcher.classPathWithout("junit-jupiter", "junit-platform"))
+            .timeout(Duration.ofMinutes(10));
+    List.of(parameters).forEach(parameter -> console.arguments("--config=" + parameter));
+    tests.forEach(test -> console.arguments("-c", test.getName()));
+    assertThat(console.run()).contains(" 0 tests failed").doesNotContain("CloseableResource");
   }
 }

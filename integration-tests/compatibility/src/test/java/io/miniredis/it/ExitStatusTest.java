@@ -67,7 +67,7 @@ class ExitStatusTest {
       try (Jedis jedis = connect(server)) {
         jedis.set("a", "1");
       }
-      server.signal("INT");
+      server.process().signal("INT");
       assertThat(server.awaitExit()).isZero();
       assertThat(server.directory().resolve("dump.rdb")).doesNotExist();
     }
@@ -80,7 +80,7 @@ class ExitStatusTest {
       Await.patiently(
           "the temporary file exists",
           () -> file.toFile().length() > 0); // written when the server is ready
-      assertThat(Files.readString(file).strip()).isEqualTo(server.handle().pid() + "");
+      assertThat(Files.readString(file).strip()).isEqualTo(server.process().pid() + "");
       assertThat(server.terminate()).isZero();
       assertThat(file).doesNotExist();
     }
@@ -90,7 +90,7 @@ class ExitStatusTest {
   void sighupIsIgnored() {
     try (MiniRedisProcess server = MiniRedisProcess.start();
         Jedis jedis = connect(server)) {
-      server.signal("HUP");
+      server.process().signal("HUP");
       assertThat(jedis.ping()).isEqualTo("PONG");
       assertThat(server.terminate()).isZero();
     }
@@ -115,7 +115,7 @@ class ExitStatusTest {
             MiniRedisProcess.start("--dbfilename", "dump.rdb", "--rdb-key-save-delay", "1500000");
         Jedis jedis = connect(server)) {
       jedis.set("a", "1");
-      server.signal("TERM");
+      server.process().signal("TERM");
       Await.patiently("the signal is logged", () -> server.log().contains("Received SIGTERM"));
       assertThat(server.terminate()).isZero();
       assertThat(server.directory().resolve("dump.rdb")).isNotEmptyFile();
@@ -128,9 +128,9 @@ class ExitStatusTest {
         MiniRedisProcess.start("--shutdown-timeout", "600", "--busy-reply-threshold", "10")) {
       CompletableFuture<Void> script =
           spin(server, "redis.call('set', 'half', '1') while true do end");
-      server.signal("TERM");
+      server.process().signal("TERM");
       Await.patiently("the signal is logged", () -> server.log().contains("Received SIGTERM"));
-      server.signal("INT");
+      server.process().signal("INT");
       assertThat(server.awaitExit()).isEqualTo(1);
       assertThat(server.log()).contains("You insist");
       script.join();
@@ -143,7 +143,7 @@ class ExitStatusTest {
         Jedis jedis = connect(server)) {
       jedis.set("a", "1");
       Files.createDirectory(server.directory().resolve("dump.rdb")); // blocks the snapshot
-      server.signal("TERM");
+      server.process().signal("TERM");
       Await.patiently(
           "the temporary file exists",
           () -> server.log().contains("Errors trying to shut down the server"));
@@ -206,10 +206,10 @@ class ExitStatusTest {
                 "--rdb-key-save-delay", "100000000", "--shutdown-timeout", "600");
         Jedis jedis = connect(server)) {
       jedis.set("a", "1");
-      Path temporary = server.directory().resolve("temp-" + server.handle().pid() + ".rdb");
-      server.signal("TERM");
+      Path temporary = server.directory().resolve("temp-" + server.process().pid() + ".rdb");
+      server.process().signal("TERM");
       Await.patiently("the temporary file exists", () -> Files.exists(temporary));
-      server.signal("INT");
+      server.process().signal("INT");
       assertThat(server.awaitExit()).isEqualTo(1);
       assertThat(temporary).doesNotExist();
     }

@@ -4,15 +4,14 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.testkit.FreePorts;
+import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.Programs;
-import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +28,7 @@ class MigrationGuideTest {
   /** Starts the servers in the background, and fills the old one. */
   private static final String BEFORE =
       """
+      exec >log 2>&1 # some checks read the output of the page's commands
       set -eux -o pipefail
       trap 'kill -9 $(jobs -p) 2>/dev/null || true; wait' EXIT
       soon() { for i in $(seq 600); do "$@" && return; sleep 0.1; done; return 1; }
@@ -62,8 +62,6 @@ class MigrationGuideTest {
           "moved 6380",
           "moved 6379");
 
-  private static final int PATIENCE_MINUTES = 5;
-
   @TempDir Path directory;
 
   @Test
@@ -80,9 +78,12 @@ class MigrationGuideTest {
     for (int i = 0; i < blocks.size(); i++) {
       script.append(blocks.get(i)).append(AFTER_BLOCKS.get(i)).append('\n');
     }
-    Path log = directory.resolve("log");
-    int status = run(onFreePorts(script.toString()), log);
-    assertThat(status).as("%s", Files.readString(log)).isZero();
+    Launcher bash = Launcher.of("bash", "-c", onFreePorts(script.toString())).directory(directory);
+    try {
+      bash.timeout(Duration.ofMinutes(5)).run();
+    } catch (AssertionError e) {
+      throw new AssertionError(Files.readString(directory.resolve("log")), e);
+    }
   }
 
   private static String jar() {
@@ -95,18 +96,5 @@ class MigrationGuideTest {
         .matcher(script)
         .replaceAll(
             port -> ports.computeIfAbsent(port.group(), any -> Integer.toString(FreePorts.next())));
-  }
-
-  private int run(String script, Path log) throws IOException, InterruptedException {
-    Process bash =
-        new ProcessBuilder("bash", "-c", script)
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(Redirect.appendTo(log.toFile()))
-            .start();
-    if (!bash.waitFor(PATIENCE_MINUTES, TimeUnit.MINUTES)) {
-      bash.destroy(); // the loops of the page have no limit
-    }
-    return bash.waitFor();
   }
 }

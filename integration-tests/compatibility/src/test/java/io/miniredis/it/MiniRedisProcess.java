@@ -1,6 +1,12 @@
 package io.miniredis.it;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.contentOf;
+
+import io.miniredis.testkit.ChildProcess;
+import io.miniredis.testkit.Directories;
 import io.miniredis.testkit.FreePorts;
+import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -8,11 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -34,14 +38,14 @@ public final class MiniRedisProcess implements AutoCloseable {
           .findFirst()
           .orElse(List.of());
 
-  private final Process process;
+  private final ChildProcess process;
   private final int port;
   private final Path directory;
 
-  private MiniRedisProcess(Process process, int port, Path directory) {
-    this.process = process;
-    this.port = port;
+  private MiniRedisProcess(Launcher launcher, Path directory, String... arguments) {
     this.directory = directory;
+    port = FreePorts.next();
+    process = launcher.arguments("--port", port, "--dir", directory, arguments).start();
   }
 
   /**
@@ -80,22 +84,11 @@ public final class MiniRedisProcess implements AutoCloseable {
       List<String> first,
       String... arguments) {
     try {
-      int port = FreePorts.next();
-      Path directory = Files.createTempDirectory("mini-redis-it");
-      List<String> command = new ArrayList<>(java());
-      command.addAll(command.indexOf("-jar"), flags);
-      command.add(1, "-XX:SharedArchiveFile=" + classArchive());
-      command.add(1, "-Xlog:cds*=off"); // the JVM ignores an archive that does not fit the flags
-      command.addAll(0, WITH_DEFAULT_SIGINT);
-      command.addAll(first);
-      command.addAll(List.of("--port", Integer.toString(port), "--dir", directory.toString()));
-      command.addAll(List.of(arguments));
-      ProcessBuilder builder =
-          new ProcessBuilder(command)
-              .redirectErrorStream(true)
-              .redirectOutput(directory.resolve("log").toFile());
-      builder.environment().putAll(environment);
-      return new MiniRedisProcess(builder.start(), port, directory);
+      // The JVM ignores an archive that does not fit the flags.
+      List<String> archive = List.of("-Xlog:cds*=off", "-XX:SharedArchiveFile=" + classArchive());
+      Launcher launcher =
+          Launcher.of(WITH_DEFAULT_SIGINT, java(archive, flags), first).environment(environment);
+      return new MiniRedisProcess(launcher, Files.createTempDirectory("mini-redis-it"), arguments);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -109,19 +102,12 @@ public final class MiniRedisProcess implements AutoCloseable {
     if (archive.toFile().lastModified() > jar().toFile().lastModified()) {
       return archive;
     }
-    int port = FreePorts.next();
     Path directory = Files.createTempDirectory(jar().getParent(), "archive");
-    List<String> command = new ArrayList<>(java());
-    command.add(1, "-XX:ArchiveClassesAtExit=" + directory.resolve("classes"));
-    command.addAll(List.of("--port", Integer.toString(port), "--dir", directory.toString()));
-    command.addAll(List.of("--appendonly", "yes"));
-    Process process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("log").toFile())
-            .start();
-    try (MiniRedisProcess server = new MiniRedisProcess(process, port, directory).answering();
-        TestClient client = new TestClient(port).timeout(PATIENCE)) {
+    Launcher launcher =
+        Launcher.of(java("-XX:ArchiveClassesAtExit=" + directory.resolve("classes")));
+    try (MiniRedisProcess server =
+            new MiniRedisProcess(launcher, directory, "--appendonly", "yes").answering();
+        TestClient client = new TestClient(server.port).timeout(PATIENCE)) {
       client.call("EVAL", "return redis.call('SET', 'key', 'value')", "0");
       server.terminate();
       return Files.move(directory.resolve("classes"), archive, StandardCopyOption.ATOMIC_MOVE);
@@ -130,23 +116,17 @@ public final class MiniRedisProcess implements AutoCloseable {
 
   private static boolean canRun(List<String> prefix) {
     try {
-      List<String> command = Stream.concat(prefix.stream(), Stream.of("true")).toList();
-      return new ProcessBuilder(command).start().onExit().join().exitValue() == 0;
-    } catch (IOException notInstalled) {
+      return Launcher.of(prefix, "true").tryRun().status() == 0;
+    } catch (UncheckedIOException notInstalled) {
       return false;
     }
   }
 
-  /** The command line before the server's own arguments. */
-  public static List<String> java() {
-    return List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-XX:+UseSerialGC",
-        "-XX:TieredStopAtLevel=1",
-        "-Dio.netty.leakDetection.level=paranoid",
-        "-Dio.netty.leakDetection.targetRecords=0",
-        "-jar",
-        jar().toString());
+  /** The command line before the server's own arguments, with further flags for the JVM. */
+  public static List<String> java(Object... flags) {
+    return Launcher.java("-Dio.netty.leakDetection.level=paranoid")
+        .arguments("-Dio.netty.leakDetection.targetRecords=0", flags, "-jar", jar())
+        .command();
   }
 
   /** The standalone jar. */
@@ -169,58 +149,30 @@ public final class MiniRedisProcess implements AutoCloseable {
     return directory;
   }
 
-  /** Sends a signal, for example {@code INT}. */
-  public void signal(String name) {
-    try {
-      new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      throw interrupted(e);
-    }
-  }
-
-  public ProcessHandle handle() {
-    return process.toHandle();
+  public ChildProcess process() {
+    return process;
   }
 
   /** The output so far. */
   public String log() {
-    try {
-      return Files.readString(directory.resolve("log"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return process.output();
   }
 
-  /** Waits until the process ends, and returns its exit code. */
+  /** Waits until the process exits, and returns its exit status. */
   public int awaitExit() {
-    try {
-      if (!process.waitFor(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new AssertionError("still runs after " + PATIENCE + ":\n" + log());
-      }
-      return process.exitValue();
-    } catch (InterruptedException e) {
-      throw interrupted(e);
-    }
+    return process.awaitExit();
   }
 
-  /** Sends SIGTERM, and returns the exit code. */
+  /** Sends SIGTERM, and returns the exit status. */
   public int terminate() {
-    process.destroy();
-    return awaitExit();
+    return process.terminate().awaitExit();
   }
 
   @Override
   public void close() {
-    process.destroyForcibly();
+    process.close();
     try {
-      process.waitFor();
-      try (Stream<Path> files = Files.walk(directory)) {
-        files.sorted(Comparator.reverseOrder()).forEach(MiniRedisProcess::delete);
-      }
-    } catch (InterruptedException e) {
-      throw interrupted(e);
+      Directories.delete(directory);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -228,44 +180,21 @@ public final class MiniRedisProcess implements AutoCloseable {
 
   /** Waits until the server answers and has loaded its data. */
   public MiniRedisProcess answering() {
-    return answering(directory.resolve("log"));
+    return answering(this::log);
   }
 
   /** Waits for the line of readiness in this file. A server replies to PING before it logs that. */
   public MiniRedisProcess answering(Path logFile) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (!isReady(logFile)) {
-      if (!process.isAlive() || System.nanoTime() > deadline) {
-        String log = log();
-        close();
-        throw new AssertionError("the server does not answer on port " + port + ":\n" + log);
-      }
-    }
-    return this;
+    return answering(() -> Files.exists(logFile) ? contentOf(logFile.toFile(), UTF_8) : "");
   }
 
-  /** Pauses briefly, and returns whether the log has the line of readiness. */
-  private boolean isReady(Path logFile) {
+  private MiniRedisProcess answering(Supplier<String> log) {
     try {
-      process.waitFor(10, TimeUnit.MILLISECONDS);
-      return Files.readString(logFile).contains("Ready to accept connections");
-    } catch (IOException notYet) {
-      return false;
-    } catch (InterruptedException e) {
-      throw interrupted(e);
+      process.await("accept connections", () -> log.get().contains("Ready to accept connections"));
+      return this;
+    } catch (AssertionError e) {
+      close();
+      throw e;
     }
-  }
-
-  private static void delete(Path file) {
-    try {
-      Files.deleteIfExists(file);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static IllegalStateException interrupted(InterruptedException e) {
-    Thread.currentThread().interrupt();
-    return new IllegalStateException(e);
   }
 }

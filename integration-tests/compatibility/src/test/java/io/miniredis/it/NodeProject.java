@@ -1,17 +1,14 @@
 package io.miniredis.it;
 
+import io.miniredis.testkit.ChildProcess;
+import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.Programs;
 import io.miniredis.testkit.TestRequirements;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -19,7 +16,6 @@ import java.util.stream.Stream;
  * of its lock file are downloaded once.
  */
 public final class NodeProject {
-  private static final long PATIENCE_SECONDS = 120;
 
   private final Path directory;
   private final Path node;
@@ -28,9 +24,6 @@ public final class NodeProject {
     this.directory = directory;
     this.node = node;
   }
-
-  /** The exit code and the output of a program, including standard error. */
-  public record Outcome(int code, String output) {}
 
   /** Like {@link #of(Path, int)}, with the name of a folder in {@code src/test/node}. */
   public static NodeProject of(String name, int oldest) {
@@ -62,28 +55,13 @@ public final class NodeProject {
   }
 
   /** Runs a script of the project until it ends. */
-  public Outcome run(String script, String... arguments) {
-    List<String> command = new ArrayList<>(List.of(node.toString(), script));
-    command.addAll(Arrays.asList(arguments));
-    try {
-      return run(directory, command);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  public Launcher.Result run(String script, String... arguments) {
+    return Launcher.of(node, script, arguments).directory(directory).tryRun();
   }
 
-  /** Starts a script of the project; its standard error goes to that of the test. */
-  public Process start(String script, String... arguments) {
-    List<String> command = new ArrayList<>(List.of(node.toString(), script));
-    command.addAll(Arrays.asList(arguments));
-    try {
-      return new ProcessBuilder(command)
-          .directory(directory.toFile())
-          .redirectError(ProcessBuilder.Redirect.INHERIT)
-          .start();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  /** Starts a script of the project; its output is without standard error. */
+  public ChildProcess start(String script, String... arguments) {
+    return Launcher.of(node, script, arguments).directory(directory).separateErrors().start();
   }
 
   private static void copy(Path from, Path to) throws IOException {
@@ -100,38 +78,13 @@ public final class NodeProject {
     if (Files.exists(installed) && Files.mismatch(lock, installed) < 0) {
       return;
     }
-    List<String> command =
-        List.of(
-            npm.toString(), "ci", "--ignore-scripts", "--omit=optional", "--no-audit", "--no-fund");
-    Outcome outcome = run(directory, command);
+    Launcher.Result outcome =
+        Launcher.of(npm, "ci", "--ignore-scripts", "--omit=optional", "--no-audit", "--no-fund")
+            .directory(directory)
+            .tryRun();
     TestRequirements.that(
-        outcome.code() == 0,
+        outcome.status() == 0,
         "`npm ci` of " + directory.getFileName() + " needs npm's registry:\n" + outcome.output());
     Files.copy(lock, installed, StandardCopyOption.REPLACE_EXISTING);
-  }
-
-  private static Outcome run(Path directory, List<String> command) throws IOException {
-    Path printed = Files.createTempFile("node", ".log");
-    try {
-      Process process =
-          new ProcessBuilder(command)
-              .directory(directory.toFile())
-              .redirectErrorStream(true)
-              .redirectOutput(printed.toFile())
-              .start();
-      process.getOutputStream().close();
-      if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly().waitFor();
-        throw new AssertionError(
-            command + " still ran after " + PATIENCE_SECONDS + " s:\n" + Files.readString(printed));
-      }
-      return new Outcome(process.exitValue(), Files.readString(printed, StandardCharsets.UTF_8));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    } finally {
-      Files.delete(printed);
-    }
   }
 }

@@ -1,15 +1,12 @@
 package io.miniredis.it;
 
+import io.miniredis.testkit.ChildProcess;
+import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.Programs;
 import io.miniredis.testkit.TestRequirements;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
+import java.util.Map;
 
 /** A folder of Python scripts, with their packages in {@code requirements.txt}. */
 public final class PythonProject {
@@ -38,41 +35,21 @@ public final class PythonProject {
   }
 
   private static void install(Path directory, Path python, Path packages) {
-    List<String> pip = List.of(python.toString(), "-m", "pip", "install", "--quiet");
-    List<String> command = new ArrayList<>(pip);
-    command.addAll(List.of("--target", packages.toString(), "--requirement", "requirements.txt"));
-    try {
-      Process process =
-          new ProcessBuilder(command)
-              .directory(directory.toFile())
-              .redirectErrorStream(true)
-              .start();
-      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      TestRequirements.that(
-          process.waitFor() == 0,
-          "`" + String.join(" ", command) + "` needs pip and its index:\n" + output);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
+    Launcher.Result pip =
+        Launcher.of(python, "-m", "pip", "install", "--quiet", "--target", packages)
+            .arguments("--requirement", "requirements.txt")
+            .directory(directory)
+            .tryRun();
+    TestRequirements.that(
+        pip.status() == 0, "`pip install` needs pip and its index:\n" + pip.output());
   }
 
-  /** Starts a script of the project; its standard error goes to that of the test. */
-  public Process start(String script, String... arguments) {
-    List<String> command = new ArrayList<>(List.of(python.toString(), script));
-    command.addAll(Arrays.asList(arguments));
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .directory(directory.toFile())
-            .redirectError(ProcessBuilder.Redirect.INHERIT);
-    builder.environment().put("PYTHONPATH", packages.toString());
-    builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
-    try {
-      return builder.start();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  /** Starts a script of the project; its output is without standard error. */
+  public ChildProcess start(String script, String... arguments) {
+    return Launcher.of(python, script, arguments)
+        .directory(directory)
+        .environment(Map.of("PYTHONPATH", packages.toString(), "PYTHONDONTWRITEBYTECODE", "1"))
+        .separateErrors()
+        .start();
   }
 }

@@ -86,9 +86,7 @@ public final class ReplicationGroupProcesses implements AutoCloseable {
 
   /** Ends a member as {@code kill -9} does. */
   public void kill(Node node) {
-    MiniRedisProcess process = processes.get(nodes.indexOf(node));
-    process.signal("KILL");
-    process.awaitExit();
+    processes.get(nodes.indexOf(node)).process().kill();
   }
 
   /** The output of all members so far. */

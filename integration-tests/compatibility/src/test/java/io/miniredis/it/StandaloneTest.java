@@ -30,7 +30,7 @@ class StandaloneTest {
     String busPort = Integer.toString(FreePorts.next());
     try (MiniRedisProcess server =
         MiniRedisProcess.start("--cluster-enabled", "yes", "--cluster-port", busPort)) {
-      assertThat(server.log()).contains("PID: " + server.handle().pid() + ", Server initialized");
+      assertThat(server.log()).contains("PID: " + server.process().pid() + ", Server initialized");
     }
   }
 

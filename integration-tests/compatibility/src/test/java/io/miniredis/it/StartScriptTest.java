@@ -2,8 +2,8 @@ package io.miniredis.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.testkit.Launcher;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -28,15 +28,14 @@ class StartScriptTest {
     Files.writeString(java, "#!/bin/sh\necho \"LC_ALL=${LC_ALL-}\" \"$@\"\n");
     Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
 
-    String[] command = new String[arguments.length + 1];
-    command[0] = bin.resolve("mini-redis").toString();
-    System.arraycopy(arguments, 0, command, 1, arguments.length);
-    ProcessBuilder builder = new ProcessBuilder(command);
-    builder.environment().clear();
-    builder.environment().put("PATH", System.getenv("PATH"));
-    builder.environment().put("JAVA_HOME", directory.resolve("jdk").toString());
-    builder.environment().putAll(environment);
-    return new String(builder.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return Launcher.of(bin.resolve("mini-redis"), arguments)
+        .clearEnvironment()
+        .environment(
+            Map.of("PATH", System.getenv("PATH"), "JAVA_HOME", directory.resolve("jdk").toString()))
+        .environment(environment)
+        .separateErrors()
+        .tryRun()
+        .output();
   }
 
   @Test

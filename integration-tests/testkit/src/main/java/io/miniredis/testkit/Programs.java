@@ -1,10 +1,6 @@
 package io.miniredis.testkit;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.File;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -47,14 +43,8 @@ public final class Programs {
 
   /** Returns the first version number that {@code program --version} prints; "0" if none. */
   public static String version(Path program) {
-    try {
-      Process process =
-          new ProcessBuilder(program.toString(), "--version").redirectErrorStream(true).start();
-      Matcher version = VERSION.matcher(new String(process.getInputStream().readAllBytes(), UTF_8));
-      return version.find() ? version.group() : "0";
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Matcher version = VERSION.matcher(Launcher.of(program, "--version").tryRun().output());
+    return version.find() ? version.group() : "0";
   }
 
   /** Compares versions up to the length of the shorter one: 7.0.15 equals 7.0. */

@@ -1,6 +1,5 @@
 package io.miniredis.testkit;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
@@ -10,6 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /** The image of the repository's Dockerfile. */
 public final class ServerImage {
@@ -37,14 +37,9 @@ public final class ServerImage {
     return NAME;
   }
 
-  private static void requireEngine() throws IOException {
-    Process info =
-        new ProcessBuilder(Programs.require("docker").toString(), "info")
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .start();
+  private static void requireEngine() {
     TestRequirements.that(
-        info.onExit().join().exitValue() == 0,
+        Launcher.of(Programs.require("docker"), "info").tryRun().status() == 0,
         "no Docker engine answers: start one to test the image");
   }
 
@@ -52,14 +47,7 @@ public final class ServerImage {
     Path lockFile = Files.createDirectories(root.resolve("target")).resolve("image.lock");
     try (FileChannel channel = FileChannel.open(lockFile, CREATE, WRITE);
         FileLock unused = channel.lock()) {
-      Process docker =
-          new ProcessBuilder("docker", "build", "--tag", NAME, root.toString())
-              .redirectErrorStream(true)
-              .start();
-      String output = new String(docker.getInputStream().readAllBytes(), UTF_8);
-      if (docker.onExit().join().exitValue() != 0) {
-        throw new AssertionError("docker build failed:\n" + output);
-      }
+      Launcher.of("docker", "build", "--tag", NAME, root).timeout(Duration.ofHours(1)).run();
     }
   }
 

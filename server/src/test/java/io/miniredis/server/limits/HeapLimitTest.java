@@ -3,15 +3,11 @@ package io.miniredis.server.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.testing.TestLogs;
+import io.miniredis.testkit.ChildProcess;
+import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.TestClient;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntFunction;
@@ -33,43 +29,27 @@ class HeapLimitTest {
   private static final int BATCH = 100;
 
   private final LongAdder refused = new LongAdder();
-  private final List<String> output = new CopyOnWriteArrayList<>();
 
   @SuppressWarnings("NullAway.Init") // set by start
-  private Process process;
+  private ChildProcess process;
 
   private int port;
 
-  /** Returns the thread that collects the output. */
-  private Thread start(int megabytesOfTheHost) throws IOException {
+  private void start(int megabytesOfTheHost) {
     process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx64m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Dslf4j.provider=" + TestLogs.class.getName(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                SmallHost.class.getName(),
-                Integer.toString(megabytesOfTheHost))
-            .redirectErrorStream(true)
+        Launcher.java("-Xmx64m", "-Dslf4j.provider=" + TestLogs.class.getName())
+            .arguments("-cp", Launcher.CLASS_PATH, SmallHost.class.getName(), megabytesOfTheHost)
             .start();
-    BufferedReader lines =
-        new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-    for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-      output.add(line);
-      if (line.startsWith("port ")) {
-        port = Integer.parseInt(line.substring(5));
-        break;
-      }
+    String line = process.nextLine();
+    while (!line.startsWith("port ")) {
+      line = process.nextLine();
     }
-    return Thread.ofVirtual().start(() -> lines.lines().forEach(output::add));
+    port = Integer.parseInt(line.substring(5));
   }
 
   @AfterEach
   void end() {
-    process.destroyForcibly();
+    process.close();
   }
 
   private TestClient client() {
@@ -122,9 +102,8 @@ class HeapLimitTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 20})
-  void clientsGetErrorsAndNothingBreaks(int megabytesOfTheHost)
-      throws IOException, InterruptedException {
-    Thread reader = start(megabytesOfTheHost);
+  void clientsGetErrorsAndNothingBreaks(int megabytesOfTheHost) throws InterruptedException {
+    start(megabytesOfTheHost);
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
     List<Thread> threads = new ArrayList<>();
     for (IntFunction<String[]> writer : writers()) {
@@ -145,10 +124,9 @@ class HeapLimitTest {
       assertThat(client.send("SET", "key", VALUE)).isEqualTo("+OK");
       assertThat(client.send("GET", "key")).isEqualTo(VALUE);
     }
-    process.getOutputStream().close();
-    assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
-    reader.join();
-    assertThat(String.join("\n", List.copyOf(output)))
+    process.closeInput();
+    process.awaitExit();
+    assertThat(process.output())
         .contains("work goes on: true")
         .doesNotContain("OutOfMemoryError")
         .doesNotContain("internal error");

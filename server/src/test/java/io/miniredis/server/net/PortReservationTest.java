@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
+import io.miniredis.testkit.Launcher;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -58,12 +58,8 @@ class PortReservationTest {
   }
 
   private static void startProcesses() {
-    try {
-      for (int i = 0; i < 30; i++) {
-        new ProcessBuilder("true").start().onExit().join();
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    for (int i = 0; i < 30; i++) {
+      Launcher.java("--full-version").run(); // prints it without starting a JVM
     }
   }
 }

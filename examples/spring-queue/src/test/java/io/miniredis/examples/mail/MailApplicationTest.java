@@ -2,9 +2,9 @@ package io.miniredis.examples.mail;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.testkit.ChildProcess;
 import io.miniredis.testkit.FreePorts;
-import java.io.BufferedReader;
-import java.io.IOException;
+import io.miniredis.testkit.Launcher;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -24,11 +24,11 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class MailApplicationTest {
   private final HttpClient http = HttpClient.newHttpClient();
-  private final List<Process> programs = new ArrayList<>();
+  private final List<ChildProcess> programs = new ArrayList<>();
 
   @AfterEach
   void stop() {
-    programs.forEach(Process::destroyForcibly);
+    programs.forEach(ChildProcess::close);
   }
 
   @Test
@@ -56,29 +56,15 @@ class MailApplicationTest {
     assertThat(outcome(start(asInCompose), sent)).isEqualTo("200 sent to you@example.com");
   }
 
-  private URI start(Map<String, String> environment) throws IOException {
+  private URI start(Map<String, String> environment) {
     int port = FreePorts.next();
-    ProcessBuilder command =
-        new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
-            "-jar",
-            "target/spring-queue.jar",
-            "--server.address=127.0.0.1",
-            "--server.port=" + port);
-    command.environment().putAll(environment);
-    Process program = command.redirectErrorStream(true).start();
+    ChildProcess program =
+        Launcher.java("-jar", "target/spring-queue.jar")
+            .arguments("--server.address=127.0.0.1", "--server.port=" + port)
+            .environment(environment)
+            .start();
     programs.add(program);
-    BufferedReader output = program.inputReader();
-    StringBuilder log = new StringBuilder();
-    while (log.indexOf("Started MailApplication") < 0) {
-      String line = output.readLine();
-      assertThat(line).as("the start:%n%s", log).isNotNull();
-      log.append(line).append('\n');
-    }
-    new Thread(() -> output.lines().takeWhile(line -> program.isAlive()).forEach(line -> {}))
-        .start();
+    program.awaitOutput("Started MailApplication");
     return URI.create("http://127.0.0.1:" + port);
   }
 

@@ -3,7 +3,6 @@ package io.miniredis.cluster.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -36,7 +35,7 @@ class ChaosTest {
         assertThat(losesWritesWithEarlyReplies(cluster)).isTrue();
       } catch (AssertionError e) {
         for (NodeProcess node : cluster.nodes) {
-          System.out.println(Files.readString(node.log));
+          e.addSuppressed(new AssertionError("The log of " + node.address + ":\n" + node.log()));
         }
         throw e;
       }

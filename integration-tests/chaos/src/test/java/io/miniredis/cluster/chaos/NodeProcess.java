@@ -1,75 +1,62 @@
 package io.miniredis.cluster.chaos;
 
-import static io.miniredis.testkit.Await.patiently;
-
 import io.miniredis.cluster.testing.Addresses;
 import io.miniredis.cluster.testing.RespClient;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.testkit.ChildProcess;
 import io.miniredis.testkit.Directories;
 import io.miniredis.testkit.FreePorts;
+import io.miniredis.testkit.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 
 /** A server in a process of its own, with the class path of this one. */
 final class NodeProcess {
   private static final String JVM_FLAGS =
-      "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData"
+      "-Xmx256m -XX:-UsePerfData"
           + " --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow"
           + " -Dslf4j.provider=io.miniredis.standalone.logging.LogProvider -Dslf4j.internal.verbosity=WARN";
 
   final NodeAddress address = Addresses.next();
   final int realBusPort = FreePorts.next();
-  final Path log;
+
   private final Path directory;
   private final String status; // the command that reports the state
-  private volatile Process process;
+  private final List<ChildProcess> runs = new CopyOnWriteArrayList<>();
 
   NodeProcess(Path parent, boolean hasSlots) {
     status = hasSlots ? "CLUSTER INFO" : "INFO cluster";
     directory = parent.resolve(String.valueOf(address.port()));
-    log = parent.resolve(address.port() + ".log");
   }
 
   void start(List<String> settings) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of(JVM_FLAGS.split(" ")));
-    command.addAll(
-        List.of("-cp", System.getProperty("java.class.path"), "io.miniredis.standalone.Main"));
-    command.addAll(List.of("--port", "" + address.port(), "--cluster-port", "" + realBusPort));
-    command.addAll(
-        List.of("--bind", address.host(), "--dir", Files.createDirectories(directory).toString()));
-    command.addAll(settings);
-    process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-            .start();
+    runs.add(
+        Launcher.java(JVM_FLAGS.split(" "), "-cp", Launcher.CLASS_PATH)
+            .arguments("io.miniredis.standalone.Main", "--dir", Files.createDirectories(directory))
+            .arguments("--bind", address.host(), "--port", address.port())
+            .arguments("--cluster-port", realBusPort, settings)
+            .start());
   }
 
   void kill() {
-    if (process != null) {
-      process.destroyForcibly().onExit().join();
-    }
+    runs.forEach(ChildProcess::kill);
   }
 
   void terminate() {
-    process.destroy();
-    patiently(address + " has ended", () -> !process.isAlive());
+    runs.getLast().terminate().awaitExit();
   }
 
-  void signal(String name) throws IOException {
-    if (new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
-            .start()
-            .onExit()
-            .join()
-            .exitValue()
-        != 0) {
-      throw new IOException("Cannot send " + name + " to " + address);
-    }
+  void signal(String name) {
+    runs.getLast().signal(name);
+  }
+
+  /** The output of all runs. */
+  String log() {
+    return runs.stream().map(ChildProcess::output).collect(Collectors.joining());
   }
 
   void emptyDisk() throws IOException {
@@ -82,8 +69,8 @@ final class NodeProcess {
   }
 
   String call(int database, String command) {
-    if (!process.isAlive()) {
-      throw new AssertionError(address + " has ended by itself; see " + log);
+    if (!runs.getLast().isAlive()) {
+      throw new AssertionError(address + " has exited by itself");
     }
     try (RespClient client = new RespClient(address.port(), 10_000)) {
       String selected = client.call("SELECT " + database);

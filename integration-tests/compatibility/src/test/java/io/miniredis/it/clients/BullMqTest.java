@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.it.MiniRedisProcess;
 import io.miniredis.it.NodeProject;
+import io.miniredis.testkit.Launcher;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +36,7 @@ class BullMqTest {
   @ParameterizedTest
   @ValueSource(strings = {"ioredis", "node-redis"})
   void everyScenarioEndsWell(String driver) {
-    NodeProject.Outcome outcome = project.run("run.js", Integer.toString(server.port()), driver);
+    Launcher.Result outcome = project.run("run.js", Integer.toString(server.port()), driver);
 
     assertThat(outcome.output().lines())
         .containsExactlyInAnyOrder(
@@ -53,7 +54,7 @@ class BullMqTest {
             "ok stalled",
             "ok removeOnComplete",
             "ok deduplicationAndUpdates");
-    assertThat(outcome.code()).isZero();
+    assertThat(outcome.status()).isZero();
     assertThat(server.log()).doesNotContain("Exception");
   }
 }

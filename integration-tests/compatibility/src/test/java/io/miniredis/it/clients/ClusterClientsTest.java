@@ -1,6 +1,5 @@
 package io.miniredis.it.clients;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lettuce.core.cluster.ClusterClientOptions;
@@ -9,9 +8,10 @@ import io.lettuce.core.cluster.RedisClusterClient;
 import io.miniredis.it.NodeProject;
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.MiniRedis;
+import io.miniredis.testkit.ChildProcess;
+import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.Programs;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -110,16 +110,9 @@ class ClusterClientsTest {
 
   @Test
   void ioredis() throws Exception {
-    Process node =
-        NodeProject.of("drivers", 18).start("cluster.js", Integer.toString(cluster.node(0).port()));
-    try {
-      countThroughChanges(
-          key -> {
-            node.outputWriter(UTF_8).append(key + "\n").flush();
-            return Long.parseLong(node.inputReader(UTF_8).readLine());
-          });
-    } finally {
-      node.destroyForcibly();
+    String port = Integer.toString(cluster.node(0).port());
+    try (ChildProcess node = NodeProject.of("drivers", 18).start("cluster.js", port)) {
+      countThroughChanges(key -> Long.parseLong(node.write(key + "\n").nextLine()));
     }
   }
 
@@ -179,12 +172,7 @@ class ClusterClientsTest {
     return cluster.masterOf(key).execute("CLUSTER", "MYID").text();
   }
 
-  private static String cli(String arguments) throws Exception {
-    List<String> command = new ArrayList<>(List.of(arguments.split(" ")));
-    command.addFirst(Programs.require("redis-cli").toString());
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
-    assertThat(process.waitFor()).as(output).isZero();
-    return output;
+  private static String cli(String arguments) {
+    return Launcher.of(Programs.require("redis-cli"), arguments.split(" ")).run().strip();
   }
 }

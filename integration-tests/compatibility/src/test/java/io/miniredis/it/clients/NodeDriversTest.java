@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.it.MiniRedisProcess;
 import io.miniredis.it.NodeProject;
+import io.miniredis.testkit.Launcher;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,7 @@ class NodeDriversTest {
 
   @Test
   void everyScenarioEndsWell() {
-    NodeProject.Outcome outcome = project.run("run.js", Integer.toString(server.port()));
+    Launcher.Result outcome = project.run("run.js", Integer.toString(server.port()));
 
     assertThat(outcome.output().lines())
         .containsExactly(
@@ -55,7 +56,7 @@ class NodeDriversTest {
             "ok node-redis-resp3 scripts",
             "ok node-redis-resp3 functions",
             "ok node-redis-resp3 clientSideCache");
-    assertThat(outcome.code()).isZero();
+    assertThat(outcome.status()).isZero();
     assertThat(server.log()).doesNotContain("Exception");
   }
 }

@@ -6,8 +6,7 @@ import io.miniredis.it.MiniRedisProcess;
 import io.miniredis.it.NodeProject;
 import io.miniredis.it.PythonProject;
 import io.miniredis.testkit.Await;
-import java.io.BufferedReader;
-import java.io.IOException;
+import io.miniredis.testkit.ChildProcess;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -28,24 +27,23 @@ class QueueConsumersTest {
   enum Consumer {
     PYTHON {
       @Override
-      Process start(String... arguments) {
+      ChildProcess start(String... arguments) {
         return PythonProject.of(EXAMPLES.resolve("python")).start("consumer.py", arguments);
       }
     },
     NODE {
       @Override
-      Process start(String... arguments) {
+      ChildProcess start(String... arguments) {
         return NodeProject.of(EXAMPLES.resolve("node"), 18).start("consumer.js", arguments);
       }
     };
 
-    abstract Process start(String... arguments);
+    abstract ChildProcess start(String... arguments);
   }
 
   private static MiniRedisProcess server;
   private static Jedis client;
-  private Process consumer;
-  private BufferedReader output;
+  private ChildProcess consumer;
 
   @BeforeAll
   static void start() {
@@ -62,7 +60,7 @@ class QueueConsumersTest {
   @AfterEach
   void stopConsumer() {
     if (consumer != null) { // null if the test was skipped
-      consumer.destroyForcibly().onExit().join();
+      consumer.close();
     }
     // A connection that is still blocked would take the job of the next test.
     Await.until(
@@ -77,7 +75,6 @@ class QueueConsumersTest {
 
   private void start(Consumer example, String leaseMillis) {
     consumer = example.start("redis://127.0.0.1:" + server.port(), "jobs", leaseMillis);
-    output = consumer.inputReader();
   }
 
   private void awaitDelivery() {
@@ -86,32 +83,32 @@ class QueueConsumersTest {
 
   @ParameterizedTest
   @EnumSource
-  void itAcknowledgesJobsAndReportsFailures(Consumer example) throws IOException {
+  void itAcknowledgesJobsAndReportsFailures(Consumer example) {
     start(example, "30000");
     call("Q.PUT", "jobs", "0", "ID", "good");
-    assertThat(output.readLine()).isEqualTo("Q.DONE good");
+    assertThat(consumer.nextLine()).isEqualTo("Q.DONE good");
     call("Q.PUT", "jobs", "no number", "ID", "bad");
-    assertThat(output.readLine()).isEqualTo("Q.FAIL bad");
+    assertThat(consumer.nextLine()).isEqualTo("Q.FAIL bad");
   }
 
   @ParameterizedTest
   @EnumSource
-  void itFinishesALongJobAfterSigterm(Consumer example) throws Exception {
+  void itFinishesALongJobAfterSigterm(Consumer example) {
     call("Q.PUT", "jobs", "2", "ID", "long");
     start(example, "1500");
     awaitDelivery();
-    consumer.toHandle().destroy(); // keeps the output open
-    assertThat(output.readLine()).isEqualTo("Q.DONE long");
-    assertThat(consumer.waitFor()).isZero();
+    consumer.terminate();
+    assertThat(consumer.nextLine()).isEqualTo("Q.DONE long");
+    consumer.awaitExit(0);
   }
 
   @ParameterizedTest
   @EnumSource
-  void itEndsTheHandlerOfACancelledJob(Consumer example) throws IOException {
+  void itEndsTheHandlerOfACancelledJob(Consumer example) {
     call("Q.PUT", "jobs", "100", "ID", "unwanted");
     start(example, "1500");
     awaitDelivery();
     call("Q.DONE", "jobs", "unwanted");
-    assertThat(output.readLine()).startsWith("job unwanted: NOTLEASED");
+    assertThat(consumer.nextLine()).startsWith("job unwanted: NOTLEASED");
   }
 }

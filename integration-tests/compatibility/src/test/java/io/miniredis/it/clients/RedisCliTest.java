@@ -3,13 +3,9 @@ package io.miniredis.it.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.it.MiniRedisProcess;
+import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.Programs;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -126,17 +122,6 @@ class RedisCliTest {
 
   /** Returns the output of redis-cli, including standard error. */
   private static String runOn(MiniRedisProcess target, String input, List<String> arguments) {
-    List<String> command = new ArrayList<>();
-    command.addAll(List.of(program.toString(), "-p", Integer.toString(target.port())));
-    command.addAll(arguments);
-    try {
-      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      try (OutputStream standardInput = process.getOutputStream()) {
-        standardInput.write(input.getBytes(StandardCharsets.UTF_8));
-      }
-      return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Launcher.of(program, "-p", target.port(), arguments).input(input).tryRun().output();
   }
 }

@@ -1,7 +1,6 @@
 package io.miniredis.it.clients;
 
 import static io.miniredis.it.ReplicationGroupProcesses.MASTER_NAME;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lettuce.core.RedisClient;
@@ -13,6 +12,7 @@ import io.miniredis.it.NodeProject;
 import io.miniredis.it.ReplicationGroupProcesses;
 import io.miniredis.it.ReplicationGroupProcesses.Node;
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.ChildProcess;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -81,7 +81,7 @@ class ReplicationGroupClientsTest {
     final Write write;
     final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     final Thread thread = Thread.ofPlatform().daemon().unstarted(this);
-    volatile @Nullable Exception lastFailure;
+    volatile @Nullable Throwable lastFailure;
     volatile boolean stopped;
 
     Writer(String key, Write write) {
@@ -95,7 +95,7 @@ class ReplicationGroupClientsTest {
         try {
           write.add(key, "" + number);
           acknowledged.add("" + number);
-        } catch (Exception e) {
+        } catch (Exception | AssertionError e) {
           lastFailure = e; // the outcome is unknown
         }
         LockSupport.parkNanos(PACE.toNanos());
@@ -262,11 +262,10 @@ class ReplicationGroupClientsTest {
   private Write bullMq(NodeProject project, Route route) {
     String address =
         route == Route.SENTINEL ? String.join(",", group.sentinels()) : "" + entry.leaderPort();
-    Process node = project.start("failover.js", address, "" + DATABASE, route.name());
-    resources.push(node::destroyForcibly);
+    ChildProcess node =
+        closeLater(project.start("failover.js", address, "" + DATABASE, route.name()));
     return (key, number) -> {
-      node.outputWriter(UTF_8).append(key + " " + number + "\n").flush();
-      String reply = node.inputReader(UTF_8).readLine();
+      String reply = node.write(key + " " + number + "\n").nextLine();
       if (!"ok".equals(reply)) {
         throw new IOException(reply);
       }

@@ -9,13 +9,13 @@ import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.miniredis.server.MiniRedis;
+import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.Programs;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -86,22 +86,14 @@ class TlsClientsTest {
   }
 
   private static String cli(Path program, boolean certificate, String... words) throws Exception {
-    List<String> command = new ArrayList<>(List.of(program.toString(), "--tls", "--cacert"));
-    command.addAll(
-        List.of(directory.resolve("ca.crt").toString(), "-p", Integer.toString(server.tlsPort())));
+    Launcher cli =
+        Launcher.of(
+            program, "--tls", "--cacert", directory.resolve("ca.crt"), "-p", server.tlsPort());
     if (certificate) {
-      command.addAll(
-          List.of(
-              "--cert",
-              directory.resolve("client.crt").toString(),
-              "--key",
-              directory.resolve("client.key").toString()));
+      cli.arguments(
+          "--cert", directory.resolve("client.crt"), "--key", directory.resolve("client.key"));
     }
-    command.addAll(List.of(words));
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    process.waitFor();
-    return printed;
+    return cli.arguments(List.of(words)).tryRun().output();
   }
 
   @Test

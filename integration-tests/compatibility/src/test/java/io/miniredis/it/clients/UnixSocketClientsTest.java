@@ -3,6 +3,7 @@ package io.miniredis.it.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.MiniRedis;
+import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.Programs;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,7 +13,6 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,14 +41,8 @@ class UnixSocketClientsTest {
   }
 
   @Test
-  void redisCli() throws Exception {
-    Process process =
-        new ProcessBuilder(
-                Programs.require("redis-cli").toString(), "-s", path.toString(), "CLIENT", "INFO")
-            .redirectErrorStream(true)
-            .start();
-    String line = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    process.waitFor();
+  void redisCli() {
+    String line = Launcher.of(Programs.require("redis-cli"), "-s", path, "CLIENT", "INFO").run();
     assertThat(line).contains(" addr=" + path + ":0 laddr=" + path + ":0 ", " flags=U ");
   }
 

@@ -3,8 +3,8 @@ package io.miniredis.it.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.MiniRedis;
+import io.miniredis.testkit.Launcher;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -176,17 +176,13 @@ class RandomAppendOnlyTest {
   }
 
   /** Checks the files with redis-check-aof. */
-  private static void checkAccepted(Path program, Path files) throws IOException {
+  private static void checkAccepted(Path program, Path files) {
     Path checker = program.resolveSibling("redis-check-aof");
     if (!Files.isExecutable(checker)) {
       return;
     }
-    Process process =
-        new ProcessBuilder(checker.toString(), files.resolve("appendonly.aof.manifest").toString())
-            .redirectErrorStream(true)
-            .start();
     String output =
-        new String(process.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+        Launcher.of(checker, files.resolve("appendonly.aof.manifest")).tryRun().output();
     assertThat(output).contains("All AOF files and manifest are valid");
   }
 

@@ -1,15 +1,16 @@
 package io.miniredis.it.conformance;
 
+import io.miniredis.testkit.ChildProcess;
+import io.miniredis.testkit.Directories;
 import io.miniredis.testkit.FreePorts;
+import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.Programs;
 import io.miniredis.testkit.TestRequirements;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A real redis-server as a child process, with its own directory and without persistence. {@code
@@ -19,15 +20,22 @@ final class RealRedis implements TestServer {
   /** The version that our replies are compared with. */
   static final String REFERENCE = "8.8";
 
-  private static final long START_TIMEOUT_NANOS = 10_000_000_000L;
-  private final Process process;
-  private final int port;
+  private static final int START_ATTEMPTS = 3;
+  private final ChildProcess process;
+  private final int port = FreePorts.next();
   private final Path directory;
 
-  private RealRedis(Process process, int port, Path directory) {
-    this.process = process;
-    this.port = port;
-    this.directory = directory;
+  private RealRedis(Path program, List<String> settings) {
+    try {
+      directory = Files.createTempDirectory("conformance-redis");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    process =
+        Launcher.of(program, "--port", port, "--bind", "127.0.0.1", "--save", "")
+            .arguments("--enable-debug-command", "yes", "--enable-module-command", "yes")
+            .arguments("--dir", directory, settings)
+            .start();
   }
 
   /** Returns the program. Skips the test if it is missing, or not of the reference version. */
@@ -55,59 +63,25 @@ final class RealRedis implements TestServer {
    * @param settings further arguments of the command line: {@code --appendonly yes --dir ...}
    */
   static RealRedis start(Path program, List<String> settings) {
-    try {
-      for (int attempt = 1; ; attempt++) {
-        RealRedis server = launch(program, settings);
-        if (server.answers()) {
-          return server;
-        }
-        String log = Files.readString(server.directory.resolve("log"));
+    for (int attempt = 1; ; attempt++) {
+      RealRedis server = new RealRedis(program, settings);
+      try {
+        server.process.await("reply to PING", server::answers);
+        return server;
+      } catch (AssertionError e) {
         server.close();
-        if (attempt == 3) {
-          throw new IOException(program + " does not start: " + log);
+        if (attempt == START_ATTEMPTS) {
+          throw e;
         }
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
-  }
-
-  private static RealRedis launch(Path program, List<String> settings) throws IOException {
-    int port = FreePorts.next();
-    Path directory = Files.createTempDirectory("conformance-redis");
-    List<String> words = new ArrayList<>(List.of(program.toString()));
-    words.addAll(List.of("--port", Integer.toString(port), "--bind", "127.0.0.1", "--save", ""));
-    words.addAll(List.of("--enable-debug-command", "yes", "--enable-module-command", "yes"));
-    words.addAll(List.of("--dir", directory.toString()));
-    words.addAll(settings);
-    Process process =
-        new ProcessBuilder(words)
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("log").toFile())
-            .start();
-    return new RealRedis(process, port, directory);
   }
 
   private boolean answers() {
-    long deadline = System.nanoTime() + START_TIMEOUT_NANOS;
-    while (!endsWithin(5) && System.nanoTime() < deadline) {
-      try (RawConnection rawConnection = new RawConnection(port)) {
-        if (rawConnection.call("PING").raw().equals("+PONG\r\n")) { // otherwise it is still loading
-          return true;
-        }
-      } catch (IOException notYet) {
-        continue;
-      }
-    }
-    return false;
-  }
-
-  private boolean endsWithin(long millis) {
-    try {
-      return process.waitFor(millis, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return true;
+    try (RawConnection rawConnection = new RawConnection(port)) {
+      return rawConnection.call("PING").raw().equals("+PONG\r\n"); // otherwise it is still loading
+    } catch (IOException notYet) {
+      return false;
     }
   }
 
@@ -118,15 +92,9 @@ final class RealRedis implements TestServer {
 
   @Override
   public void close() {
-    process.destroyForcibly();
+    process.close();
     try {
-      process.waitFor();
-      for (String name : List.of("log", "dump.rdb")) {
-        Files.deleteIfExists(directory.resolve(name));
-      }
-      Files.deleteIfExists(directory);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      Directories.delete(directory);
     } catch (IOException leftBehind) {
       throw new UncheckedIOException(leftBehind);
     }

@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.ChildProcess;
 import io.miniredis.testkit.FreePorts;
+import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.TestClient;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,14 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReplicationToolsTest {
   @TempDir Path directory;
 
-  private ProcessBuilder program(String name, Object... arguments) {
-    Path server = RealRedis.program();
-    List<String> words = new ArrayList<>(List.of(server.resolveSibling(name).toString()));
-    Stream.of(arguments).map(Object::toString).forEach(words::add);
-    return new ProcessBuilder(words)
-        .directory(directory.toFile())
-        .redirectErrorStream(true)
-        .redirectOutput(directory.resolve(name + ".log").toFile());
+  private Launcher program(String name, Object... arguments) {
+    return Launcher.of(RealRedis.program().resolveSibling(name), arguments).directory(directory);
   }
 
   @ParameterizedTest
@@ -46,8 +39,7 @@ class ReplicationToolsTest {
           "#!lua name=lib\nredis.register_function('f', function() return 7 end)");
       replica.lag().catchUp();
 
-      assertThat(program("redis-cli", "-p", replica.port(), option, file).start().waitFor())
-          .isZero();
+      program("redis-cli", "-p", replica.port(), option, file).run();
     }
 
     try (MiniRedis restored = MiniRedis.builder().load(file).build()) {
@@ -75,10 +67,9 @@ class ReplicationToolsTest {
               sentinel failover-timeout main 10000
               """
                   .formatted(port, master.port()));
-      Process sentinel = program("redis-server", settings, "--sentinel").start();
-      try {
-        Await.patiently(
-            "the Sentinel knows both replicas",
+      try (ChildProcess sentinel = program("redis-server", settings, "--sentinel").start()) {
+        sentinel.await(
+            "know both replicas",
             () ->
                 ask(port, "SENTINEL REPLICAS main").split("master-link-status ok", -1).length == 3);
         master.execute("SET", "before", "1");
@@ -87,8 +78,8 @@ class ReplicationToolsTest {
 
         master.stop();
 
-        Await.patiently(
-            "the Sentinel names the new master",
+        sentinel.await(
+            "name the new master",
             () ->
                 ask(port, "SENTINEL GET-MASTER-ADDR-BY-NAME main")
                     .contains(" " + preferred.port()));
@@ -97,8 +88,6 @@ class ReplicationToolsTest {
             "the other replica follows",
             () -> ask(other.port(), "MGET before after").equals("[1 2]"));
         assertThat(ask(preferred.port(), "INFO stats")).contains("sync_full:0");
-      } finally {
-        sentinel.destroyForcibly().waitFor();
       }
     }
   }

@@ -1,14 +1,12 @@
 package io.miniredis.it.docker;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.miniredis.testkit.FreePorts;
+import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.Programs;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,8 +31,7 @@ final class ComposeProject implements AutoCloseable {
             .replaceAll(found -> "" + port(Integer.parseInt(found.group())))
             .replace("image: mini-redis", "image: " + image);
     Path copy = Files.writeString(directory.resolve(file), text);
-    boolean hasPlugin =
-        start(List.of("docker", "compose", "version")).onExit().join().exitValue() == 0;
+    boolean hasPlugin = Launcher.of("docker", "compose", "version").tryRun().status() == 0;
     program.addAll(
         hasPlugin
             ? List.of("docker", "compose")
@@ -49,30 +46,17 @@ final class ComposeProject implements AutoCloseable {
 
   /** Runs a command of Compose, whose words are separated by blanks. Returns its output. */
   String compose(String command) {
-    List<String> words = new ArrayList<>(program);
-    words.addAll(List.of(command.split(" ")));
-    return run(words);
+    return run(program, command.split(" "));
   }
 
   /** The IP address of the running container of a service. */
   String address(String service) {
     String format = "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}";
-    return run(List.of("docker", "inspect", "-f", format, name + "-" + service + "-1"));
+    return run("docker", "inspect", "-f", format, name + "-" + service + "-1");
   }
 
-  private static String run(List<String> words) {
-    try {
-      Process process = start(words);
-      String output = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
-      assertThat(process.onExit().join().exitValue()).as("%s: %s", words, output).isZero();
-      return output;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static Process start(List<String> words) throws IOException {
-    return new ProcessBuilder(words).redirectErrorStream(true).start();
+  private static String run(Object... command) {
+    return Launcher.of(command).timeout(Duration.ofMinutes(10)).run().strip();
   }
 
   @Override

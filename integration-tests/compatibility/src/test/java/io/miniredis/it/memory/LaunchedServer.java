@@ -3,15 +3,16 @@ package io.miniredis.it.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.it.MiniRedisProcess;
+import io.miniredis.testkit.ChildProcess;
 import io.miniredis.testkit.FreePorts;
+import io.miniredis.testkit.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
 import java.util.stream.Stream;
 import redis.clients.jedis.Jedis;
 
@@ -24,10 +25,9 @@ final class LaunchedServer implements AutoCloseable {
   private final Path home;
   private final Path directory;
   private final int port = FreePorts.next();
-  private final Path log;
 
   @SuppressWarnings("NullAway.Init") // set by start
-  private Process process;
+  private ChildProcess process;
 
   /** Installs the script and the jar, with an empty start-up cache that the JVM ignores. */
   static void install(Path home) throws IOException {
@@ -47,21 +47,17 @@ final class LaunchedServer implements AutoCloseable {
     this.home = home;
     this.directory = directory;
     this.javaOptions = javaOptions;
-    log = directory.resolve("log");
   }
 
   /** Starts a process with an append-only file. It loads the snapshot if there is none yet. */
-  LaunchedServer start() throws IOException {
-    List<String> command = new ArrayList<>(List.of(home.resolve("bin/mini-redis").toString()));
-    command.addAll(List.of("--bind", "127.0.0.1", "--port", Integer.toString(port)));
-    command.addAll(List.of("--dir", directory.toString(), "--save", "", "--appendonly", "yes"));
-    command.addAll(List.of("--enable-debug-command", "yes", "--auto-aof-rewrite-percentage", "0"));
-
-    ProcessBuilder builder =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
-    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    builder.environment().put("MINI_REDIS_JAVA_OPTS", javaOptions);
-    process = builder.start();
+  LaunchedServer start() {
+    process =
+        Launcher.of(home.resolve("bin/mini-redis"), "--bind", "127.0.0.1", "--port", port)
+            .arguments("--dir", directory, "--save", "", "--appendonly", "yes")
+            .arguments("--enable-debug-command", "yes", "--auto-aof-rewrite-percentage", 0)
+            .environment(
+                Map.of("JAVA_HOME", Launcher.JDK.toString(), "MINI_REDIS_JAVA_OPTS", javaOptions))
+            .start();
     return this;
   }
 
@@ -77,39 +73,32 @@ final class LaunchedServer implements AutoCloseable {
   }
 
   /** Waits until the data is loaded. */
-  Jedis connect() throws IOException, InterruptedException {
-    for (int waited = 0; !log().contains("Ready to accept connections"); waited += 10) {
-      boolean hasEnded = process.waitFor(10, TimeUnit.MILLISECONDS);
-      if (hasEnded || waited > PATIENCE_MILLIS) {
-        throw new AssertionError("the server does not start");
-      }
-    }
+  Jedis connect() {
+    process.awaitOutput("Ready to accept connections");
     return new Jedis("127.0.0.1", port, PATIENCE_MILLIS);
   }
 
-  String log() throws IOException {
-    return Files.readString(log);
+  String log() {
+    return process.output();
   }
 
-  int awaitExit() throws InterruptedException {
-    assertThat(process.waitFor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)).as("has ended").isTrue();
-    return process.exitValue();
+  int awaitExit() {
+    return process.awaitExit();
   }
 
   /** Sends SIGTERM, and checks that the server was healthy to its end. */
-  void stop() throws IOException, InterruptedException {
-    process.destroy();
-    assertThat(awaitExit()).as("exit status").isZero();
+  void stop() {
+    process.terminate().awaitExit(0);
     assertHealthy();
   }
 
   /** The limits must refuse a command before an allocation fails. */
-  void assertHealthy() throws IOException {
+  void assertHealthy() {
     assertThat(log()).doesNotContain("OutOfMemoryError", "Exception", "heap is exhausted");
   }
 
   @Override
   public void close() {
-    process.destroyForcibly().onExit().join();
+    process.close();
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.it.MiniRedisProcess;
 import io.miniredis.testkit.FreePorts;
+import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.TestRequirements;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,8 +16,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,17 +67,12 @@ class CorruptFilesTest {
   /** Starts the server, which must refuse; returns its log line without the program name. */
   private String refusal(List<String> before, String... settings) throws Exception {
     final Map<String, String> files = content();
-    List<String> command = new ArrayList<>(before);
-    command.addAll(MiniRedisProcess.java());
-    command.addAll(List.of("--port", Integer.toString(FreePorts.next()), "--loglevel", "warning"));
-    command.addAll(List.of("--dir", directory.toString()));
-    command.addAll(List.of(settings));
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES) // ends a server that starts nevertheless
-        .execute(process::destroyForcibly);
-    String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
-    assertThat(process.exitValue()).as(printed).isEqualTo(1);
+    Launcher.Result result =
+        Launcher.of(before, MiniRedisProcess.java(), "--port", FreePorts.next())
+            .arguments("--loglevel", "warning", "--dir", directory, settings)
+            .tryRun();
+    String printed = result.output();
+    assertThat(result.status()).as(printed).isEqualTo(1);
     List<String> lines = printed.lines().toList();
     assertThat(lines).last().asString().startsWith("mini-redis: ");
     assertThat(lines).filteredOn(line -> line.startsWith("mini-redis: ")).hasSize(1);
@@ -217,7 +211,7 @@ class CorruptFilesTest {
   void aDirectoryThatAnotherServerUses() throws Exception {
     try (MiniRedisProcess first = MiniRedisProcess.start("--dir", directory.toString())) {
       assertThat(refusal()).contains(directory.toString());
-      assertThat(first.handle().isAlive()).isTrue();
+      assertThat(first.process().isAlive()).isTrue();
     }
   }
 }

@@ -170,14 +170,13 @@ class CrashRecoveryTest {
     try (MiniRedisProcess server = launch(100)) {
       awaitLoading(server);
       TimeUnit.MILLISECONDS.sleep(random.nextInt(500)); // at a random moment
-      server.handle().destroyForcibly();
-      server.awaitExit();
+      server.process().kill();
     }
   }
 
   private static void awaitLoading(MiniRedisProcess server) throws Exception {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    while (System.nanoTime() < deadline && server.handle().isAlive()) {
+    while (System.nanoTime() < deadline && server.process().isAlive()) {
       try (Socket socket = new Socket("127.0.0.1", server.port())) {
         socket.getOutputStream().write(PING);
         assertThat(socket.getInputStream().read()).as("-LOADING").isEqualTo('-');
@@ -206,8 +205,7 @@ class CrashRecoveryTest {
       }
       TimeUnit.MILLISECONDS.sleep(random.nextInt(300));
     }
-    server.handle().destroyForcibly();
-    server.awaitExit();
+    server.process().kill();
     for (Thread thread : threads) {
       thread.join();
     }

@@ -1,11 +1,10 @@
 package io.miniredis.it.console;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.Programs;
 import io.miniredis.testkit.TestClient;
-import java.io.OutputStream;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
@@ -39,23 +38,13 @@ class CommandLineTest extends BrowserTestBase {
         "RPUSH cart:list a b c d e f g h i j",
         "XADD cart:log 1-1 a b");
     server.execute("SET", "cart:2", "né \"q\"\\\n");
-    Process cli =
-        new ProcessBuilder(
-                redisCli,
-                "--no-raw",
-                "--no-auth-warning",
-                "-p",
-                "" + server.port(),
-                "--user",
-                "clerk",
-                "--pass",
-                "pw")
-            .start();
-    try (OutputStream input = cli.getOutputStream()) {
-      input.write((String.join("\n", LINES) + "\n").getBytes(UTF_8));
-    }
     String expected =
-        new String(cli.getInputStream().readAllBytes(), UTF_8)
+        Launcher.of(redisCli, "--no-raw", "--no-auth-warning", "-p", server.port())
+            .arguments("--user", "clerk", "--pass", "pw")
+            .input(String.join("\n", LINES) + "\n")
+            .separateErrors()
+            .tryRun()
+            .output()
             .replaceAll("(?m)^\\(\\d+\\.\\d+s\\)\n", "");
     given("CONFIG SET requirepass admin");
 

@@ -5,18 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.testing.TestLogs;
+import io.miniredis.testkit.ChildProcess;
+import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.TestClient;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
@@ -72,46 +69,20 @@ class DataFileLockTest {
     }
   }
 
-  private static String classPath(Class<?>... types) {
-    return Stream.of(types)
-        .map(type -> Path.of(URI.create(location(type))).toString())
-        .distinct()
-        .collect(Collectors.joining(File.pathSeparator));
-  }
-
-  private static String location(Class<?> type) {
-    return type.getProtectionDomain().getCodeSource().getLocation().toString();
-  }
-
-  private Process holder() throws IOException {
-    return new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            classPath(Holder.class, DataFileLock.class, Logger.class),
-            Holder.class.getName(),
-            data().toString())
-        .redirectError(ProcessBuilder.Redirect.INHERIT)
-        .start();
-  }
-
-  private static void awaitHeld(Process process) throws IOException {
-    byte[] said = process.getInputStream().readNBytes("held\n".length());
-    assertThat(new String(said, StandardCharsets.US_ASCII)).isEqualTo("held\n");
+  private Launcher holder() {
+    String classPath = Launcher.classPathOf(Holder.class, DataFileLock.class, Logger.class);
+    return Launcher.java("-cp", classPath, Holder.class.getName(), data()).separateErrors();
   }
 
   @Test
   void anotherProcessIsReportedAndItsEndReleasesTheLock() throws Exception {
-    Process process = holder();
-    try {
-      awaitHeld(process);
+    try (ChildProcess process = holder().start()) {
+      assertThat(process.nextLine()).isEqualTo("held");
       assertInUse(data(), process.pid());
       assertInUse(data(), process.pid());
-      process.destroyForcibly().waitFor(1, TimeUnit.MINUTES);
+      process.kill();
       assertThat(file()).as("left by the killed process").exists();
       DataFileLock.acquire(data()).close();
-    } finally {
-      process.destroyForcibly();
     }
   }
 
@@ -121,9 +92,7 @@ class DataFileLockTest {
     try (DataFileLock held = DataFileLock.acquire(data())) {
       assertThat(held).isNotNull();
       assertInUse(data(), SELF);
-      Process process = holder();
-      assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
-      assertThat(process.exitValue()).isNotZero();
+      assertThat(holder().tryRun().status()).isNotZero();
     }
   }
 

@@ -1,0 +1,87 @@
+package io.miniredis.testkit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LauncherTest {
+  /** Prints its arguments and its input, and exits with status 3. */
+  static final class Echo {
+    public static void main(String[] arguments) throws IOException {
+      System.err.println("a warning");
+      System.out.println(String.join(",", arguments));
+      System.out.print(new String(System.in.readAllBytes(), UTF_8));
+      System.exit(3);
+    }
+  }
+
+  /** Never exits by itself. */
+  static final class Stuck {
+    public static void main(String[] arguments) throws InterruptedException {
+      Thread.currentThread().join();
+    }
+  }
+
+  /** Starts a child that it never closes, prints its id, and exits at the end of its input. */
+  static final class Parent {
+    public static void main(String[] arguments) throws IOException {
+      System.out.println(Launcher.mainClass(Stuck.class).start().pid());
+      System.in.readAllBytes();
+    }
+  }
+
+  @Test
+  void aProcessGetsItsArgumentsAndInputAndItsOutputIsReadByLines() {
+    Launcher echo = Launcher.mainClass(Echo.class, 1, List.of("a", ""), new String[] {"b"});
+    try (ChildProcess process = echo.separateErrors().start()) {
+      assertThat(process.nextLine()).isEqualTo("1,a,,b");
+      process.write("one\ntwo\n").closeInput();
+      assertThat(process.remainingLines()).containsExactly("one", "two");
+    }
+  }
+
+  @Test
+  void aFailureShowsTheStatusAndBothStreams() {
+    assertThatThrownBy(Launcher.mainClass(Echo.class).input("the input").separateErrors()::run)
+        .hasMessageContainingAll("status 3 instead of 0", "the input", "a warning");
+  }
+
+  @Test
+  void aWaitFailsWhenTheProcessExits() {
+    try (ChildProcess process = Launcher.mainClass(Echo.class).start()) {
+      process.closeInput();
+      assertThatThrownBy(() -> process.awaitOutput("ready"))
+          .hasMessageContainingAll("exited with status 3 and did not print \"ready\"", "a warning");
+    }
+  }
+
+  @Test
+  void aWaitThatTimesOutKillsTheProcess() {
+    try (ChildProcess process =
+        Launcher.mainClass(Stuck.class).timeout(Duration.ofMillis(1)).start()) {
+      assertThatThrownBy(process::nextLine).hasMessageContaining("did not print a line within");
+      assertThat(process.isAlive()).isFalse();
+    }
+  }
+
+  @Test
+  void aProcessIsKilledWithItsDescendants() {
+    try (ChildProcess parent = Launcher.mainClass(Parent.class).start()) {
+      ProcessHandle child = ProcessHandle.of(Long.parseLong(parent.nextLine())).orElseThrow();
+      parent.kill();
+      // A zombie has no command; in a container, nothing may collect it.
+      Await.until("the child is dead", () -> child.info().command().isEmpty());
+    }
+  }
+
+  @Test
+  void aProcessThatIsNeverClosedEndsWithTheJvm() {
+    long child = Long.parseLong(Launcher.mainClass(Parent.class).run().strip());
+    assertThat(ProcessHandle.of(child)).isEmpty();
+  }
+}
