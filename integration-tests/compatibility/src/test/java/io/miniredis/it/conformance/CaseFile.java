@@ -1,6 +1,7 @@
 package io.miniredis.it.conformance;
 
 import io.miniredis.it.conformance.Step.Expected;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.regex.Pattern;
  *   send CLIENT REPLY OFF                      sends a command, reads no reply
  *   c2: waits BLPOP k 0                        sends a command, waits until the client is blocked
  *   c2: leaves                                 closes the connection, waits until the server noticed
+ *   elapse 150                                 the next read waits for a timeout of 150 ms
  *   read 2                                     reads two replies; modifiers apply, => to the last
  *   silent                                     expects that there is no reply
  *   closed                                     expects that the server has closed the connection
@@ -36,6 +38,10 @@ import java.util.regex.Pattern;
  * 8.0: reason} marks one that changes again. {@code differs: reason} marks an intended difference
  * from Redis. Cases of which {@link RealRedis#REFERENCE} cannot give the replies state the expected
  * one to every command.
+ *
+ * <p>In a {@linkplain Case#isTimed timed} case the clock of our server is frozen. {@code DEBUG
+ * SLEEP} and {@code elapse} advance it. A case in which time must pass within one command begins
+ * with {@code clock: running}.
  */
 final class CaseFile {
   private static final Pattern CONNECTION = Pattern.compile("(c\\d+): (.*)");
@@ -51,6 +57,7 @@ final class CaseFile {
   private String since = "";
   private String before = "";
   private String differs = "";
+  private boolean needsRunningClock;
   private Set<Integer> protocols = Set.of(2, 3);
 
   private CaseFile(String file) {
@@ -94,6 +101,8 @@ final class CaseFile {
       }
     } else if (line.startsWith("differs: ")) {
       differs = line.substring("differs: ".length());
+    } else if (line.equals("clock: running")) {
+      needsRunningClock = true;
     } else if (line.startsWith("resp: ")) {
       protocols = Set.of(Integer.parseInt(line.substring("resp: ".length())));
     } else if (line.startsWith("conf: ")) {
@@ -162,6 +171,7 @@ final class CaseFile {
       case "send" -> new Step.Send(conn, text, words.subList(1, words.size()));
       case "waits" -> new Step.Waits(conn, text, words.subList(1, words.size()));
       case "leaves" -> new Step.Leaves(conn, text);
+      case "elapse" -> new Step.Elapse(conn, text, Duration.ofMillis(Long.parseLong(words.get(1))));
       case "closed" -> new Step.Closed(conn, text);
       case "cut" -> new Step.Cut(conn, text);
       case "silent" -> new Step.Silent(conn, text);
@@ -200,6 +210,7 @@ final class CaseFile {
               since,
               before,
               differs,
+              needsRunningClock,
               protocols,
               Map.copyOf(settings),
               List.copyOf(steps));
@@ -211,11 +222,12 @@ final class CaseFile {
     since = "";
     before = "";
     differs = "";
+    needsRunningClock = false;
     protocols = Set.of(2, 3);
   }
 
   private void requireExpectations(Case done) {
-    if (done.differs().isEmpty() && done.appliesTo(RealRedis.REFERENCE)) {
+    if (done.isCompared()) {
       return;
     }
     for (Step step : done.steps()) {

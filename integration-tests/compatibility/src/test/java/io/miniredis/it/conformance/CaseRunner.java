@@ -3,122 +3,63 @@ package io.miniredis.it.conformance;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/** Runs cases on both servers and returns the differences of their replies. */
+/** Runs cases on one server, and compares its replies with those of Redis. */
 final class CaseRunner implements AutoCloseable {
-  private final ComparedServer ours;
-  private final ComparedServer real;
-  private final String ourVersion;
-  private final String realVersion;
+  private final ComparedServer server;
+  private final String version;
 
-  CaseRunner(TestServer ours, TestServer real) throws IOException {
-    this.ours = new ComparedServer("ours", ours.port());
-    this.real = new ComparedServer("redis", real.port());
-    this.ourVersion = ours.version();
-    this.realVersion = real.version();
+  CaseRunner(TestServer server) throws IOException {
+    this.server = new ComparedServer(server);
+    this.version = server.version();
   }
 
-  /** Runs {@code test} in one protocol; returns the differences. */
-  List<Difference> run(Case test, int protocol) throws IOException {
-    boolean compare = test.differs().isEmpty() && test.appliesTo(realVersion);
+  /**
+   * Runs a case in one protocol.
+   *
+   * @param redis the {@linkplain #replies replies} of Redis, live or recorded; empty for a case
+   *     that is not {@linkplain Case#isCompared compared}
+   * @return the replies that differ from those of Redis, or from the ones that the case expects
+   */
+  List<Difference> differences(Case test, int protocol, List<String> redis) throws IOException {
     List<Difference> out = new ArrayList<>();
-    if (!test.appliesTo(ourVersion)) {
+    if (!test.appliesTo(version)) {
       return out;
     }
-    try {
-      ours.begin(protocol, test.settings());
-      if (compare) {
-        real.begin(protocol, test.settings());
+    List<Outcome> outcomes = server.run(test, protocol);
+    for (int i = 0; i < outcomes.size(); i++) {
+      Outcome ours = outcomes.get(i);
+      String expected = ours.unmetExpectation(protocol);
+      if (test.isCompared() && !ours.matches(redis.get(i))) {
+        out.add(new Difference(test, protocol, ours.step().text(), ours.text(), redis.get(i)));
+      } else if (expected != null) {
+        out.add(new Difference(test, protocol, ours.step().text(), ours.text(), expected));
       }
-      for (Step step : test.steps()) {
-        if (!step(test, step, protocol, compare, out)) {
-          break;
-        }
-      }
-    } catch (IOException e) {
-      ours.reconnect();
-      real.reconnect();
-      out.add(
-          new Difference(test, protocol, "(before the first command)", "" + e.getMessage(), ""));
-    } finally {
-      ours.end();
-      real.end();
     }
     return out;
   }
 
-  /** Runs one step; returns false if the rest of the case makes no sense after it. */
-  private boolean step(Case test, Step step, int protocol, boolean compare, List<Difference> out) {
-    Outcome our = outcome(ours, step);
-    Outcome their = compare ? outcome(real, step) : null;
-    Difference difference = difference(test, step, protocol, our, their);
-    if (difference != null) {
-      out.add(difference);
-    }
-    return our.trouble == null && (their == null || their.trouble == null);
-  }
-
-  private static Outcome outcome(ComparedServer comparedServer, Step step) {
-    try {
-      return new Outcome(comparedServer.run(step), null);
-    } catch (IOException | IllegalStateException e) {
-      return new Outcome(List.of(), "(" + e.getMessage() + ")");
-    }
-  }
-
-  private static @Nullable Difference difference(
-      Case test, Step step, int protocol, Outcome our, @Nullable Outcome their) {
-    if (our.trouble != null || (their != null && their.trouble != null)) {
-      return new Difference(
-          test, protocol, step.text(), our.text(), their == null ? "" : their.text());
-    }
-    if (!(step instanceof Step.Reading reading)) {
-      return null;
-    }
-    Modifiers modifiers = reading.modifiers();
-    Reply expected = reading.expected(protocol);
-    for (int i = 0; i < our.answers.size(); i++) {
-      RawConnection.Answer mine = our.answers.get(i);
-      if (their != null && !same(modifiers, mine, their.answers.get(i))) {
-        return new Difference(
-            test, protocol, step.text(), shown(mine), shown(their.answers.get(i)));
+  /**
+   * Runs a case in one protocol, and returns the {@linkplain Outcome#text text} of each step.
+   *
+   * @throws AssertionError if the server does not do what the case expects
+   */
+  List<String> replies(Case test, int protocol) throws IOException {
+    List<String> out = new ArrayList<>();
+    for (Outcome outcome : server.run(test, protocol)) {
+      String expected = outcome.unmetExpectation(protocol);
+      if (expected != null) {
+        throw new AssertionError(
+            "Redis does not do what the case expects (its reply is shown as ours): "
+                + new Difference(test, protocol, outcome.step().text(), outcome.text(), expected));
       }
-      boolean last = i == our.answers.size() - 1;
-      if (expected != null && last && !modifiers.same(mine.reply(), expected)) {
-        return new Difference(
-            test, protocol, step.text(), shown(mine), expected + " (expected by the case)");
-      }
-      if (modifiers.like() != null && !modifiers.same(mine.reply(), mine.reply())) {
-        return new Difference(
-            test, protocol, step.text(), shown(mine), "anything like " + modifiers.like());
-      }
+      out.add(outcome.text());
     }
-    return null;
-  }
-
-  private static boolean same(
-      Modifiers modifiers, RawConnection.Answer mine, RawConnection.Answer theirs) {
-    return modifiers.exact()
-        ? mine.raw().equals(theirs.raw())
-        : modifiers.same(mine.reply(), theirs.reply());
-  }
-
-  private static String shown(RawConnection.Answer answer) {
-    return answer.reply().toString();
+    return out;
   }
 
   @Override
   public void close() throws IOException {
-    ours.close();
-    real.close();
-  }
-
-  private record Outcome(List<RawConnection.Answer> answers, @Nullable String trouble) {
-    String text() {
-      return trouble != null
-          ? trouble
-          : answers.isEmpty() ? "(as it should)" : shown(answers.get(answers.size() - 1));
-    }
+    server.close();
   }
 }

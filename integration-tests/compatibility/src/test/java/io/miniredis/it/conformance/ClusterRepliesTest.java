@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compares a cluster of one node with a real one, byte for byte except for ids, ports and offsets.
  */
 @Timeout(120)
+@Tag("external")
 class ClusterRepliesTest {
   private static final List<String> COMMANDS =
       """

@@ -1,13 +1,17 @@
 package io.miniredis.it.conformance;
 
+import io.miniredis.server.ServerClock;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * One server of a comparison: a permanent connection for administration, and the connections and
@@ -15,10 +19,13 @@ import java.util.regex.Pattern;
  */
 final class ComparedServer implements AutoCloseable {
   private static final Pattern VARIABLE = Pattern.compile("\\$([a-z]+)");
+  private static final Pattern SLEEP = Pattern.compile("DEBUG SLEEP (\\d+\\.\\d+)");
+  private static final long FIXED_NOW_MILLIS = 1_500_000_000_000L;
+  private static final long ABOUT_NOW_MILLIS = 60_000;
   private static final int MAX_SCAN_STEPS = 10_000;
   private static final long MAX_WAIT_NANOS = 5_000_000_000L;
 
-  private final String name;
+  private final Optional<ServerClock> clock;
   private final int port;
   private final Map<String, RawConnection> connections = new HashMap<>();
   private final Map<String, String> variables = new HashMap<>();
@@ -26,21 +33,72 @@ final class ComparedServer implements AutoCloseable {
   private RawConnection admin;
   private int protocol = 2;
 
-  ComparedServer(String name, int port) throws IOException {
-    this.name = name;
-    this.port = port;
+  ComparedServer(TestServer server) throws IOException {
+    clock = server.clock();
+    port = server.port();
     admin = new RawConnection(port);
   }
 
-  String name() {
-    return name;
+  /** Runs a case in one protocol. Returns the outcomes of its steps, up to the first failure. */
+  List<Outcome> run(Case test, int respVersion) throws IOException {
+    return run(test, respVersion, test.settings());
+  }
+
+  /** Runs a case with other settings than its own. */
+  List<Outcome> run(Case test, int respVersion, Map<String, String> settings) throws IOException {
+    List<Outcome> out = new ArrayList<>();
+    try {
+      begin(respVersion, settings);
+      if (test.isTimed() && !test.needsRunningClock()) {
+        clock.ifPresent(ServerClock::freeze);
+      }
+      for (Step step : test.steps()) {
+        out.add(outcome(step));
+        if (out.getLast().failure() != null) {
+          break;
+        }
+      }
+      return out;
+    } catch (IOException e) {
+      reconnect();
+      throw new IOException(test.place() + " could not begin", e);
+    } finally {
+      clock.ifPresent(ServerClock::unfreeze);
+      end();
+    }
+  }
+
+  private Outcome outcome(Step step) {
+    try {
+      Stream<Reply> replies = run(step).stream().map(RawConnection.Answer::reply);
+      if (step instanceof Step.Reading reading && reading.modifiers().near() > 0) {
+        replies = replies.map(reply -> reply.mapText(this::atFixedTime));
+      }
+      return new Outcome(step, replies.toList(), null);
+    } catch (IOException | IllegalStateException e) {
+      return new Outcome(step, List.of(), String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Shifts a Unix time in milliseconds that is about now, so that it is equal on any day. */
+  private String atFixedTime(String text) {
+    if (!text.matches("\\d{13}")) {
+      return text;
+    }
+    long now = clock.map(ServerClock::millis).orElseGet(System::currentTimeMillis);
+    long distance = Long.parseLong(text) - now;
+    return Math.abs(distance) < ABOUT_NOW_MILLIS ? "" + (FIXED_NOW_MILLIS + distance) : text;
+  }
+
+  private void elapse(Duration time) {
+    clock.filter(ServerClock::isFrozen).ifPresent(frozen -> frozen.advance(time));
   }
 
   /**
    * Empties the server, applies {@code settings}, and drops connections and values of the previous
    * case.
    */
-  void begin(int respVersion, Map<String, String> settings) throws IOException {
+  private void begin(int respVersion, Map<String, String> settings) throws IOException {
     protocol = respVersion;
     admin.call("CLIENT", "UNPAUSE");
     requireOk("FLUSHALL");
@@ -48,14 +106,14 @@ final class ComparedServer implements AutoCloseable {
     for (Map.Entry<String, String> setting : settings.entrySet()) {
       Reply now = admin.call("CONFIG", "GET", setting.getKey()).reply();
       if (now.items() == null || now.list().isEmpty()) {
-        throw new IOException(name + " replies " + now + " to CONFIG GET " + setting.getKey());
+        throw new IOException("the server replies " + now + " to CONFIG GET " + setting.getKey());
       }
       settingsBefore.put(setting.getKey(), now.list().get(1).string());
       requireOk("CONFIG", "SET", setting.getKey(), setting.getValue());
     }
   }
 
-  /** Removes users, functions and statistics, which survive FLUSHALL. */
+  /** Removes users, functions, scripts and statistics, which survive FLUSHALL. */
   private void resetPersistentState() throws IOException {
     List<Reply> users = admin.call("ACL", "USERS").reply().list();
     for (Reply user : users) {
@@ -68,10 +126,11 @@ final class ComparedServer implements AutoCloseable {
     requireOk("SLOWLOG", "RESET");
     admin.call("LATENCY", "RESET");
     admin.call("FUNCTION", "FLUSH");
+    admin.call("SCRIPT", "FLUSH");
   }
 
   /** Closes the connections of the case and restores the settings. */
-  void end() throws IOException {
+  private void end() throws IOException {
     for (RawConnection rawConnection : connections.values()) {
       rawConnection.close();
     }
@@ -84,24 +143,19 @@ final class ComparedServer implements AutoCloseable {
     }
   }
 
-  /** Changes a setting permanently. */
-  void set(String setting, String value) throws IOException {
-    requireOk("CONFIG", "SET", setting, value);
-  }
-
   /** Publishes an empty message. */
   void publish(String channel) throws IOException {
     admin.call("PUBLISH", channel, "");
   }
 
   /** Replaces the administration connection after an error. */
-  void reconnect() throws IOException {
+  private void reconnect() throws IOException {
     admin.close();
     admin = new RawConnection(port);
   }
 
   /** Runs a step; returns its replies, or an empty list if it reads none. */
-  List<RawConnection.Answer> run(Step step) throws IOException {
+  private List<RawConnection.Answer> run(Step step) throws IOException {
     RawConnection rawConnection = connection(step.conn());
     return switch (step) {
       case Step.Command command -> command(rawConnection, command);
@@ -133,6 +187,10 @@ final class ComparedServer implements AutoCloseable {
         String address = rawConnection.address();
         rawConnection.close();
         awaitNoClient(address);
+        yield List.of();
+      }
+      case Step.Elapse elapse -> {
+        elapse(elapse.time());
         yield List.of();
       }
       case Step.Closed closed -> require(rawConnection.closes(), "the connection is still open");
@@ -189,6 +247,10 @@ final class ComparedServer implements AutoCloseable {
       answers.add(kept(modifiers, rawConnection.call(filled(command.words()))));
     }
     variables.remove("i");
+    Matcher sleep = SLEEP.matcher(String.join(" ", command.words()));
+    if (sleep.matches()) {
+      elapse(Duration.parse("PT" + sleep.group(1) + "S"));
+    }
     return answers;
   }
 
@@ -250,7 +312,7 @@ final class ComparedServer implements AutoCloseable {
   private void requireOk(String... words) throws IOException {
     Reply reply = admin.call(words).reply();
     if (!reply.toString().equals("+OK")) {
-      throw new IOException(name + " replies " + reply + " to " + String.join(" ", words));
+      throw new IOException("the server replies " + reply + " to " + String.join(" ", words));
     }
   }
 

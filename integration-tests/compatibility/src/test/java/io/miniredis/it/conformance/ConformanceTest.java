@@ -5,42 +5,60 @@ import static org.junit.jupiter.api.DynamicContainer.dynamicContainer;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicNode;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 
-/**
- * Runs every case in both protocols, and compares the replies with those of a real redis-server.
- */
+/** Runs every case in both protocols, and compares the replies with the recorded ones of Redis. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConformanceTest {
-  private ServerPair servers;
+  /** A case whose replies depend on the date fails at once, not some days after its recording. */
+  private static final Duration AHEAD = Duration.ofDays(2000);
+
+  private final Map<String, List<Case>> cases = CaseFiles.all();
+  private final Recordings recordings = new Recordings();
+  private TestServer ours;
   private CaseRunner runner;
 
   @BeforeAll
   void start() throws IOException {
-    servers = ServerPair.start();
-    runner = new CaseRunner(servers.ours(), servers.real());
+    ours = ServerPair.startOurs();
+    ours.clock().ifPresent(clock -> clock.advance(AHEAD));
+    runner = new CaseRunner(ours);
   }
 
   @AfterAll
   void stop() throws IOException {
-    if (runner != null) {
-      runner.close();
-      servers.close();
-    }
+    runner.close();
+    ours.close();
   }
 
   @TestFactory
   Stream<DynamicNode> repliesAreTheSameBytes() {
-    return CaseFiles.all().entrySet().stream()
+    return cases.entrySet().stream()
         .map(
             file -> dynamicContainer(file.getKey(), file.getValue().stream().flatMap(this::tests)));
+  }
+
+  @Test
+  void everyRecordingHasItsCase() throws IOException {
+    for (String file : recordings.files()) {
+      assertThat(recordings.in(file))
+          .as("the recordings for %s.case; run %s", file, Recordings.SCRIPT)
+          .map(Recording::name)
+          .isEqualTo(
+              cases.getOrDefault(file, List.of()).stream()
+                  .filter(Case::isCompared)
+                  .map(Case::name)
+                  .toList());
+    }
   }
 
   private Stream<DynamicNode> tests(Case test) {
@@ -52,11 +70,6 @@ class ConformanceTest {
   }
 
   private void check(Case test, int protocol) throws IOException {
-    List<Difference> differences = TimedCases.differences(test, () -> runner.run(test, protocol));
-    assertThat(differences)
-        .withFailMessage(
-            () ->
-                differences.stream().map(Difference::toString).collect(Collectors.joining("\n\n")))
-        .isEmpty();
+    Difference.assertNone(runner.differences(test, protocol, recordings.replies(test, protocol)));
   }
 }

@@ -1,5 +1,8 @@
 package io.miniredis.it.conformance;
 
+import java.util.List;
+import java.util.stream.Collectors;
+
 /**
  * A command with different replies.
  *
@@ -10,6 +13,14 @@ package io.miniredis.it.conformance;
 record Difference(Case test, int protocol, String command, String ours, String redis) {
   private static final int SHOWN = 400;
 
+  /** Fails with all differences, if there are any. */
+  static void assertNone(List<Difference> differences) {
+    if (!differences.isEmpty()) {
+      throw new AssertionError(
+          differences.stream().map(Difference::toString).collect(Collectors.joining("\n\n")));
+    }
+  }
+
   @Override
   public String toString() {
     int common = 0;
@@ -18,14 +29,8 @@ record Difference(Case test, int protocol, String command, String ours, String r
       common++;
     }
     return String.format(
-        "%s.case:%d '%s' in RESP%d%n  %s%n    ours : %s%n    redis: %s",
-        test.file(),
-        test.line(),
-        test.name(),
-        protocol,
-        command,
-        around(ours, common),
-        around(redis, common));
+        "%s in RESP%d%n  %s%n    ours : %s%n    redis: %s",
+        test.place(), protocol, command, around(ours, common), around(redis, common));
   }
 
   /** Shortens a long reply to the part around the difference. */

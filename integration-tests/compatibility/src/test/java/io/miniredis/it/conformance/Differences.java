@@ -17,8 +17,9 @@ final class Differences {
     Set<Integer> only = args.length < 2 ? Set.of(2, 3) : Set.of(Integer.parseInt(args[1]));
     int cases = 0;
     int failed = 0;
-    try (ServerPair servers = ServerPair.start();
-        CaseRunner runner = new CaseRunner(servers.ours(), servers.real())) {
+    Recordings recordings = new Recordings();
+    try (TestServer ours = ServerPair.startOurs();
+        CaseRunner runner = new CaseRunner(ours)) {
       for (Map.Entry<String, List<Case>> file : CaseFiles.all().entrySet()) {
         if (!file.getKey().startsWith(prefix)) {
           continue;
@@ -29,7 +30,8 @@ final class Differences {
             if (!only.contains(protocol)) {
               continue;
             }
-            List<Difference> differences = runner.run(test, protocol);
+            List<Difference> differences =
+                runner.differences(test, protocol, recordings.replies(test, protocol));
             cases++;
             failed += differences.isEmpty() ? 0 : 1;
             differences.forEach(difference -> found.append(difference).append("\n\n"));

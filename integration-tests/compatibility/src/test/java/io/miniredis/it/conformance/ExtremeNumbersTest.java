@@ -3,6 +3,7 @@ package io.miniredis.it.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.ThreadMXBean;
 import io.miniredis.testkit.Programs;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.TestReporter;
  * a run.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("external")
 class ExtremeNumbersTest {
   private static final List<String> NUMBERS =
       List.of(
@@ -239,19 +242,24 @@ class ExtremeNumbersTest {
     return out;
   }
 
+  private static long cpuNanos() {
+    return ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean())
+        .getProcessCpuTime();
+  }
+
   /** Returns the fault of our reply; "" if it is correct. */
   private String failure(Step.Command command, RawConnection ours, @Nullable RawConnection real)
       throws IOException {
     long bytes = allocated();
-    long nanos = System.nanoTime();
+    long nanos = cpuNanos();
     RawConnection.Answer our = ours.call(command.words());
-    nanos = System.nanoTime() - nanos;
+    nanos = cpuNanos() - nanos;
     bytes = allocated() - bytes;
     if (our.raw().startsWith("-ERR internal error")) {
       return ": " + our.reply();
     }
     if (bytes > MAX_BYTES || nanos > MAX_NANOS) {
-      return ": took %,d bytes and %,d ns".formatted(bytes, nanos);
+      return ": took %,d bytes and %,d ns of CPU time".formatted(bytes, nanos);
     }
     if (real == null) {
       return "";

@@ -9,12 +9,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestReporter;
 
 /** Tests that FUNCTION RESTORE accepts the other server's FUNCTION DUMP. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("external")
 class FunctionDumpTest {
   private static final int RANDOM_LIBRARIES = 50;
   private static final String RESTORED = "+OK";

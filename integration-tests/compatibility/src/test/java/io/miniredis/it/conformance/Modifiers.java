@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code pairs}: like {@code unordered}, with a flat array of scalars as a list of pairs
  *       (HGETALL in RESP2)
  *   <li>{@code distinct}: like {@code unordered}, and equal elements count once
- *   <li>{@code near N}: numbers may differ by N
+ *   <li>{@code near N}: numbers may differ by N; a Unix time in milliseconds that is about now
+ *       counts from a fixed day
  *   <li>{@code mask 'regex'}: ignores matches of the regular expression; may be repeated
  *   <li>{@code like 'regex'}: each reply, in notation, must contain a match; compares nothing else
  *   <li>{@code shape}: compares only types and lengths of arrays
@@ -108,10 +109,11 @@ record Modifiers(
     if (like != null) {
       return like.matcher(ours.toString()).find() && like.matcher(theirs.toString()).find();
     }
-    return near(canonical(ours), canonical(theirs));
+    return isNear(canonical(ours), canonical(theirs));
   }
 
-  private boolean near(Reply a, Reply b) {
+  /** Whether two {@linkplain #canonical canonical} replies are equal, but for near numbers. */
+  boolean isNear(Reply a, Reply b) {
     if (near == 0 || a.equals(b)) {
       return a.equals(b);
     }
@@ -121,7 +123,7 @@ record Modifiers(
     if (a.items() != null && b.items() != null) {
       boolean same = a.items().size() == b.items().size();
       for (int i = 0; same && i < a.items().size(); i++) {
-        same = near(a.items().get(i), b.items().get(i));
+        same = isNear(a.items().get(i), b.items().get(i));
       }
       return same;
     }
@@ -133,7 +135,8 @@ record Modifiers(
     }
   }
 
-  private Reply canonical(Reply reply) {
+  /** Returns a reply without the parts and the order that are not compared. */
+  Reply canonical(Reply reply) {
     if (reply.items() == null) {
       String text = reply.text();
       return text == null ? reply : Reply.scalar(reply.type(), shape ? "" : masked(text));

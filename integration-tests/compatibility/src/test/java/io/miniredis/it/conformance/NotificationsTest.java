@@ -3,11 +3,9 @@ package io.miniredis.it.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.miniredis.testkit.Programs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,66 +15,68 @@ import org.junit.jupiter.api.TestInstance;
 
 /**
  * Runs the cases with all keyspace notifications enabled, and compares the events, their keys and
- * their order with those of a real redis-server.
+ * their order with the recorded ones of Redis.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class NotificationsTest {
-  /** Case files whose events Redis changed, with the version of the change. */
-  private static final Map<String, String> CHANGED =
-      Map.of(
-          "stream/xautoclaim",
-          "7.2",
-          "stream/xreadgroup",
-          "7.2",
-          "server/info",
-          "7.2",
-          "string/set",
-          "8.8",
-          "generic/sort",
-          "8.8",
-          "transactions/multi",
-          "8.8");
-
-  private ServerPair servers;
-  private NotificationRunner runner;
-  private String realVersion;
+  private final Recordings recordings = new Recordings();
+  private TestServer ours;
+  private NotificationListener listener;
 
   @BeforeAll
   void start() throws IOException {
-    servers = ServerPair.start();
-    realVersion = servers.real().version();
-    runner =
-        new NotificationRunner(
-            servers.ours(), servers.real(), NotificationRunner.letters(realVersion));
+    ours = ServerPair.startOurs();
+    listener = new NotificationListener(ours);
   }
 
   @AfterAll
   void stop() throws IOException {
-    if (runner != null) {
-      runner.close();
-      servers.close();
-    }
+    listener.close();
+    ours.close();
   }
 
   @TestFactory
   Stream<DynamicTest> bothServersPublishTheSameEvents() {
     return CaseFiles.all().entrySet().stream()
-        .filter(file -> isOld(file.getKey()))
+        .filter(file -> file.getValue().stream().anyMatch(NotificationListener::covers))
         .map(file -> dynamicTest(file.getKey(), () -> check(file.getValue())));
-  }
-
-  private boolean isOld(String file) {
-    return Programs.compareVersions(realVersion, CHANGED.getOrDefault(file, realVersion)) >= 0;
   }
 
   private void check(List<Case> cases) throws IOException {
     List<String> wrong = new ArrayList<>();
-    for (Case test : cases) {
-      int protocol = test.protocols().contains(2) ? 2 : 3;
-      for (String line : TimedCases.differences(test, () -> runner.run(test, protocol))) {
-        wrong.add(test.file() + ".case:" + test.line() + " " + test.name() + ": " + line);
+    for (Case test : cases.stream().filter(NotificationListener::covers).toList()) {
+      List<String> received = Recording.abbreviated(listener.received(test));
+      for (String line : differences(received, recordings.of(test).events())) {
+        wrong.add(test.place() + ": " + line);
       }
     }
     assertThat(wrong).withFailMessage(() -> String.join("\n", wrong)).isEmpty();
+  }
+
+  /** Returns the lines of both lists in their order, without their longest common subsequence. */
+  private static List<String> differences(List<String> mine, List<String> theirs) {
+    int[][] common = new int[mine.size() + 1][theirs.size() + 1];
+    for (int i = mine.size() - 1; i >= 0; i--) {
+      for (int j = theirs.size() - 1; j >= 0; j--) {
+        common[i][j] =
+            mine.get(i).equals(theirs.get(j))
+                ? common[i + 1][j + 1] + 1
+                : Math.max(common[i + 1][j], common[i][j + 1]);
+      }
+    }
+    List<String> out = new ArrayList<>();
+    int i = 0;
+    int j = 0;
+    while (i < mine.size() || j < theirs.size()) {
+      if (i < mine.size() && j < theirs.size() && mine.get(i).equals(theirs.get(j))) {
+        i++;
+        j++;
+      } else if (j == theirs.size() || (i < mine.size() && common[i + 1][j] >= common[i][j + 1])) {
+        out.add("ours : " + mine.get(i++));
+      } else {
+        out.add("redis: " + theirs.get(j++));
+      }
+    }
+    return out;
   }
 }

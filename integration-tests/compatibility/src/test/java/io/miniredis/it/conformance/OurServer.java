@@ -1,10 +1,12 @@
 package io.miniredis.it.conformance;
 
 import io.miniredis.server.MiniRedis;
+import io.miniredis.server.ServerClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Our server, embedded, with the settings of {@link RealRedis} and its own directory. */
 record OurServer(MiniRedis server) implements TestServer {
@@ -34,6 +36,11 @@ record OurServer(MiniRedis server) implements TestServer {
   @Override
   public int port() {
     return server.port();
+  }
+
+  @Override
+  public Optional<ServerClock> clock() {
+    return Optional.of(server.clock());
   }
 
   /** Newer than any Redis: our server has the behaviour of every version that a case names. */

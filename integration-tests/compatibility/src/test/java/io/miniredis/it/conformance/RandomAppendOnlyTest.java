@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * redis-server: both must have the same data. {@code -Dappendonly.sequences=N} sets the number of
  * runs.
  */
+@Tag("external")
 class RandomAppendOnlyTest {
   private static final int SEQUENCES = Integer.getInteger("appendonly.sequences", 4);
   private static final String NEWEST = "8.12.0";

@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * After each round both must have the same data. {@code -Dreplication.seconds=N} sets the time for
  * each pair of servers.
  */
+@Tag("external")
 class RandomReplicationTest {
   private static final int SECONDS = Integer.getInteger("replication.seconds", 2);
   private static final int MIN_ROUNDS = 4;

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestReporter;
@@ -16,10 +17,11 @@ import org.junit.jupiter.api.TestReporter;
 /**
  * Compares the replies to thousands of random commands.
  *
- * <p>{@code -Dseed=N} repeats the sequence of a reported seed; {@code -Dsequences=N} sets the
- * number of sequences for each kind; {@code -Dkind=NAME} selects kinds by a prefix.
+ * <p>{@code -Dseed=N} begins with the sequence of that seed; {@code -Dsequences=N} sets the number
+ * of sequences for each kind; {@code -Dkind=NAME} selects kinds by a prefix.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("external")
 class RandomSequencesTest {
   private static final int SEQUENCES = Integer.getInteger("sequences", 100);
 
@@ -41,10 +43,8 @@ class RandomSequencesTest {
 
   @TestFactory
   Stream<DynamicTest> repliesAreTheSame(TestReporter reporter) {
-    Long given = Long.getLong("seed");
-    long seed = given == null ? 1 : given;
+    long seed = Long.getLong("seed", 1);
     reporter.publishEntry("seed", Long.toString(seed));
-    int count = given == null ? SEQUENCES : 1;
     return RandomCommands.kinds(version).stream()
         .filter(kind -> kind.startsWith(System.getProperty("kind", "")))
         .flatMap(
@@ -56,10 +56,10 @@ class RandomSequencesTest {
                             Stream.of(
                                 dynamicTest(
                                     kind + " (RESP" + protocol + ")",
-                                    () -> run(kind, protocol, seed, count, false)),
+                                    () -> run(kind, protocol, seed, SEQUENCES, false)),
                                 dynamicTest(
                                     kind + " in transactions (RESP" + protocol + ")",
-                                    () -> run(kind, protocol, seed, (count + 1) / 2, true)))));
+                                    () -> run(kind, protocol, seed, (SEQUENCES + 1) / 2, true)))));
   }
 
   /** Runs sequences with consecutive seeds. */

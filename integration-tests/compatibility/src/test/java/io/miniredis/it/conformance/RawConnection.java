@@ -12,6 +12,7 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * A connection on a plain socket that keeps the bytes of each reply. Independent of the tested code
@@ -20,6 +21,7 @@ import java.util.List;
 final class RawConnection implements AutoCloseable {
   private static final int REPLY_TIMEOUT_MS = 10_000;
   private static final int SILENCE_MS = 60;
+  private static final Pattern LENGTH = Pattern.compile("0|[1-9]\\d{0,8}");
 
   private final Socket socket = new Socket();
   private final InputStream in;
@@ -130,18 +132,23 @@ final class RawConnection implements AutoCloseable {
       case '$', '=', '!' -> head.equals("-1") ? Reply.nil(type) : readBlob(type, head);
       case '*', '~', '>' -> head.equals("-1") ? Reply.nil(type) : readItems(type, count(head));
       case '%', '|' -> readItems(type, 2 * count(head));
-      case '_' -> Reply.nil(type);
+      case '_' -> {
+        if (!head.isEmpty()) {
+          throw new IOException("not a null: " + ArgumentSplitter.quote(type + head));
+        }
+        yield Reply.nil(type);
+      }
       case '+', '-', ':', ',', '#', '(' -> Reply.scalar(type, head);
       default -> throw new IOException("not a reply: " + ArgumentSplitter.quote(type + head));
     };
   }
 
+  /** Accepts one spelling of each length, so that equal replies have equal bytes. */
   private static int count(String head) throws IOException {
-    try {
-      return Integer.parseInt(head);
-    } catch (NumberFormatException e) {
+    if (!LENGTH.matcher(head).matches()) {
       throw new IOException("not a length: " + ArgumentSplitter.quote(head));
     }
+    return Integer.parseInt(head);
   }
 
   private Reply readItems(char type, int count) throws IOException {

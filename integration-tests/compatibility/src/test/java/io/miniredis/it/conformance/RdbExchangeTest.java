@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Exchanges snapshots and DUMP payloads with a real redis-server in both directions, with keys of
  * every type in every encoding. DEBUG DIGEST must be equal.
  */
+@Tag("external")
 class RdbExchangeTest {
   /** Strings whose encoding changes when they are loaded, also in Redis. */
   private static final List<String> HELD_OTHERWISE =

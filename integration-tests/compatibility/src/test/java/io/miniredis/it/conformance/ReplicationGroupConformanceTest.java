@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -62,23 +61,19 @@ class ReplicationGroupConformanceTest {
           Map.entry("transactions/watch: DEBUG POPULATE", BYPASSES_THE_LOG));
 
   private EmbeddedReplicationGroup group;
-  private RealRedis real;
+  private final Recordings recordings = new Recordings();
   private CaseRunner runner;
 
   @BeforeAll
   void start() throws IOException {
-    real = RealRedis.start();
     group = MiniRedis.replicationGroup(3).eachNode(OurServer::configure).start();
-    runner = new CaseRunner(new OurServer(group.leader()), real);
+    runner = new CaseRunner(new OurServer(group.leader()));
   }
 
   @AfterAll
   void stop() throws IOException {
-    if (runner != null) {
-      runner.close();
-      group.close();
-      real.close();
-    }
+    runner.close();
+    group.close();
   }
 
   @TestFactory
@@ -96,12 +91,7 @@ class ReplicationGroupConformanceTest {
 
   private void check(Case test) throws IOException {
     int protocol = Collections.max(test.protocols());
-    List<Difference> differences = TimedCases.differences(test, () -> runner.run(test, protocol));
-    assertThat(differences)
-        .withFailMessage(
-            () ->
-                differences.stream().map(Difference::toString).collect(Collectors.joining("\n\n")))
-        .isEmpty();
+    Difference.assertNone(runner.differences(test, protocol, recordings.replies(test, protocol)));
     group.execute("CLIENT", "UNPAUSE");
     assertThat(IntStream.range(0, DIGEST_ATTEMPTS).anyMatch(attempt -> haveEqualData()))
         .as("the members have equal data")

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Redis's own programs against our servers: redis-sentinel, and the backups of redis-cli. */
+@Tag("external")
 class ReplicationToolsTest {
   @TempDir Path directory;
 
@@ -49,7 +50,6 @@ class ReplicationToolsTest {
   }
 
   @Test
-  @Tag("slow")
   void aSentinelPromotesAReplicaAndTheOtherOneResumes() throws Exception {
     try (MiniRedis master = MiniRedis.start();
         MiniRedis preferred =

@@ -2,6 +2,7 @@ package io.miniredis.it.conformance;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param type the type byte of the reply
  */
 record Reply(char type, @Nullable String text, @Nullable List<Reply> items) {
+  private static final Pattern PLAIN = Pattern.compile("(?!\")[ -~]*[!-~]");
+
   static Reply scalar(char type, String text) {
     return new Reply(type, text, null);
   }
@@ -80,17 +83,27 @@ record Reply(char type, @Nullable String text, @Nullable List<Reply> items) {
     if (text != null && (type == '+' || type == '-') && !text.startsWith("\"")) {
       return type + text;
     }
-    return nested();
+    return nested(false);
   }
 
-  private String nested() {
+  /** As {@link #toString}, but printable and different for any two replies with different bytes. */
+  String exactNotation() {
+    boolean isPlain = text != null && (type == '+' || type == '-') && PLAIN.matcher(text).matches();
+    return isPlain ? type + text : nested(true);
+  }
+
+  private String nested(boolean exact) {
     if (items != null) {
-      String inner = items.stream().map(Reply::nested).collect(Collectors.joining(" "));
+      String inner =
+          items.stream().map(item -> item.nested(exact)).collect(Collectors.joining(" "));
       return switch (type) {
         case '*' -> "[" + inner + "]";
         case '%' -> "{" + inner + "}";
         default -> type + "[" + inner + "]";
       };
+    }
+    if (text == null && exact && type != '$' && type != '*') {
+      return type == '_' ? "null" : type + "-1";
     }
     if (text == null) {
       return type == '*' ? "nilarray" : "nil";

@@ -10,6 +10,7 @@ import java.util.List;
  *   +OK            status            -ERR no        error (both to the end of the line)
  *   "bulk"         bulk string       :1             integer
  *   nil            null bulk         nilarray       null array (RESP3 has one null for both)
+ *   null           the null of RESP3, in recordings
  *   ["a" :1]       array             {"k" "v"}      map (RESP2: a flat array)
  *   ~["a"]         set               ,1.5           double (RESP2: a bulk string)
  *   #t #f          boolean           ="txt:a"       verbatim string
@@ -63,6 +64,7 @@ final class ReplyNotation {
       default -> {
         return switch (bare()) {
           case "nil" -> Reply.nil('$');
+          case "null" -> Reply.nil('_');
           case "nilarray" -> Reply.nil('*');
           default -> throw new IllegalArgumentException("no such reply notation: " + line);
         };

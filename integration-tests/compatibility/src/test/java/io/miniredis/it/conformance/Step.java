@@ -1,5 +1,6 @@
 package io.miniredis.it.conformance;
 
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,9 @@ sealed interface Step {
 
   /** Closes the connection, and waits until both servers have noticed it. */
   record Leaves(String conn, String text) implements Step {}
+
+  /** Advances a frozen clock. On a running one, the next step waits for its reply instead. */
+  record Elapse(String conn, String text, Duration time) implements Step {}
 
   /** Expects that both servers have closed the connection. */
   record Closed(String conn, String text) implements Step {}

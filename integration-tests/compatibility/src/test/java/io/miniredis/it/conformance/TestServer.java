@@ -1,6 +1,8 @@
 package io.miniredis.it.conformance;
 
+import io.miniredis.server.ServerClock;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -10,6 +12,11 @@ interface TestServer extends AutoCloseable {
 
   @Override
   void close();
+
+  /** The clock of the server, if a test can control it. */
+  default Optional<ServerClock> clock() {
+    return Optional.empty();
+  }
 
   /** The Redis version from INFO, {@code 7.0.15}. */
   default String version() throws IOException {

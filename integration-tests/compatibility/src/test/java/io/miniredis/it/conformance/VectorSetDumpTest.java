@@ -9,12 +9,14 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that each server restores the other's vector sets, and can search and change them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("external")
 class VectorSetDumpTest {
   private static final int SIZE = 100;
 
