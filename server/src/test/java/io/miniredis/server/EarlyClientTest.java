@@ -2,11 +2,13 @@ package io.miniredis.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -26,7 +28,15 @@ class EarlyClientTest {
 
   @Test
   void waitsForAShortLoad() {
+    AtomicReference<String> reply = new AtomicReference<>();
+    Await.until("a load is short", () -> loadsInTime(reply));
+    assertThat(reply).hasValue("+OK");
+  }
+
+  /** Returns false if the machine has stalled, so that the load was not short. */
+  private boolean loadsInTime(AtomicReference<String> reply) {
     List<TestClient> early = new ArrayList<>();
+    long begin = System.nanoTime();
     MiniRedis server =
         start(
             listening -> {
@@ -34,10 +44,12 @@ class EarlyClientTest {
               early.getFirst().write("SET", "k", "v");
               LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100)); // a load of this length
             });
+    boolean inTime = System.nanoTime() - begin < TimeUnit.MILLISECONDS.toNanos(500);
     try (server;
         TestClient client = early.getFirst()) {
-      assertThat(client.read()).isEqualTo("+OK");
+      reply.set(client.read());
     }
+    return inTime;
   }
 
   @Test
