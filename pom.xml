@@ -60,11 +60,7 @@
     <module>examples</module>
     <module>examples/spring-queue</module>
     <module>integration-tests/architecture</module>
-    <module>integration-tests/chaos</module>
     <module>integration-tests/compatibility</module>
-    <module>integration-tests/console</module>
-    <module>integration-tests/frameworks</module>
-    <module>integration-tests/spring-boot-boms</module>
     <module>benchmarks</module>
   </modules>
 
@@ -77,6 +73,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>21</maven.compiler.testRelease>
     <jdk17.skip>true</jdk17.skip>
+    <slow-and-external.phase>integration-test</slow-and-external.phase>
 
     <netty.version>4.2.18.Final</netty.version>
     <micrometer.version>1.17.2</micrometer.version>
@@ -142,7 +139,6 @@
     <axe.version>4.11.1</axe.version>
     <jmh.version>1.37</jmh.version>
 
-    <javac.strictness>-Werror</javac.strictness>
     <!--
       Error Prone's own errors, and those of its warnings that have found bugs in code like this. The
       rest of its warnings is off, so that nothing scrolls by that nobody acts on.
@@ -524,37 +520,10 @@
             <showWarnings>true</showWarnings>
             <parameters>false</parameters>
             <compilerArgs>
-              <arg>${javac.strictness}</arg>
-              <arg>-Xlint:all,-cast,-classfile,-path,-options,-processing,-serial,-this-escape,-try,-overloads</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               <!-- javac ends before the optimizing compiler pays off. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -563,6 +532,9 @@
           <configuration>
             <argLine>${test.jvm.flags}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <!-- The console gets failures and totals. A test's output is in target/surefire-reports. -->
+            <printSummary>false</printSummary>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <systemPropertyVariables>
               <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
               <!-- A leak is reported with the stack of its allocation; a stack for each access is slow. -->
@@ -574,83 +546,7 @@
     </pluginManagement>
 
     <plugins>
-      <plugin>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
-        <dependencies>
-          <dependency>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>extra-enforcer-rules</artifactId>
-            <version>1.12.1</version>
-          </dependency>
-        </dependencies>
-        <executions>
-          <execution>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <requireMavenVersion>
-                  <version>[3.8.6,)</version>
-                </requireMavenVersion>
-                <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>Maven must run on JDK 17 or newer (the code itself is built with a JDK 21 or newer, found by itself).</message>
-                </requireJavaVersion>
-                <requirePluginVersions>
-                  <phases>clean,verify</phases>
-                </requirePluginVersions>
-                <dependencyConvergence />
-                <banDuplicateClasses>
-                  <findAllDuplicates>true</findAllDuplicates>
-                  <ignoreWhenIdentical>true</ignoreWhenIdentical>
-                  <dependencies>
-                    <!-- They are in mini-redis-embedded, too, by design. -->
-                    <dependency>
-                      <groupId>io.miniredis</groupId>
-                      <artifactId>mini-redis-protocol</artifactId>
-                      <ignoreClasses>
-                        <ignoreClass>io.miniredis.*</ignoreClass>
-                      </ignoreClasses>
-                    </dependency>
-                    <dependency>
-                      <groupId>io.miniredis</groupId>
-                      <artifactId>mini-redis-lua</artifactId>
-                      <ignoreClasses>
-                        <ignoreClass>io.miniredis.*</ignoreClass>
-                      </ignoreClasses>
-                    </dependency>
-                    <dependency>
-                      <groupId>io.miniredis</groupId>
-                      <artifactId>mini-redis-server</artifactId>
-                      <ignoreClasses>
-                        <ignoreClass>io.miniredis.*</ignoreClass>
-                      </ignoreClasses>
-                    </dependency>
-                  </dependencies>
-                </banDuplicateClasses>
-                <bannedDependencies>
-                  <excludes>
-                    <!-- The aggregate drags every codec along; take the modules that are used. -->
-                    <exclude>io.netty:netty-all</exclude>
-                    <!-- One log bridge: nothing may bring a second backend or API along. -->
-                    <exclude>ch.qos.logback:*</exclude>
-                    <exclude>log4j:*</exclude>
-                    <exclude>commons-logging:*</exclude>
-                  </excludes>
-                  <includes>
-                    <!-- What Spring 7 logs with: since 1.3 a bridge to SLF4J. -->
-                    <include>commons-logging:commons-logging:[1.3.5,)</include>
-                  </includes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
-      <!-- `mvn spotless:apply` formats; `mvn verify` refuses what is not formatted. -->
+      <!-- `mvn -Pfull spotless:apply` formats all modules. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
@@ -664,14 +560,6 @@
             <formatAnnotations />
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
 
       <!-- Maven itself may run on JDK 17; the code is compiled and tested with a JDK 21 or newer. -->
@@ -693,34 +581,91 @@
   </build>
 
   <profiles>
-    <!-- `-Dquick` builds without the checks, and without the tests that are tagged slow. -->
+    <!--
+      The tests of `mvn verify`: all but those that are tagged slow or external. They need only the
+      JDK, and the build keeps it so: they find no program and no Docker client, and with CI=true a
+      missing requirement fails them. It is active unless -Dtest names tests.
+    -->
     <profile>
-      <id>quick</id>
+      <id>short-tests</id>
       <activation>
         <property>
-          <name>quick</name>
-        </property>
-      </activation>
-      <properties>
-        <enforcer.skip>true</enforcer.skip>
-        <spotless.check.skip>true</spotless.check.skip>
-        <javac.strictness>-g</javac.strictness>
-        <excludedGroups>slow</excludedGroups>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>error-prone</id>
-      <activation>
-        <property>
-          <name>!quick</name>
+          <name>!test</name>
         </property>
       </activation>
       <build>
         <pluginManagement>
           <plugins>
             <plugin>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <excludedGroups>slow,external</excludedGroups>
+                <environmentVariables>
+                  <PATH>${project.build.directory}/no-programs</PATH>
+                  <CI>true</CI>
+                </environmentVariables>
+              </configuration>
+              <executions>
+                <execution>
+                  <id>default-test</id>
+                  <configuration>
+                    <classpathDependencyExcludes combine.children="append">
+                      <exclude>com.github.docker-java:docker-java-transport-zerodep</exclude>
+                    </classpathDependencyExcludes>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+
+    <!-- `mvn verify -Pfull` adds the static checks, the other tests, and the modules that have only such tests. -->
+    <profile>
+      <id>full</id>
+      <modules>
+        <module>integration-tests/chaos</module>
+        <module>integration-tests/console</module>
+        <module>integration-tests/frameworks</module>
+        <module>integration-tests/spring-boot-boms</module>
+      </modules>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
               <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>-Werror</arg>
+                  <arg>-Xlint:all,-cast,-classfile,-path,-options,-processing,-serial,-this-escape,-try,-overloads</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
               <executions>
                 <execution>
                   <id>default-compile</id>
@@ -743,10 +688,145 @@
             </plugin>
           </plugins>
         </pluginManagement>
+        <plugins>
+          <plugin>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- The compiler would take the classes of `mvn verify` as up to date, and check nothing. -->
+                <id>unchecked-classes</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes>
+                        <include>classes/**</include>
+                        <include>test-classes/**</include>
+                        <include>generated-sources/**</include>
+                        <include>surefire-reports*/**</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>3.7.0</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>extra-enforcer-rules</artifactId>
+                <version>1.12.1</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireMavenVersion>
+                      <version>[3.8.6,)</version>
+                    </requireMavenVersion>
+                    <requireJavaVersion>
+                      <version>[17,)</version>
+                      <message>Maven must run on JDK 17 or newer (the code itself is built with a JDK 21 or newer, found by itself).</message>
+                    </requireJavaVersion>
+                    <requirePluginVersions>
+                      <phases>clean,verify</phases>
+                    </requirePluginVersions>
+                    <dependencyConvergence />
+                    <banDuplicateClasses>
+                      <findAllDuplicates>true</findAllDuplicates>
+                      <ignoreWhenIdentical>true</ignoreWhenIdentical>
+                      <dependencies>
+                        <!-- They are in mini-redis-embedded, too, by design. -->
+                        <dependency>
+                          <groupId>io.miniredis</groupId>
+                          <artifactId>mini-redis-protocol</artifactId>
+                          <ignoreClasses>
+                            <ignoreClass>io.miniredis.*</ignoreClass>
+                          </ignoreClasses>
+                        </dependency>
+                        <dependency>
+                          <groupId>io.miniredis</groupId>
+                          <artifactId>mini-redis-lua</artifactId>
+                          <ignoreClasses>
+                            <ignoreClass>io.miniredis.*</ignoreClass>
+                          </ignoreClasses>
+                        </dependency>
+                        <dependency>
+                          <groupId>io.miniredis</groupId>
+                          <artifactId>mini-redis-server</artifactId>
+                          <ignoreClasses>
+                            <ignoreClass>io.miniredis.*</ignoreClass>
+                          </ignoreClasses>
+                        </dependency>
+                      </dependencies>
+                    </banDuplicateClasses>
+                    <bannedDependencies>
+                      <excludes>
+                        <!-- The aggregate drags every codec along; take the modules that are used. -->
+                        <exclude>io.netty:netty-all</exclude>
+                        <!-- One log bridge: nothing may bring a second backend or API along. -->
+                        <exclude>ch.qos.logback:*</exclude>
+                        <exclude>log4j:*</exclude>
+                        <exclude>commons-logging:*</exclude>
+                      </excludes>
+                      <includes>
+                        <!-- What Spring 7 logs with: since 1.3 a bridge to SLF4J. -->
+                        <include>commons-logging:commons-logging:[1.3.5,)</include>
+                      </includes>
+                    </bannedDependencies>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>verify</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>slow-and-external</id>
+                <phase>${slow-and-external.phase}</phase>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <groups>slow,external</groups>
+                  <printSummary>true</printSummary>
+                  <excludedGroups combine.self="override" />
+                  <environmentVariables combine.self="override" />
+                  <reportsDirectory>${project.build.directory}/surefire-reports-full</reportsDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
     </profile>
 
-    <!-- A test that -Dtest names runs even if it is slow. -->
+    <!-- A test that -Dtest names runs once, whatever its tags and its module. -->
     <profile>
       <id>named-tests</id>
       <activation>
@@ -754,12 +834,18 @@
           <name>test</name>
         </property>
       </activation>
+      <modules>
+        <module>integration-tests/chaos</module>
+        <module>integration-tests/console</module>
+        <module>integration-tests/frameworks</module>
+        <module>integration-tests/spring-boot-boms</module>
+      </modules>
       <properties>
-        <excludedGroups />
+        <slow-and-external.phase>none</slow-and-external.phase>
       </properties>
     </profile>
 
-    <!-- `-Djdk17=HOME` runs the quick tests of some modules again, on that JDK. CI does so. -->
+    <!-- `-Djdk17=HOME` runs the short tests of some modules again, on that JDK. CI does so. -->
     <profile>
       <id>jdk17</id>
       <activation>
@@ -781,7 +867,6 @@
                 <configuration>
                   <skip>${jdk17.skip}</skip>
                   <jvm>${jdk17}/bin/java</jvm>
-                  <excludedGroups>slow,docker,two-jdks</excludedGroups>
                   <reportsDirectory>${project.build.directory}/surefire-reports-jdk17</reportsDirectory>
                 </configuration>
               </execution>

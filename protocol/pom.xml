@@ -75,7 +75,6 @@
                 <include>**/*FuzzTest.java</include>
               </includes>
               <argLine>${test.jvm.flags} -XX:+EnableDynamicAgentLoading</argLine>
-              <redirectTestOutputToFile>true</redirectTestOutputToFile>
             </configuration>
           </execution>
         </executions>

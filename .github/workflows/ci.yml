@@ -4,6 +4,11 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
+    inputs:
+      seed:
+        description: The seed of the random tests
+        type: string
+        default: '1'
 
 permissions:
   contents: read
@@ -26,9 +31,26 @@ jobs:
           java-version: |
             17
             ${{ matrix.java }}
-      # With micromamba, .ci/run compares with Redis 8.8.
+      # .ci/run installs Redis 8.8 with it.
       - uses: mamba-org/setup-micromamba@v2
-      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JDK17_HOME=$JAVA_HOME_17_X64" .ci/run
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JDK17_HOME=$JAVA_HOME_17_X64" .ci/run "-Dseed=$SEED"
+        env:
+          SEED: ${{ inputs.seed || '1' }}
+
+  short:
+    name: The README's test command, with Maven on JDK 17
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: |
+            25
+            17
+          cache: maven
+      - run: mvn -B verify && .ci/count-tests
 
   embedded:
     name: Embedded modules, ${{ matrix.os }}, JDK ${{ matrix.java }}
@@ -49,11 +71,8 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
-      - run: mvn -B -Dquick -DskipTests -pl frameworks/spring-boot -am install
-      # These machines cannot run the Linux image.
-      - run: >-
-          mvn -B verify -pl distribution/embedded,frameworks/junit,frameworks/spring-boot
-          -DexcludedGroups=docker
+      - run: mvn -B -DskipTests -pl frameworks/spring-boot -am install
+      - run: mvn -B verify -pl distribution/embedded,frameworks/junit,frameworks/spring-boot
 
   coverage:
     runs-on: ubuntu-latest
@@ -66,7 +85,7 @@ jobs:
           java-version: 25
           cache: maven
       # The agent allocates and takes time, which some tests measure. The job above judges the tests.
-      - run: mvn -B -Pcoverage -Dmaven.test.failure.ignore -pl integration-tests/architecture -am verify
+      - run: mvn -B -Pcoverage,full -Dmaven.test.failure.ignore -pl integration-tests/architecture -am verify
       - uses: actions/upload-artifact@v4
         with:
           name: coverage

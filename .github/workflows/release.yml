@@ -28,8 +28,8 @@ jobs:
           mvn -B org.codehaus.mojo:versions-maven-plugin:2.23.0:set \
             -DnewVersion="${GITHUB_REF_NAME#v}" -DgenerateBackupPoms=false -DprocessAllModules
       - run: |
-          mvn -B -Prelease -Dgpg.signer=bc -DskipTests \
-            -pl '!distribution/standalone,!examples,!examples/spring-queue,!integration-tests/architecture,!integration-tests/chaos,!integration-tests/compatibility,!integration-tests/console,!integration-tests/frameworks,!integration-tests/spring-boot-boms,!benchmarks' deploy
+          mvn -B -T1 -Prelease -Dgpg.signer=bc -DskipTests \
+            -pl '!distribution/standalone,!examples,!examples/spring-queue,!integration-tests/architecture,!integration-tests/compatibility,!benchmarks' deploy
         env:
           CENTRAL_USERNAME: ${{ secrets.CENTRAL_USERNAME }}
           CENTRAL_PASSWORD: ${{ secrets.CENTRAL_PASSWORD }}

@@ -141,7 +141,7 @@
         </configuration>
         <executions>
           <execution>
-            <!-- After the server's jar: these tests start it. `mvn test` runs the quick ones alone. -->
+            <!-- After the server's jar: these tests start it. -->
             <id>default-test</id>
             <phase>integration-test</phase>
           </execution>

@@ -1,16 +1,16 @@
 package io.miniredis.async;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.miniredis.testkit.Launcher;
+import io.miniredis.testkit.Programs;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * CPython. Both must do the same steps in the same order at the same times. Needs python3 3.11 or
  * newer.
  */
+@Tag("external")
 class CpythonComparisonTest {
   private static final int PROGRAMS = 300;
   private static final List<String> OPERATIONS =
@@ -66,11 +67,11 @@ class CpythonComparisonTest {
 
   @Test
   void randomProgramsTakeTheSameTurnsAsInCpython() throws Exception {
-    long seed = Long.getLong("async.seed", 1);
+    long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
-    assumeTrue(hasPython(11), "skipped: there is no python3 of version 3.11 or newer");
+    Path python = Programs.requireVersion("python3", "3.11");
     List<String> operations = new ArrayList<>(OPERATIONS);
-    if (hasPython(13)) {
+    if (Programs.compareVersions(Programs.version(python), "3.13") >= 0) {
       operations.addAll(NEWER);
     }
     List<List<String>> programs = new ArrayList<>();
@@ -116,14 +117,5 @@ class CpythonComparisonTest {
     programs.forEach(p -> text.append(String.join("\n", p)).append("\n.\n"));
     String all = Launcher.of("python3", script).input(text.toString()).separateErrors().run();
     return List.of(all.split("(?m)^\\.\\n"));
-  }
-
-  private static boolean hasPython(int minor) {
-    try {
-      String check = "import sys; sys.exit(sys.version_info < (3, " + minor + "))";
-      return Launcher.of("python3", "-c", check).tryRun().status() == 0;
-    } catch (UncheckedIOException missing) {
-      return false;
-    }
   }
 }

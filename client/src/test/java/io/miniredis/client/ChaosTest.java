@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Every acknowledged job is done, dead or still in the queue, whatever fails: workers, connections,
  * the network, the clock or the server, which persists its data. No job runs twice unless its lease
- * expired. {@code -Dchaos.seconds=300} extends the run, {@code -Dchaos.seed} repeats a round.
+ * expired. {@code -Dchaos.seconds=300} extends the run, {@code -Dseed} repeats a round.
  */
 @Tag("slow")
 class ChaosTest {
@@ -24,7 +24,7 @@ class ChaosTest {
   private static final int AT_ONCE = 2;
 
   @TempDir Path folder;
-  private final long seed = Long.getLong("chaos.seed", 1);
+  private final long seed = Long.getLong("seed", 1);
   private final int rounds = Integer.getInteger("chaos.rounds", 0);
   private final AtomicInteger next = new AtomicInteger();
   private final ChaosCounts counts = new ChaosCounts();
@@ -39,7 +39,7 @@ class ChaosTest {
       lanes.add(CompletableFuture.runAsync(() -> lane(lane), task -> new Thread(task).start()));
     }
     CompletableFuture.allOf(lanes.toArray(CompletableFuture<?>[]::new)).get();
-    System.out.println("chaos.seed=" + seed + ", " + counts);
+    System.out.println("seed=" + seed + ", " + counts);
   }
 
   /** Runs rounds one after the other, on a server and a network of their own. */
@@ -51,7 +51,7 @@ class ChaosTest {
         try {
           new ChaosRound(server, "chaos-" + round, seed + round, counts).run();
         } catch (Throwable e) {
-          throw new AssertionError("chaos.seed=" + (seed + round), e);
+          throw new AssertionError("seed=" + (seed + round), e);
         }
         counts.rounds.increment();
         if (rounds > 0 && counts.rounds.sum() % 100 == 0) {

@@ -9,12 +9,10 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Workers go on through failovers: the history has every job, and no rate limit is exceeded. */
-@Tag("slow")
 @Timeout(120)
 class RateLimitFailoverTest {
   private static final int JOBS = 120;

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.settings.ConfigException;
 import io.miniredis.testkit.Launcher;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An embedding program needs mini-redis-monitoring only if it enables the metrics endpoint. */
-@Tag("slow")
 class WithoutMonitoringTest {
   /** The embedding program. */
   static final class Program {

@@ -14,10 +14,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@Tag("external")
 class SubprocessTest {
   private static String line(StreamReader reader) throws IOException {
     return new String(reader.readLine(), StandardCharsets.UTF_8);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Hands one directory from the build's JDK to JDK 17 and back. */
 @EnabledIfSystemProperty(named = "jdk17", matches = ".+", disabledReason = "it needs -Djdk17=HOME")
-@Tag("two-jdks")
+@Tag("external")
 class IndexesOnJava17Test {
   private static final String REFUSAL = "ERR search needs Java 21 or newer, and this is Java 17";
 

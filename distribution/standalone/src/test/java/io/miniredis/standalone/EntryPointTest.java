@@ -6,6 +6,7 @@ import io.miniredis.testkit.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The arguments that the image's entry point gives the server. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the image is Linux")
+@Tag("external")
 class EntryPointTest {
   @TempDir Path directory;
 

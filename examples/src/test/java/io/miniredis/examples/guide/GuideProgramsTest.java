@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the programs of {@code docs/async.md}, and ends them with SIGTERM, which acts as Ctrl-C. */
 @Timeout(120)
+@Tag("external")
 class GuideProgramsTest {
   private static Launcher program(Class<?> main, Object... arguments) {
     return Launcher.mainClass(main, arguments).separateErrors();

@@ -20,11 +20,9 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The HTTP endpoint of a whole server. */
-@Tag("slow")
 class MetricsEndpointTest {
   private static final String CANARY = "canary-password";
 

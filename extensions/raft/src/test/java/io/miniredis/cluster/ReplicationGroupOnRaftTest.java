@@ -21,7 +21,6 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
  * The parts of docs/high-availability.md that an embedded group lacks: TLS, and the founding by
  * Raft.
  */
-@Tag("slow")
 class ReplicationGroupOnRaftTest {
   @TempDir Path directory;
   private final List<NodeAddress> members = Stream.generate(Addresses::next).limit(3).toList();

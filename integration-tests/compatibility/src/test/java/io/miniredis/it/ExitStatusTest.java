@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import redis.clients.jedis.exceptions.JedisException;
 
 /** Tests signals, exit statuses and refused starts of the standalone server. */
 @Timeout(120)
+@Tag("external")
 class ExitStatusTest {
   private static Jedis connect(MiniRedisProcess server) {
     return new Jedis("127.0.0.1", server.port(), 60_000);

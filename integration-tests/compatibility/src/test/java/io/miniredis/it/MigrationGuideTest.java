@@ -13,10 +13,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of {@code docs/migrating.md} one after another, with a real redis-server. */
+@Tag("external")
 class MigrationGuideTest {
   private static final Path PAGE =
       Path.of(System.getProperty("mini-redis.root", "."), "docs", "migrating.md");

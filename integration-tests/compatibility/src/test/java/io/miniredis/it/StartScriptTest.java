@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/mini-redis} of an installed server, with a JDK that prints how it is called. */
+@Tag("external")
 class StartScriptTest {
   private static final Path ROOT = Path.of(System.getProperty("mini-redis.root", "."));
 

@@ -1,5 +1,11 @@
 package io.miniredis.testkit;
 
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.opentest4j.TestAbortedException;
 
 /**
@@ -8,6 +14,12 @@ import org.opentest4j.TestAbortedException;
  * verify}.
  */
 public final class TestRequirements {
+  /** The build's console. {@code System.err} goes to a file, and Surefire shows no reasons. */
+  private static final PrintStream CONSOLE =
+      new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
+
+  private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
+
   private TestRequirements() {}
 
   /**
@@ -21,6 +33,9 @@ public final class TestRequirements {
     }
     if ("true".equals(System.getenv("CI"))) {
       throw new AssertionError(message);
+    }
+    if (REPORTED.add(message)) {
+      CONSOLE.println("Skipping tests: " + message);
     }
     throw new TestAbortedException(message);
   }

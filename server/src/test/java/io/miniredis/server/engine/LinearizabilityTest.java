@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CyclicBarrier;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Random commands and transactions of four clients with few keys, on four event loops: their
  * replies are linearizable.
  */
-@Tag("slow")
 class LinearizabilityTest {
   private static final int CLIENTS = 4;
   private static final int ROUNDS = 500;

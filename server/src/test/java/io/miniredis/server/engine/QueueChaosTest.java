@@ -13,7 +13,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -22,7 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * passes. No job is lost, none is delivered twice at a time, and blocked clients are served in
  * order.
  */
-@Tag("slow")
 class QueueChaosTest {
   private static final int STEPS = 20_000;
   private static final Pattern JOB = Pattern.compile("\\[(q\\d|d) (\\S+) (\\S+) :\\d+ :(\\d+)]");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Concurrent clients send random commands of all kinds, broken ones, and garbage. No unexpected
  * failure occurs, other clients never wait long, every reply is well-formed, and nothing is left
- * after the clients have disconnected. {@code -Dfuzz.seconds=N} runs longer, {@code -Dfuzz.seed=N}
+ * after the clients have disconnected. {@code -Dfuzz.seconds=N} runs longer, {@code -Dseed=N}
  * repeats a run.
  */
 @Tag("slow")
@@ -35,7 +35,7 @@ class SocketFuzzTest {
   private static final int MAX_WAIT_SECONDS = 20;
 
   @TempDir Path directory;
-  private final long seed = Long.getLong("fuzz.seed", 1);
+  private final long seed = Long.getLong("seed", 1);
   private final Random random = new Random(seed);
   private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
   private final CopyOnWriteArrayList<String> payloads = new CopyOnWriteArrayList<>();

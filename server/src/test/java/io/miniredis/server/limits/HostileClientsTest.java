@@ -9,7 +9,6 @@ import io.miniredis.testkit.TestClient;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * is left afterwards. {@code benchmarks/run hostile-clients} uses large numbers, and compares with
  * redis-server.
  */
-@Tag("slow")
 class HostileClientsTest {
   private static final int MB = 1 << 20;
   private static final int SOME = 300;

@@ -6,13 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.miniredis.server.MiniRedis;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A file loads up to the hard limit of the heap. Beyond it, one line names the setting. */
-@Tag("slow")
 class TooLargeFileTest {
   private static final int KEYS = 900; // of 10 KB
 

@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the cost of the commands. The tests run without the optimizing compiler: no object is optimized
  * away.
  */
-@Tag("slow")
 class AllocationTest {
   private static final double JOB = 64 + 40; // the object, and a record of id, time and payload
   private static final int FEW = 16;

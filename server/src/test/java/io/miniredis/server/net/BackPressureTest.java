@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Peers that do not read their replies, or send incomplete commands, use little memory and do not
  * affect other clients.
  */
-@Tag("slow")
 class BackPressureTest {
   private static final int MEGABYTE = 1 << 20;
 

@@ -12,6 +12,7 @@ import io.miniredis.testkit.FreePorts;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.net.Inet4Address;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,6 +105,7 @@ class LeaderRelayTest {
   }
 
   @Test
+  @Tag("external")
   void aClientOfAnotherMachineDoesNotBecomeALocalOne() throws IOException {
     String host = OutsideAddress.of(Inet4Address.class).getHostAddress();
     group = fixture.start("bind *");

@@ -1,8 +1,8 @@
 package io.miniredis.server.net;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.miniredis.testkit.TestRequirements;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -23,8 +23,8 @@ final class OutsideAddress {
             .filter(kind::isInstance)
             .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
             .toList();
-    if (kind == Inet4Address.class && "true".equals(System.getenv("CI"))) {
-      assertThat(found).as("addresses of this machine").isNotEmpty();
+    if (kind == Inet4Address.class) {
+      TestRequirements.that(!found.isEmpty(), "this machine has no IPv4 address but loopback");
     }
     assumeThat(found).as("addresses of this machine").isNotEmpty();
     return found.getFirst();

@@ -13,6 +13,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ class ProtectedModeTest {
 
   @ParameterizedTest
   @ValueSource(classes = {Inet4Address.class, Inet6Address.class})
+  @Tag("external")
   void withoutTls(Class<?> kind) throws IOException {
     InetAddress outside = OutsideAddress.of(kind);
     try (TestServer server = new TestServer("bind * -::*").start()) {
@@ -50,6 +52,7 @@ class ProtectedModeTest {
   }
 
   @Test
+  @Tag("external")
   void withTls() throws IOException {
     InetAddress outside = OutsideAddress.of(Inet4Address.class);
     TestCertificates authority = new TestCertificates(directory);

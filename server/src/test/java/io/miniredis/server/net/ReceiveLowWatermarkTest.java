@@ -11,6 +11,7 @@ import io.miniredis.testkit.TestClient;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.uring.IoUring;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,7 @@ class ReceiveLowWatermarkTest {
     "io_uring, 100",
     "io_uring, 100000"
   })
+  @Tag("external")
   void theCommandAndTheNextOneRunWithTheirLastByte(String transport, int length) {
     assumeTrue(!transport.equals("io_uring") || IoUring.isAvailable());
     try (TestServer server = new TestServer("transport " + transport).start()) {

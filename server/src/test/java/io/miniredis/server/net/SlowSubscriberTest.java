@@ -9,11 +9,9 @@ import io.miniredis.testkit.TestClient;
 import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Slow subscribers are disconnected, without any effect on publishers and other clients. */
-@Tag("slow")
 class SlowSubscriberTest {
   private static final int MEGABYTE = 1 << 20;
   private static final String MESSAGE = "x".repeat(10_000);

@@ -35,7 +35,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** CONFIG SET port and bind of a running server. */
-@Tag("slow")
 class TcpListenerTest {
   @RegisterExtension final TestServer server = new TestServer("bind 127.0.0.1");
 
@@ -181,6 +180,7 @@ class TcpListenerTest {
   }
 
   @Test
+  @Tag("external")
   void listensOnAllAddressesOfBothKinds() throws IOException {
     try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getByName("::1"))) {
       assumeThat(probe.isBound()).isTrue();

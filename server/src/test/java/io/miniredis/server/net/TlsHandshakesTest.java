@@ -18,12 +18,10 @@ import java.util.List;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Connections that never finish their handshake. */
-@Tag("slow")
 class TlsHandshakesTest {
   @TempDir private Path directory;
   private final List<SocketChannel> halfOpen = new ArrayList<>();

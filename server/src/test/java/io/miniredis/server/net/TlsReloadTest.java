@@ -23,12 +23,10 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** CONFIG SET of TLS settings: new connections see a change completely or not at all. */
-@Tag("slow")
 class TlsReloadTest {
   private static final String REFUSED =
       "-ERR CONFIG SET failed (possibly related to argument '%s')"

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.Test;
  * the fsync of a directory. The server always recovers by itself, and all acknowledged changes are
  * on the disk in the end; after a power failure at that moment, the files can be loaded.
  */
-@Tag("slow")
 class FailingOperationsTest {
   private static final String[] SETTINGS = {
     "appendonly yes", "save 100000 100000", "auto-aof-rewrite-percentage 0"

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,7 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Power failures at any moment, also during a rewrite: the remaining files have the state of one
  * moment, which is not before the last acknowledged command.
  */
-@Tag("slow")
 class PowerLossTest {
   private static final Path DIRECTORY = Path.of("data");
   private static final int COMMANDS = Integer.getInteger("powerloss.commands", 600);

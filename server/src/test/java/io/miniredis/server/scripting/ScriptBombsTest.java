@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -19,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Scripts that use excessive resources of a server with one event loop: each ends with an error, by
  * a quota or SCRIPT KILL, and another client gets replies all the time.
  */
-@Tag("slow")
 class ScriptBombsTest {
   private static final long MAX_CPU_NANOS = TimeUnit.SECONDS.toNanos(5);
 

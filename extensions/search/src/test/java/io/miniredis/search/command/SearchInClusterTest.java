@@ -25,12 +25,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster of three shards replies as the single server of the base class does. */
 @SuppressWarnings("NullAway.Init") // set before the tests
-@Tag("slow")
 class SearchInClusterTest extends SearchTestBase {
   private static final int KEYS = 40;
   private static final String CREATE =

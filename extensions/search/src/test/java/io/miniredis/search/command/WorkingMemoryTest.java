@@ -7,13 +7,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Queries on 8 MB of documents, in a heap with 2.5 MB of room. */
-@Tag("slow")
 class WorkingMemoryTest extends SearchTestBase {
   private static final String OOM = "-OOM not enough memory left for this command";
   private static final String FIRST = "FT.AGGREGATE idx * LIMIT 0 1";

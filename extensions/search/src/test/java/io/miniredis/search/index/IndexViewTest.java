@@ -6,12 +6,10 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import io.miniredis.search.SearchTestBase;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("slow")
 class IndexViewTest extends SearchTestBase {
   private static final List<String> WITH_KNOWN_COUNT =
       List.of(

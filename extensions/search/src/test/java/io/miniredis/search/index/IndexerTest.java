@@ -11,13 +11,11 @@ import io.miniredis.testkit.TestClient;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("slow")
 class IndexerTest extends SearchTestBase {
   private static final String CREATE = "FT.CREATE idx SCHEMA t TEXT n NUMERIC";
   private static final String COUNT = "FT.SEARCH idx all LIMIT 0 0";

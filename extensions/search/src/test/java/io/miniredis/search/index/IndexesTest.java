@@ -20,10 +20,8 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
 class IndexesTest extends SearchTestBase {
   private static final String CREATE = "FT.CREATE idx PREFIX 1 p SCHEMA t TEXT n NUMERIC";
 

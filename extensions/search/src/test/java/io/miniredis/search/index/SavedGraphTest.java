@@ -18,12 +18,10 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("slow")
 class SavedGraphTest extends SearchTestBase {
   private static final int VECTORS = 1500;
   private static final String[] PLAIN_FILES = {"rdbchecksum no", "rdbcompression no"};

@@ -6,10 +6,8 @@ import io.miniredis.search.SearchTestBase;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
 class QuerySyntaxTest extends SearchTestBase {
   @BeforeEach
   void products() {

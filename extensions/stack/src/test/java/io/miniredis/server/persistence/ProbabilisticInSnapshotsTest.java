@@ -8,13 +8,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** In the server's package, since it begins a snapshot by hand. */
-@Tag("slow")
 class ProbabilisticInSnapshotsTest {
   @TempDir Path directory;
   private final LocalEngine local = new LocalEngine("rdbcompression no");

@@ -9,13 +9,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Commands on a document of 500 KB, in a heap with 4 MB of room. */
-@Tag("slow")
 class JsonWorkingMemoryTest {
   private static final String MANY = "[" + "1,".repeat(200_000) + "1]";
 

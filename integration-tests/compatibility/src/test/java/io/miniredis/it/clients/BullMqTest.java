@@ -7,6 +7,7 @@ import io.miniredis.it.NodeProject;
 import io.miniredis.testkit.Launcher;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * that wait in BZPOPMIN. The scenarios are in {@code src/test/node/bullmq/scenarios.js}; {@code
  * node run.js PORT ioredis} there runs them against any server.
  */
+@Tag("external")
 class BullMqTest {
   private static NodeProject project;
   private static MiniRedisProcess server;

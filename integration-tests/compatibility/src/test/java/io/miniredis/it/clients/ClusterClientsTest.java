@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.redisson.Redisson;
@@ -109,6 +110,7 @@ class ClusterClientsTest {
   }
 
   @Test
+  @Tag("external")
   void ioredis() throws Exception {
     String port = Integer.toString(cluster.node(0).port());
     try (ChildProcess node = NodeProject.of("drivers", 18).start("cluster.js", port)) {
@@ -117,6 +119,7 @@ class ClusterClientsTest {
   }
 
   @Test
+  @Tag("external")
   void redisCliFollowsRedirectionsAndReshards() throws Exception {
     Counter counter = key -> Long.parseLong(cli("-c -u " + cluster.uri() + " INCR " + key));
     countThroughChanges(counter);

@@ -7,6 +7,7 @@ import io.miniredis.it.NodeProject;
 import io.miniredis.testkit.Launcher;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * Sidekiq stores them. The scenarios are in {@code src/test/node/drivers}; {@code node run.js PORT}
  * there runs them against any server.
  */
+@Tag("external")
 class NodeDriversTest {
   private static NodeProject project;
   private static MiniRedisProcess server;

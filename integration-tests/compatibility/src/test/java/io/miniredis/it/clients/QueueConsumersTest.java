@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -19,6 +20,7 @@ import redis.clients.jedis.Jedis;
 
 /** Runs the queue consumers of {@code examples/consumers}, in Python and Node.js. */
 @Timeout(120)
+@Tag("external")
 class QueueConsumersTest {
   private static final Path EXAMPLES =
       Path.of(System.getProperty("mini-redis.root", "."), "examples", "consumers");

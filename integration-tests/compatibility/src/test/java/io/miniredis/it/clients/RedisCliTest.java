@@ -10,9 +10,11 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests redis-cli with the standalone server, interactively and in scripts. */
+@Tag("external")
 class RedisCliTest {
   private static Path program;
   private static MiniRedisProcess server;

@@ -27,6 +27,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.redisson.Redisson;
@@ -51,6 +52,7 @@ import redis.clients.jedis.UnifiedJedis;
  * slowly.
  */
 @Timeout(600)
+@Tag("external")
 class ReplicationGroupClientsTest {
   private static final int DATABASE = 3;
   private static final int WRITES_PER_PHASE = 10;

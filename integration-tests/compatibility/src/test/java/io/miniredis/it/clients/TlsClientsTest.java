@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.DefaultJedisClientConfig;
@@ -78,6 +79,7 @@ class TlsClientsTest {
   }
 
   @Test
+  @Tag("external")
   void redisCli() throws Exception {
     Path program = Programs.require("redis-cli");
     assertThat(cli(program, true, "SET", "cli", "over TLS")).isEqualTo("OK\n");

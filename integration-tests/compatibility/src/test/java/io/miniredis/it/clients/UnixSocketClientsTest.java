@@ -16,6 +16,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.DefaultJedisClientConfig;
@@ -41,6 +42,7 @@ class UnixSocketClientsTest {
   }
 
   @Test
+  @Tag("external")
   void redisCli() {
     String line = Launcher.of(Programs.require("redis-cli"), "-s", path, "CLIENT", "INFO").run();
     assertThat(line).contains(" addr=" + path + ":0 laddr=" + path + ":0 ", " flags=U ");

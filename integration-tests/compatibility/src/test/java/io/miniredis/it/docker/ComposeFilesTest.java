@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts the compose files of a group and of a cluster, and kills the leader's container. */
 @SuppressWarnings("NullAway.Init") // each test starts its project
+@Tag("external")
 class ComposeFilesTest {
   private static final List<Integer> NODES = List.of(0, 1, 2);
   private static final int PORT = 7000;

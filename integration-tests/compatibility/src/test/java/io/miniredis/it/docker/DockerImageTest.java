@@ -19,6 +19,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
@@ -30,6 +31,7 @@ import redis.clients.jedis.Jedis;
  * Builds the image of the repository's Dockerfile with a Docker engine, and runs it as an operator
  * would.
  */
+@Tag("external")
 class DockerImageTest {
   private static final long MEMORY_LIMIT = 256L * 1024 * 1024;
   private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import redis.clients.jedis.Jedis;
  * Services of compose files that were written for the images redis and valkey/valkey, with only the
  * name of the image replaced.
  */
+@Tag("external")
 class RedisImageReplacementTest {
   private static final Path ROOT = Path.of(System.getProperty("mini-redis.root", "."));
   private static final Path COMPOSE =

@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,7 @@ import redis.clients.jedis.resps.ScanResult;
  * -Dfull.sizes=10,1000} names other sizes, and {@code -Dfull.heap=256} another heap in MiB.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("external")
 class FullServerTest {
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;

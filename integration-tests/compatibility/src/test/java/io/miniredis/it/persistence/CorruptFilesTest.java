@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import redis.clients.jedis.Jedis;
  * Tests starts with unusable data files. The server must print one line that names the file, and
  * the offset where that helps, exit with status 1, and leave the files unchanged.
  */
+@Tag("external")
 class CorruptFilesTest {
   private static final int MAGIC = 5;
   private static final int CHECKSUM = 8;

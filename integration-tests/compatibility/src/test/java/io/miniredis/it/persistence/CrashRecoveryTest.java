@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
@@ -30,6 +31,7 @@ import redis.clients.jedis.exceptions.JedisException;
  * transactions and scripts must be complete or absent, and the snapshot must be the old or the new
  * one. {@code -Dkills=N} sets the number of kills.
  */
+@Tag("slow")
 class CrashRecoveryTest {
   private static final int KILLS = Integer.getInteger("kills", 12);
   private static final int CLIENTS = 4;

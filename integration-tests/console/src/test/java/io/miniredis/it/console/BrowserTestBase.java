@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.openqa.selenium.Keys;
 
 /** Gives each test a server with a console, and checks that the browser has logged no error. */
-@Tag("slow")
+@Tag("external")
 abstract class BrowserTestBase {
   Browser browser;
   MiniRedis server;

@@ -6,10 +6,12 @@ import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.Programs;
 import io.miniredis.testkit.TestClient;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 
 /** The command line, and the live lists. */
+@Tag("external")
 class CommandLineTest extends BrowserTestBase {
   private static final List<String> LINES =
       List.of(

@@ -21,7 +21,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,7 +29,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Many clients wait for the same keys while others push, and are killed, unblocked, half-closed and
  * timed out: each element is popped exactly once, and every client is served.
  */
-@Tag("slow")
 class BlockedClientsTest {
   private static final int CONSUMERS = 8;
   private static final int CONNECTIONS = 100; // of each consumer

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Transactions with keys in several shards are atomic and free of deadlocks, with clients on four
  * event loops.
  */
-@Tag("slow")
 class ConcurrentTransactionsTest {
   private static final int ACCOUNTS = 8;
   private static final int MONEY = 1_000_000;

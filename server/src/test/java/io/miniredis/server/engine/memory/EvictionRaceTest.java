@@ -12,14 +12,12 @@ import java.util.HashSet;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** maxmemory with several event loops, each of which evicts and counts on its own. */
-@Tag("slow")
 class EvictionRaceTest {
   private static final String OOM = "-OOM";
   private static final int LOOPS = 4;

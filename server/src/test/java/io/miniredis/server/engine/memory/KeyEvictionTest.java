@@ -17,14 +17,12 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** maxmemory: the keys that each policy evicts. */
-@Tag("slow")
 class KeyEvictionTest {
   private static final String OOM = "-OOM command not allowed when used memory > 'maxmemory'.";
   private static final int KEYS = 3000;

@@ -8,7 +8,6 @@ import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.TestClient;
 import java.util.function.IntFunction;
 import org.assertj.core.data.Percentage;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -16,7 +15,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The counted memory of keys and values, which {@code maxmemory} limits, equals their size on the
  * heap.
  */
-@Tag("slow")
 class MemoryAccountTest {
   private static final long PERCENT = 5;
   private static final int ATTEMPTS = 4;

@@ -14,12 +14,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** maxmemory without eviction: permitted commands, and the counted memory. */
-@Tag("slow")
 class MemoryLimitTest {
   private static final String OOM = "-OOM command not allowed when used memory > 'maxmemory'.";
 

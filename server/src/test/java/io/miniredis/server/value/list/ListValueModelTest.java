@@ -10,12 +10,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Random operations on a list and on a simple model, which must always agree. */
-@Tag("slow")
 class ListValueModelTest {
   private final ValueLimits limits = new ValueLimits();
   private final Slice scratch = new Slice();

@@ -10,12 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Random operations on a queue and on a simple list of jobs, which must always agree. */
-@Tag("slow")
 class QueueModelTest {
   private static final long START = 1_700_000_000_000L;
 

@@ -11,13 +11,11 @@ import io.miniredis.server.value.bytes.ByteArrayViews;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("slow")
 class VectorSetCodecTest {
   @TempDir Path directory;
 

@@ -19,7 +19,7 @@ import org.testcontainers.containers.wait.strategy.Wait;
 
 /** Runs the server in a container instead of in the tests' JVM. */
 @SpringBootTest
-@Tag("docker")
+@Tag("external")
 class ShopContainersBoot4Test {
   /** The image of {@code docker build -t mini-redis .}. */
   static final String IMAGE = ServerImage.NAME;
