@@ -3,14 +3,14 @@ package io.miniredis.it.console;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.Programs;
 import io.miniredis.testkit.TestRequirements;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -41,8 +41,6 @@ class JavaScriptChecksTest {
   @TempDir static Path copy;
   private static Path npm;
 
-  private record Outcome(int status, String output) {}
-
   @BeforeAll
   static void install() throws Exception {
     Programs.requireVersion("node", "20.19");
@@ -50,7 +48,7 @@ class JavaScriptChecksTest {
     for (String input : INPUTS) {
       copyTree(MODULE.resolve(input));
     }
-    Outcome installed = npm("ci", "--prefer-offline", "--no-audit", "--no-fund");
+    Launcher.Result installed = npm("ci", "--prefer-offline", "--no-audit", "--no-fund");
     assertThat(installed.output()).as("package-lock.json is current").doesNotContain("EUSAGE");
     TestRequirements.that(
         installed.status() == 0,
@@ -61,7 +59,7 @@ class JavaScriptChecksTest {
   @ParameterizedTest
   @ValueSource(strings = {"check:format", "check:lint", "check:types"})
   void theConsolePasses(String check) throws Exception {
-    Outcome outcome = npm("run", check);
+    Launcher.Result outcome = npm("run", check);
 
     assertThat(outcome.status())
         .withFailMessage("`npm run %s` fails in extensions/console:%n%s", check, outcome.output())
@@ -85,7 +83,7 @@ class JavaScriptChecksTest {
     Path original = MODULE.resolve(PAGE).resolve(file);
     Files.writeString(copy.resolve(PAGE).resolve(file), Files.readString(original) + fault + "\n");
     try {
-      Outcome outcome = npm("run", check);
+      Launcher.Result outcome = npm("run", check);
 
       assertThat(outcome.output()).contains(report);
       assertThat(outcome.status()).isNotZero();
@@ -116,23 +114,10 @@ class JavaScriptChecksTest {
     }
   }
 
-  private static Outcome npm(String... arguments) throws IOException, InterruptedException {
-    List<String> command =
-        new ArrayList<>(List.of(npm.toString(), "--loglevel=error", "--no-update-notifier"));
-    command.addAll(List.of(arguments));
-    Path log = copy.resolve("npm.log");
-    Process process =
-        new ProcessBuilder(command)
-            .directory(copy.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
-    try {
-      assertThat(process.waitFor(5, TimeUnit.MINUTES)).as("%s ends", command).isTrue();
-      return new Outcome(process.exitValue(), Files.readString(log));
-    } finally {
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
-      process.destroyForcibly();
-    }
+  private static Launcher.Result npm(String... arguments) {
+    return Launcher.of(npm, "--loglevel=error", "--no-update-notifier", arguments)
+        .directory(copy)
+        .timeout(Duration.ofMinutes(5))
+        .tryRun();
   }
 }
