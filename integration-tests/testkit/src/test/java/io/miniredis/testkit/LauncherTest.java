@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class LauncherTest {
   /** Prints its arguments and its input, and exits with status 3. */
@@ -70,8 +72,12 @@ class LauncherTest {
   }
 
   @Test
-  void aProcessIsKilledWithItsDescendants() {
-    try (ChildProcess parent = Launcher.mainClass(Parent.class).start()) {
+  void aProcessIsKilledWithItsDescendants(@TempDir Path files) {
+    // The killed parent cannot delete its temporary files.
+    Launcher launcher =
+        Launcher.java(
+            "-Djava.io.tmpdir=" + files, "-cp", Launcher.CLASS_PATH, Parent.class.getName());
+    try (ChildProcess parent = launcher.start()) {
       ProcessHandle child = ProcessHandle.of(Long.parseLong(parent.nextLine())).orElseThrow();
       parent.kill();
       // A zombie has no command; in a container, nothing may collect it.
