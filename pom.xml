@@ -533,7 +533,9 @@
             <argLine>${test.jvm.flags}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- The console gets failures and totals. A test's output is in target/surefire-reports. -->
-            <printSummary>false</printSummary>
+            <statelessTestsetInfoReporter>
+              <disable>true</disable>
+            </statelessTestsetInfoReporter>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <systemPropertyVariables>
               <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
@@ -814,7 +816,7 @@
                 </goals>
                 <configuration>
                   <groups>slow,external</groups>
-                  <printSummary>true</printSummary>
+                  <statelessTestsetInfoReporter combine.self="override" />
                   <excludedGroups combine.self="override" />
                   <environmentVariables combine.self="override" />
                   <reportsDirectory>${project.build.directory}/surefire-reports-full</reportsDirectory>
