@@ -272,7 +272,7 @@ final class NodeConnection implements Request.Sender {
     request.result.completeExceptionally(
         new QueueTimeoutException(
             last == null
-                ? "timed out waiting for the reply to " + request.keyword
+                ? "timed out waiting for the reply; " + request.keyword + " may or may not have run"
                 : "no node accepted " + request.keyword + " in time: " + last.message()));
   }
 
