@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicContainer.dynamicContainer;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.miniredis.server.MiniRedis;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -29,8 +31,9 @@ class ConformanceTest {
 
   @BeforeAll
   void start() throws IOException {
-    ours = ServerPair.startOurs();
-    ours.clock().ifPresent(clock -> clock.advance(AHEAD));
+    ours =
+        ServerPair.startOurs(
+            MiniRedis.builder().clock(InstantSource.offset(InstantSource.system(), AHEAD)));
     runner = new CaseRunner(ours);
   }
 

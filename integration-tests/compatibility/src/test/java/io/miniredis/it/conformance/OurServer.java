@@ -10,8 +10,8 @@ import java.util.Optional;
 
 /** Our server, embedded, with the settings of {@link RealRedis} and its own directory. */
 record OurServer(MiniRedis server) implements TestServer {
-  static OurServer start() {
-    return new OurServer(configure(MiniRedis.builder()).build());
+  static OurServer start(MiniRedis.Builder builder) {
+    return new OurServer(configure(builder).build());
   }
 
   static MiniRedis.Builder configure(MiniRedis.Builder builder) {

@@ -1,5 +1,6 @@
 package io.miniredis.it.conformance;
 
+import io.miniredis.server.MiniRedis;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -18,11 +19,17 @@ record ServerPair(TestServer ours, TestServer real) implements AutoCloseable {
 
   /** Starts our server or its replacement. */
   static TestServer startOurs() {
+    return startOurs(MiniRedis.builder());
+  }
+
+  static TestServer startOurs(MiniRedis.Builder builder) {
     String chosen = System.getProperty("conformance.ours", "");
     if (chosen.matches("\\d+")) {
       return new RunningServer(Integer.parseInt(chosen));
     }
-    return chosen.isEmpty() ? OurServer.start() : RealRedis.start(Path.of(chosen), List.of());
+    return chosen.isEmpty()
+        ? OurServer.start(builder)
+        : RealRedis.start(Path.of(chosen), List.of());
   }
 
   @Override
