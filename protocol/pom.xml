@@ -13,6 +13,10 @@
   <name>Mini-Redis protocol</name>
   <description>RESP2 and RESP3 on plain byte arrays: parse requests, write replies.</description>
 
+  <properties>
+    <fuzz.phase>none</fuzz.phase>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -52,7 +56,8 @@
 
       <!--
         Fuzz tests replay their seeds in a JVM of their own, because Jazzer rewrites classes as they
-        load. To look for new inputs: JAZZER_FUZZ=1 mvn -pl protocol test-compile surefire:test@fuzz
+        load. They belong to the full run. To look for new inputs:
+        JAZZER_FUZZ=1 mvn -pl protocol test-compile surefire:test@fuzz
       -->
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
@@ -67,6 +72,7 @@
           </execution>
           <execution>
             <id>fuzz</id>
+            <phase>${fuzz.phase}</phase>
             <goals>
               <goal>test</goal>
             </goals>
@@ -91,4 +97,13 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>full</id>
+      <properties>
+        <fuzz.phase>test</fuzz.phase>
+      </properties>
+    </profile>
+  </profiles>
 </project>

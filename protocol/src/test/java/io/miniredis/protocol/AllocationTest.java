@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +28,7 @@ class AllocationTest {
             + "$1\r\na\r\n$1\r\na\r\n$1\r\na\r\n$1\r\na\r\n$1\r\na\r\n",
         "SET \"a b\" c\r\n"
       })
+  @Tag("slow")
   void decodesCommands(String command) throws ProtocolException {
     CommandDecoder decoder = new CommandDecoder();
     byte[] bytes = command.repeat(50).getBytes(StandardCharsets.ISO_8859_1);

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -51,6 +52,7 @@ class CommandDecoderSplitTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "\n", "\r\n", "\r", "\0\n"})
+  @Tag("slow")
   void longLinesAreTheSameLinesInParts(String end) {
     for (int length = 65533; length <= 65540; length++) {
       for (String head : new String[] {"", "*", "*1\r\n", "*1\r\n$"}) {

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,6 +56,7 @@ class ReplicationGroupOnRaftTest {
   }
 
   @Test
+  @Tag("slow")
   void tlsAndThePasswordPassThroughTheRelay() throws Exception {
     X509Bundle authority =
         new CertificateBuilder()

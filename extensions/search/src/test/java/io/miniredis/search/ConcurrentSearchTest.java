@@ -22,6 +22,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
  * key, so it knows the states that the key may have had during a query. A row must show one of them
  * that matches. A key must be there if all of them match.
  */
+@Tag("slow")
 class ConcurrentSearchTest extends SearchTestBase {
   private static final int ROUNDS = Integer.getInteger("search.rounds", 4);
   private static final long SEED = Long.getLong("seed", 33);

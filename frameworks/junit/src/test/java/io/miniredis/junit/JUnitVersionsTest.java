@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.testkit.Launcher;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the compiled tests with the newest supported JUnit and with an older one. */
+@Tag("slow")
 class JUnitVersionsTest {
   private static final String PARALLEL = "junit.jupiter.execution.parallel.enabled=true";
   private static final String PARALLEL_BY_DEFAULT =

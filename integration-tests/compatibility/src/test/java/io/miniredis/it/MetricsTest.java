@@ -21,10 +21,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
 /** Tests the HTTP endpoint of the standalone server, as Prometheus and an orchestrator use it. */
+@Tag("slow")
 class MetricsTest {
   private final HttpClient http = HttpClient.newHttpClient();
 

@@ -9,6 +9,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,6 +73,7 @@ class StandaloneTest {
   }
 
   @Test
+  @Tag("slow")
   void aCommandThatCannotBeRenamedIsNamedAndRefused() {
     isRefused("nosuch", "--rename-command", "nosuch", "x");
   }
@@ -93,6 +95,7 @@ class StandaloneTest {
   }
 
   @Test
+  @Tag("slow")
   void anAddressThatCannotBeBoundIsOneClearLine() {
     isRefused("No tls-cert-file configured!", "--tls-port", "7");
     isRefused("/nowhere.pem: no such file", tls("/nowhere.pem"));

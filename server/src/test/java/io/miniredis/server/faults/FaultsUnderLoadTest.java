@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -27,6 +28,7 @@ class FaultsUnderLoadTest {
   @RegisterExtension final TestServer server = new TestServer("io-threads 2");
 
   @Test
+  @Tag("slow")
   void repliesAreNeverOutOfOrder() {
     long seed = Long.getLong("seed", 1);
     System.out.println("FaultsUnderLoadTest: -Dseed=" + seed);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.miniredis.server.MiniRedis;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ class TooLargeFileTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"no", "yes"})
+  @Tag("slow")
   void theHardLimitDecides(String appendonly) {
     try (MiniRedis server = start(appendonly, 32)) {
       for (int i = 0; i < KEYS; i++) {

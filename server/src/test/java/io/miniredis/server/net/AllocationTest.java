@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -115,6 +116,7 @@ class AllocationTest {
   }
 
   @Test
+  @Tag("slow")
   void goingToAndFroCostsNothing() {
     Map<String, Double> costs = new LinkedHashMap<>();
     for (String commands :
@@ -197,6 +199,7 @@ class AllocationTest {
 
   /** An iterator over a list is one object, however long the list. */
   @Test
+  @Tag("slow")
   void walkingAListCostsOneObject() {
     for (String command : List.of("LRANGE list 0 -1", "LRANGE largelist 0 99")) {
       assertThat(loop.bytesFor(ROUNDS / 2, FEW, command.split(" "))).as(command).isLessThan(25);
@@ -205,6 +208,7 @@ class AllocationTest {
 
   /** Reads that end in the middle of a command, as most do, cost no more than others. */
   @Test
+  @Tag("slow")
   void longPipelinesCostNothingEither() {
     double bytes = loop.bytesFor(5, 10_000, "GET", "string");
     assertThat(bytes).as("bytes a command, with those of reading and writing").isLessThan(1);
@@ -218,6 +222,7 @@ class AllocationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"allkeys-lru", "allkeys-lfu", "volatile-ttl", "allkeys-random"})
+  @Tag("slow")
   void makesRoomForAKeyAtNoCost(String policy) {
     TestClient client = server.client();
     client.send("CONFIG", "SET", "maxmemory-policy", policy);

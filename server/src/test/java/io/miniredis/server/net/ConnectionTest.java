@@ -12,6 +12,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -112,6 +113,7 @@ class ConnectionTest {
   }
 
   @Test
+  @Tag("slow")
   void aHugeReplyToManyCommandsComesWhole() {
     client.send("SET", "k", "x".repeat(3_000_000));
     client.writeRaw(TestClient.encode("GET", "k").repeat(20) + PING);

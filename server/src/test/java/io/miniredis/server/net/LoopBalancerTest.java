@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,6 +106,7 @@ class LoopBalancerTest {
     "transport auto, true",
     "appendonly yes, false"
   })
+  @Tag("slow")
   void movesLoseNoCommandAndNoReply(String setting, boolean tls, @TempDir Path directory) {
     TestCertificates authority = new TestCertificates(directory);
     TestCertificates.Issued issued = authority.issue("server");

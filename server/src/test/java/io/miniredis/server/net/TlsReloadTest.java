@@ -23,6 +23,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -196,6 +197,7 @@ class TlsReloadTest {
   }
 
   @Test
+  @Tag("slow")
   void nobodyIsTurnedAwayWhileCertificatesChange() throws Exception {
     AtomicBoolean ended = new AtomicBoolean();
     AtomicInteger connections = new AtomicInteger();

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Publish/subscribe without a server, with two manual event loops. */
@@ -248,6 +249,7 @@ class PubSubTest {
   }
 
   @Test
+  @Tag("slow")
   void subscribingTakesConstantTime() {
     int many = 200_000; // would take minutes if the time were quadratic
     List<Client> clients = new ArrayList<>();

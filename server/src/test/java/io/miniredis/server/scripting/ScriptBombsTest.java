@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -80,6 +81,7 @@ class ScriptBombsTest {
         "return loadstring(string.rep('do ', 1e6))()",
         "return string.find(string.rep('a', 1e6), string.rep('a?', 1e6))"
       })
+  @Tag("slow")
   void aScriptThatWantsTooMuchFailsAndOthersAreServed(String script) {
     CompletableFuture<String> reply =
         CompletableFuture.supplyAsync(() -> client.send("EVAL", script, "1", "key"));

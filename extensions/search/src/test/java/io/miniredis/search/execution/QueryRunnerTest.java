@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -206,6 +207,7 @@ class QueryRunnerTest extends SearchTestBase {
   }
 
   @Test
+  @Tag("slow")
   void queriesWaitInABoundedQueueAndWithinTheirTimeouts() {
     List<TestClient> others = new ArrayList<>();
     time.stopQueries();

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -48,6 +49,7 @@ import org.redisson.config.Protocol;
 @ParameterizedClass
 @EnumSource(Protocol.class)
 @SuppressWarnings("LockNotBeforeTry") // a failed test may leave locks held
+@Tag("slow")
 class RedissonLocksTest {
   private static MiniRedisProcess server;
   private static Map<Protocol, RedissonClient> clients;

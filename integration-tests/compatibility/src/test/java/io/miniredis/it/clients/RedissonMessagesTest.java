@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
@@ -59,6 +60,7 @@ import redis.clients.jedis.params.ClientKillParams;
 @ParameterizedClass
 @EnumSource(Protocol.class)
 @SuppressWarnings("deprecation")
+@Tag("slow")
 class RedissonMessagesTest {
   private static MiniRedisProcess server;
   private static Map<Protocol, RedissonClient> clients;

@@ -17,6 +17,7 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -50,6 +51,7 @@ import org.redisson.config.Protocol;
  */
 @ParameterizedClass
 @EnumSource(Protocol.class)
+@Tag("slow")
 class RedissonServicesTest {
   private static MiniRedisProcess server;
   private static Map<Protocol, RedissonClient> clients;

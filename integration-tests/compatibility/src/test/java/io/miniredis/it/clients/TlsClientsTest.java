@@ -33,6 +33,7 @@ import redis.clients.jedis.SslOptions;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 
 /** Tests redis-cli, Lettuce and Jedis over TLS, with a server that requires client certificates. */
+@Tag("slow")
 class TlsClientsTest {
   private static final char[] NO_PASSWORD = {};
   private static final char[] PASSWORD = "password".toCharArray();

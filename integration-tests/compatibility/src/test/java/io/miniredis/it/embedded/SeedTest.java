@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A seed makes replies repeat, whatever the key of the hash function is. */
@@ -128,6 +129,7 @@ class SeedTest {
   }
 
   @Test
+  @Tag("slow")
   void repliesAreTheSameUnderAnotherHashKey() throws Exception {
     Map<String, String> here = new Run().call();
     Map<?, ?> there = inAnotherClassLoader();

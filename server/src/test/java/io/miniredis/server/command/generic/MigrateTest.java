@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -171,6 +172,7 @@ class MigrateTest {
   }
 
   @Test
+  @Tag("slow")
   void aTargetThatReadsNothingIsGivenUp() throws IOException {
     TestClient client = server.client();
     StringBuilder value = new StringBuilder(); // larger than system buffers

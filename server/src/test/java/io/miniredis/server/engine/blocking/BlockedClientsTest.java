@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -166,6 +167,7 @@ class BlockedClientsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 4})
+  @Tag("slow")
   void everyElementOfAListIsPoppedOnce(int loops) {
     try (TestServer server = server(loops)) {
       play(
@@ -235,6 +237,7 @@ class BlockedClientsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 4})
+  @Tag("slow")
   void everyElementOfASortedSetIsPoppedOnce(int loops) {
     try (TestServer server = server(loops)) {
       play(
@@ -282,6 +285,7 @@ class BlockedClientsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 4})
+  @Tag("slow")
   void everyEntryGoesToOneConsumerAndIsPendingForIt(int loops) {
     try (TestServer server = server(loops)) {
       TestClient setup = server.client();
@@ -354,6 +358,7 @@ class BlockedClientsTest {
    */
   @ParameterizedTest
   @ValueSource(ints = {1, 4})
+  @Tag("slow")
   void noCommandRunsBetweenAPushAndItsBlockedClients(int loops) {
     try (TestServer server = server(loops)) {
       List<TestClient> waiters = new ArrayList<>();

@@ -17,6 +17,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,6 +126,7 @@ class KeyEvictionTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"allkeys-lfu", "volatile-lfu"})
+  @Tag("slow")
   void lfuKeepsWhatIsUsedOften(String policy) {
     set("maxmemory-policy", policy);
     fill("EX", "1000000");

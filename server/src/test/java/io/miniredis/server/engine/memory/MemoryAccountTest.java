@@ -8,6 +8,7 @@ import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.TestClient;
 import java.util.function.IntFunction;
 import org.assertj.core.data.Percentage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -114,6 +115,7 @@ class MemoryAccountTest {
   }
 
   @Test
+  @Tag("slow")
   void isWhatTheHeapHolds() {
     TestClient client = server.client();
     client.send("PING");

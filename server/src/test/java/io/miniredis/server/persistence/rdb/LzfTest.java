@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LzfTest {
@@ -63,6 +64,7 @@ class LzfTest {
   }
 
   @Test
+  @Tag("slow")
   void garbageIsRejectedWithoutAnException() {
     long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
