@@ -359,6 +359,23 @@ class ReplicaFeedsTest extends ReplicationTestBase {
     assertThat(info(master, "repl_backlog_histlen")).isEqualTo("100");
   }
 
+  /** A replica that got more of the old history than the promoted one has other data. */
+  @ParameterizedTest
+  @CsvSource({"0, +CONTINUE", "1, +FULLRESYNC"})
+  void afterAPromotionTheOldHistoryEndsAtItsOffset(int bytesAhead, String reply) {
+    MiniRedis master = server("repl-ping-replica-period 3600");
+    MiniRedis promoted = replicaOf(master);
+    run(master, "SET k old");
+    awaitInStep(promoted, master);
+    long next = Long.parseLong(info(promoted, "master_repl_offset")) + 1;
+    run(promoted, "REPLICAOF NO ONE", "SET k new");
+    TestClient replica = client(promoted);
+
+    replica.write("PSYNC", info(master, "master_replid"), Long.toString(next + bytesAhead));
+
+    assertThat(line(replica)).startsWith(reply);
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {Long.MIN_VALUE, 0, 2, Long.MAX_VALUE})
   void anOffsetOutsideTheBacklogGetsASnapshot(long offset) {

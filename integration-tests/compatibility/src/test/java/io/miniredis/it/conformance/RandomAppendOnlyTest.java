@@ -3,7 +3,9 @@ package io.miniredis.it.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.MiniRedis;
+import io.miniredis.testkit.Await;
 import io.miniredis.testkit.Launcher;
+import io.miniredis.testkit.TestRequirements;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +29,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * redis-server: both must have the same data. {@code -Dappendonly.sequences=N} sets the number of
  * runs.
  */
-@Tag("external")
 class RandomAppendOnlyTest {
   private static final int SEQUENCES = Integer.getInteger("appendonly.sequences", 4);
   private static final String NEWEST = "8.12.0";
@@ -45,7 +47,22 @@ class RandomAppendOnlyTest {
   @ParameterizedTest
   @MethodSource("kinds")
   void loadedAgainItGivesTheSameData(String kind) throws Exception {
-    Path program = RealRedis.program();
+    checkSequences(kind, null);
+  }
+
+  static List<String> kindsForRedis() {
+    return RandomCommands.KINDS;
+  }
+
+  @ParameterizedTest
+  @MethodSource("kindsForRedis")
+  @Tag("external")
+  void loadedByRedisItGivesTheSameData(String kind) throws Exception {
+    checkSequences(kind, RealRedis.program());
+  }
+
+  /** Also loads each file with {@code program}, unless that is null. */
+  private void checkSequences(String kind, @Nullable Path program) throws Exception {
     long seed = Long.getLong("seed", 1);
     System.out.println("seed " + seed + ": " + kind);
     Random random = new Random(seed);
@@ -55,7 +72,8 @@ class RandomAppendOnlyTest {
     }
   }
 
-  private static void check(String kind, Random random, Path dir, Path program) throws Exception {
+  private static void check(String kind, Random random, Path dir, @Nullable Path program)
+      throws Exception {
     boolean newer = !RandomCommands.KINDS.contains(kind);
     RandomCommands commands = new RandomCommands(kind, newer ? NEWEST : "7.0.15", random);
     try (MiniRedis ours =
@@ -82,9 +100,9 @@ class RandomAppendOnlyTest {
       checkLoaded(rawConnection, sent);
       rawConnection.call("BGREWRITEAOF");
       run(rawConnection, commands, random, sent);
-      awaitRewrite(rawConnection);
+      awaitRewrite(ours);
       checkLoaded(rawConnection, sent);
-      if (!newer) {
+      if (program != null) {
         checkReal(dir, program, values(rawConnection), sent);
       }
     }
@@ -122,11 +140,10 @@ class RandomAppendOnlyTest {
     assertThat(digest(rawConnection)).as("%s", sent).isEqualTo(before);
   }
 
-  private static void awaitRewrite(RawConnection rawConnection) throws IOException {
-    long deadline = System.nanoTime() + 10_000_000_000L;
-    while (rawConnection.call("INFO", "persistence").raw().contains("aof_rewrite_in_progress:1")) {
-      assertThat(System.nanoTime()).as("the rewrite's deadline").isLessThan(deadline);
-    }
+  private static void awaitRewrite(MiniRedis server) {
+    Await.until(
+        "the rewrite has ended",
+        () -> server.execute("INFO", "persistence").text().contains("aof_rewrite_in_progress:0"));
   }
 
   private static String digest(RawConnection rawConnection) throws IOException {
@@ -180,9 +197,7 @@ class RandomAppendOnlyTest {
   /** Checks the files with redis-check-aof. */
   private static void checkAccepted(Path program, Path files) {
     Path checker = program.resolveSibling("redis-check-aof");
-    if (!Files.isExecutable(checker)) {
-      return;
-    }
+    TestRequirements.that(Files.isExecutable(checker), "no redis-check-aof beside " + program);
     String output =
         Launcher.of(checker, files.resolve("appendonly.aof.manifest")).tryRun().output();
     assertThat(output).contains("All AOF files and manifest are valid");

@@ -43,6 +43,12 @@ class ChangeLogTest extends ChangeLogTestBase {
   }
 
   @Test
+  void aFieldThatIsLoggedByItsValueKeepsItsExpiry() throws Exception {
+    assertThat(logged("HSET h f 1", "HEXPIRE h 100 FIELDS 1 f", "HINCRBYFLOAT h f 0.5"))
+        .containsSequence("HSET h f 1.5", "HPEXPIREAT h 1700000100000 FIELDS 1 f");
+  }
+
+  @Test
   void commandsWithoutAChangeAreNotLogged() throws Exception {
     assertThat(logged("DEL k", "GET k", "EXPIRE k 1", "LPOP l", "SET k v XX", "SPOP s")).isEmpty();
   }
