@@ -847,7 +847,7 @@
       </properties>
     </profile>
 
-    <!-- `-Djdk17=HOME` runs the short tests of some modules again, on that JDK. CI does so. -->
+    <!-- `-Djdk17=HOME` runs the tests of some modules again, on that JDK. CI does so. -->
     <profile>
       <id>jdk17</id>
       <activation>
@@ -869,6 +869,7 @@
                 <configuration>
                   <skip>${jdk17.skip}</skip>
                   <jvm>${jdk17}/bin/java</jvm>
+                  <excludedGroups>external</excludedGroups>
                   <reportsDirectory>${project.build.directory}/surefire-reports-jdk17</reportsDirectory>
                 </configuration>
               </execution>

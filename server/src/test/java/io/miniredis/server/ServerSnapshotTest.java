@@ -18,6 +18,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -129,6 +130,7 @@ class ServerSnapshotTest {
         "Q.PUT k a; Q.GET k LEASE 5000",
         "Q.REPEAT k r EVERY 5000 a",
       })
+  @Tag("slow")
   void aJobFallsDueAfterItsRemainingTime(String setUp) {
     run("Q.CREATE k BACKOFF 0; " + setUp);
     server.clock().advance(Duration.ofSeconds(2));
@@ -144,6 +146,7 @@ class ServerSnapshotTest {
   }
 
   @Test
+  @Tag("slow")
   void schedulesShowTheirNextTimeOnTheCalendar() {
     run("Q.REPEAT hourly r CRON @hourly a; Q.REPEAT every r EVERY 5000 a");
     ServerSnapshot snapshot = server.snapshot();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The console needs only the published jar and its WebJars. CI also runs this on JDK 17. */
@@ -11,6 +12,7 @@ class ConsoleBesideShadedJarTest {
   private static final Path JDK = Path.of(System.getProperty("java.home"));
 
   @Test
+  @Tag("slow")
   void oneMoreDependencyServesTheConsole() throws Exception {
     String console = "slf4j-|webjars|extensions.console|mini-redis-console";
     assertThat(ChildJvm.runWith(console, JDK, List.of(), ConsoleProgram.class))

@@ -40,6 +40,7 @@ class ReplicationGroupOnRaftTest {
   }
 
   @Test
+  @Tag("slow")
   void theGroupIsFoundedOnlyWhenItsSettingsAgree() throws IOException {
     for (NodeAddress member : members) {
       String databases = member.equals(members.get(0)) ? "4" : "16";

@@ -12,9 +12,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The types that users see, and that their signatures name no internal type. */
+@Tag("slow")
 class ApiBorderTest {
   private static final String SERVER = "io.miniredis.server";
   private static final Set<JavaModifier> VISIBLE =

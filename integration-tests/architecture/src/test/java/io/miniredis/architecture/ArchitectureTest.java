@@ -27,9 +27,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rules for dependencies between packages. A failure names the class that breaks a rule. */
+@Tag("slow")
 class ArchitectureTest {
   private static final String PROTOCOL = "io.miniredis.protocol..";
   private static final String BACKPORT = "io.miniredis.backport";

@@ -36,6 +36,7 @@ class StandaloneTest {
   }
 
   @Test
+  @Tag("slow")
   void theLogMayBeJsonInAFileOfItsOwn(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("server.log");
     try (MiniRedisProcess server =
@@ -51,6 +52,7 @@ class StandaloneTest {
   }
 
   @Test
+  @Tag("slow")
   void aLogThatCannotBeWrittenIsOneClearLine() {
     for (String file : List.of("/no/such/directory/log", "/")) {
       try (MiniRedisProcess server = MiniRedisProcess.launch("--logfile", file)) {

@@ -18,6 +18,7 @@ import java.util.List;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -113,6 +114,7 @@ class TlsHandshakesTest {
   }
 
   @Test
+  @Tag("slow")
   void aFloodOfThemKeepsNobodyOut() throws IOException {
     try (TestServer server = server()) {
       leaveHalfOpen(server, 30, true);

@@ -9,6 +9,7 @@ import io.miniredis.testkit.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +30,7 @@ class GivenUpSnapshotTest {
     "BGREWRITEAOF, aof_last_bgrewrite_status",
     "CONFIG SET appendonly yes, aof_last_bgrewrite_status"
   })
+  @Tag("slow")
   void aBackgroundJobIsRetried(String command, String status) throws IOException {
     startSlow();
     assertThat(client.send(command)).startsWith("+");

@@ -258,6 +258,7 @@ class QueryRunnerTest extends SearchTestBase {
         "FT.AGGREGATE idx * LOAD * FILTER 0 WITHCURSOR",
         WORD_COUNT
       })
+  @Tag("slow")
   void aTimeoutBoundsEveryQuery(String query) {
     String limited = query + " TIMEOUT 100";
     time.slowQueriesDown();

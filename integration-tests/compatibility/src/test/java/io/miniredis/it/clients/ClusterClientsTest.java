@@ -87,6 +87,7 @@ class ClusterClientsTest {
   }
 
   @Test
+  @Tag("slow")
   void redisson() throws Exception {
     Config config = new Config().setThreads(2).setNettyThreads(2);
     config

@@ -18,6 +18,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -58,6 +59,7 @@ import org.redisson.config.Protocol;
  */
 @ParameterizedClass
 @EnumSource(Protocol.class)
+@Tag("slow")
 class RedissonCollectionsTest {
   private static MiniRedisProcess server;
   private static Map<Protocol, RedissonClient> clients;

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -89,6 +90,7 @@ class ScanTest {
    * go.
    */
   @Test
+  @Tag("slow")
   void missesNothingWhileTablesGrowAndShrink() {
     long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);

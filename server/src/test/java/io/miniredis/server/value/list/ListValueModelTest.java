@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,6 +24,7 @@ class ListValueModelTest {
 
   @ParameterizedTest
   @ValueSource(ints = {-1, -2, -5, 0, 1, 3, 128})
+  @Tag("slow")
   void behavesAsAnArrayListDoes(int limit) {
     long seed = Long.getLong("seed", 1);
     System.out.println("ListValueModelTest limit " + limit + " seed " + seed);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SetOperationIteratorTest {
@@ -111,6 +112,7 @@ class SetOperationIteratorTest {
   }
 
   @RepeatedTest(20)
+  @Tag("slow")
   void allEncodingsAgreeWithAModel() {
     Random random = SeededRandom.random("sieve");
     for (int round = 0; round < 50; round++) {
