@@ -274,10 +274,13 @@ public final class Persistence {
    *
    * @param flushes whether the old data is removed first
    * @param merges whether the snapshot's keys replace existing ones; otherwise these are an error
-   * @throws IOException if the file is missing or cannot be loaded; the one-line message contains
-   *     it. Part of it may have been loaded
+   * @throws IOException if the file is missing, before anything is cleared; or if it cannot be
+   *     loaded, possibly after a part of it. The one-line message contains the file
    */
   public void reloadSnapshot(boolean flushes, boolean merges) throws IOException {
+    if (!disk.exists(file())) {
+      throw new IOException(file() + " does not exist; the data is unchanged");
+    }
     replacer.replace(
         flushes ? DataReplacer.Source.RELOAD : DataReplacer.Source.RELOAD_WITHOUT_FLUSH,
         () -> load(merges ? RdbLoader.Kind.MERGED : RdbLoader.Kind.WHOLE));
@@ -334,8 +337,8 @@ public final class Persistence {
    * Clears the dataset and reloads the append-only file with all changes so far. The caller holds
    * the locks of all shards.
    *
-   * @throws IOException if the file cannot be loaded; or if a snapshot or rewrite is running,
-   *     before anything is cleared
+   * @throws IOException if the file cannot be loaded; or if it is missing, or a snapshot or rewrite
+   *     is running, before anything is cleared
    */
   public void reloadAppendOnly() throws IOException {
     if (!jobs.reserve(PersistenceJobs.Kind.LOAD)) {
@@ -344,10 +347,14 @@ public final class Persistence {
     try {
       flushAppendOnly();
       AppendOnlyFile aof = appendOnly;
-      if (aof != null && aof.failure() != null) {
+      if (aof == null || !aof.exists()) {
+        throw new IOException(
+            "there is no append-only file in " + file().getParent() + "; the data is unchanged");
+      }
+      if (aof.failure() != null) {
         throw new IOException("the append-only file lacks changes that could not be written");
       }
-      replacer.replace(DataReplacer.Source.RELOAD, aof == null ? () -> {} : aof::load);
+      replacer.replace(DataReplacer.Source.RELOAD, aof::load);
     } finally {
       jobs.release();
     }

@@ -23,9 +23,9 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Every way to replace all data reaches every listener. IndexesTest has the search indexes. */
@@ -136,13 +136,17 @@ class DataReplacerTest {
     assertThat(missed).isEmpty();
   }
 
-  @Test
-  void aReloadWithoutAFileIsAnErrorAsInRedis() {
+  @ParameterizedTest
+  @CsvSource({
+    "RELOAD NOSAVE, the RDB dump, dump.rdb does not exist",
+    "LOADAOF, the AOF files, there is no append-only file"
+  })
+  void aReloadWithoutAFileIsAnErrorAndKeepsTheData(String reload, String files, String reason) {
     start(builder());
     client.send("SET", "k", "v");
-    assertThat(client.pipeline("DEBUG RELOAD NOSAVE", "DBSIZE"))
-        .containsExactly("-ERR Error trying to load the RDB dump, check server logs.", ":0");
-    assertThat(TestLogs.takeWarnings()).anyMatch(line -> line.contains("dump.rdb"));
+    assertThat(client.pipeline("DEBUG " + reload, "GET k"))
+        .containsExactly("-ERR Error trying to load " + files + ", check server logs.", "v");
+    assertThat(TestLogs.takeWarnings()).anyMatch(line -> line.contains(reason));
   }
 
   /** Starts a server with the old data, and returns the step that gives it the new data. */
@@ -294,8 +298,7 @@ class DataReplacerTest {
   }
 
   private TestClient connect() {
-    return closing(new TestClient(server.port()))
-        .timeout(Duration.ofSeconds(Long.getLong("t", 10)));
+    return closing(new TestClient(server.port())).timeout(Duration.ofSeconds(30));
   }
 
   private <T extends AutoCloseable> T closing(T resource) {

@@ -21,8 +21,10 @@ import org.slf4j.LoggerFactory;
 final class DebugPersistence {
   private static final Logger LOG = LoggerFactory.getLogger("io.miniredis.server.debug");
   private static final CommandError NOT_SAVED = CommandError.of("ERR");
-  private static final CommandError NOT_LOADED =
+  private static final CommandError RDB_NOT_LOADED =
       CommandError.of("ERR Error trying to load the RDB dump, check server logs.");
+  private static final CommandError AOF_NOT_LOADED =
+      CommandError.of("ERR Error trying to load the AOF files, check server logs.");
   private static final CommandError UNKNOWN =
       CommandError.of("ERR DEBUG RELOAD only supports the MERGE, NOFLUSH and NOSAVE options.");
 
@@ -96,7 +98,7 @@ final class DebugPersistence {
       persistence.reloadAppendOnly();
     } catch (IOException e) {
       LOG.warn("DEBUG LOADAOF: {}", e.getMessage());
-      throw NOT_LOADED;
+      throw AOF_NOT_LOADED;
     }
   }
 
@@ -126,7 +128,7 @@ final class DebugPersistence {
       persistence.reloadSnapshot(flush, merge);
     } catch (IOException e) {
       LOG.warn("DEBUG RELOAD: {}", e.getMessage());
-      throw NOT_LOADED;
+      throw RDB_NOT_LOADED;
     }
   }
 }
