@@ -57,7 +57,7 @@ final class MasterStream implements AutoCloseable {
       lease.reserve(capacity);
     } catch (CommandError e) {
       throw new UnusableDataException(
-          "the heap has no room for its command or transaction of more than " + filled + " bytes");
+          "not enough memory for its command or transaction of more than " + filled + " bytes");
     }
     lease.add(buffer.length > SMALL ? -buffer.length : 0);
     buffer = Arrays.copyOf(buffer, (int) capacity);

@@ -165,7 +165,8 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
 
   @Override
   public void missed() {
-    LOG.warn("The replicas lack a change, and need a full synchronization");
+    LOG.warn(
+        "A write could not be added to the replication stream; disconnecting all replicas for a full resynchronization");
     closeAll();
     backlog.begin(ServerIdentity.randomId(), backlog.offset());
   }
@@ -468,7 +469,7 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
           OutputBufferLimiter.logClosing(feed.session, unsent);
         } else {
           LOG.warn(
-              "Dropping replica {}: the heap has no room for the {} bytes that it lags behind; raise {}",
+              "Dropping replica {}: not enough memory for its output buffer of {} bytes; raise {}",
               feed,
               unsent,
               memory.setting());

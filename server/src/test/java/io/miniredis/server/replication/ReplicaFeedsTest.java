@@ -210,7 +210,7 @@ class ReplicaFeedsTest extends ReplicationTestBase {
   @ParameterizedTest
   @CsvSource({
     "client-output-buffer-limit replica 2mb 0 0, output buffer limits",
-    "client-output-buffer-limit replica 0 0 0, the heap has no room"
+    "client-output-buffer-limit replica 0 0 0, not enough memory"
   })
   void aReplicaThatDoesNotReadIsDroppedAndNoWriteFails(String setting, String reason) {
     MiniRedis master = closing(builder(setting).heapLimit(32 << 20).build());
