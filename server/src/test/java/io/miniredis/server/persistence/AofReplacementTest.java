@@ -24,7 +24,7 @@ class AofReplacementTest {
   private static final String OLD = "[old nil]";
   private static final String NEW = "[nil 1]";
 
-  private final Random random = new Random(1);
+  private final Random random = new Random(Long.getLong("seed", 1));
   private final CrashingDisk disk = new CrashingDisk();
   private final LocalEngine local = new LocalEngine(SETTINGS);
   private final LocalEngine.Client client = local.client();

@@ -77,7 +77,7 @@ class RaftGroupLogTest {
 
   @Test
   void aPowerCutOfAllMembersLosesNoCommittedEntry() throws IOException {
-    Random random = new Random(21);
+    Random random = new Random(Long.getLong("seed", 21));
     Set<String> committed = new HashSet<>();
     for (int cut = 0; cut < 4; cut++) {
       startGroup();

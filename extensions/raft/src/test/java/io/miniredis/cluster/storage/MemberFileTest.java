@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MemberFileTest {
   @TempDir Path directory;
   @TempDir Path images;
-  private final Random random = new Random(21);
+  private final Random random = new Random(Long.getLong("seed", 21));
   private final VolatileDisk disk = new VolatileDisk();
   private int savedTerm = 1;
 

@@ -175,7 +175,7 @@ class QuerySyntaxTest extends SearchTestBase {
         ("(,),(,),{,},[,],|,-,~,*,%,\",',w',\\, , , ,red,the,sho,1,inf,$n,@title:,@tags:{,"
                 + "@price:[,@place:[,@price,>=,=>,=>{$slop:1},=>[KNN ,ismissing(,ü,\uDC80")
             .split(",");
-    Random random = new Random(22);
+    Random random = new Random(Long.getLong("seed", 22));
     for (int i = 0; i < 3000; i++) {
       String query =
           random

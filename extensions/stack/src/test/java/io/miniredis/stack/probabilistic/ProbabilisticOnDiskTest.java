@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ProbabilisticOnDiskTest {
   @TempDir Path directory;
-  private final Random random = new Random(1);
+  private final Random random = new Random(Long.getLong("seed", 1));
 
   private TestServer start() {
     return new TestServer("dir " + directory, "appendonly yes", "enable-debug-command yes").start();

@@ -177,7 +177,7 @@ class TimeSeriesExchangeTest {
   @ParameterizedTest
   @ValueSource(strings = {"COMPRESSED", "UNCOMPRESSED"})
   void aReloadAfterEveryFewWritesChangesNothing(String encoding) {
-    Random random = new Random(1);
+    Random random = new Random(Long.getLong("seed", 1));
     try (TestServer reloaded = start();
         TestServer untouched = new TestServer("enable-debug-command yes").start()) {
       List<TestClient> clients = List.of(reloaded.client(), untouched.client());

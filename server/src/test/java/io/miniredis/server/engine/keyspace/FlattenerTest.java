@@ -47,7 +47,7 @@ class FlattenerTest {
   private final LocalEngine crowded = new LocalEngine("maxmemory 1gb");
   private final LocalEngine.Client toPlain = plain.client();
   private final LocalEngine.Client client = crowded.client();
-  private final Random random = new Random(20);
+  private final Random random = new Random(Long.getLong("seed", 20));
 
   FlattenerTest() {
     for (int i = 0; i < Flattener.MANY_OBJECTS * crowded.engine.shards().count() * 9 / 8; i++) {

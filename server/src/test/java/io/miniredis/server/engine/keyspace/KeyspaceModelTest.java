@@ -26,7 +26,7 @@ class KeyspaceModelTest {
   private final LocalEngine local = new LocalEngine();
   private final DatabaseShard keys = local.engine.shards().at(0).database(0);
   private final Map<String, Contents> model = new HashMap<>();
-  private final Random random = new Random(20);
+  private final Random random = new Random(Long.getLong("seed", 20));
 
   @ParameterizedTest
   @ValueSource(ints = {5, 100, 3000})

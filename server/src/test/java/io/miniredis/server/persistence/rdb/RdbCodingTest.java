@@ -85,7 +85,7 @@ class RdbCodingTest {
   @ValueSource(ints = {2, 5, 256}) // the first two compress, to blocks longer than the buffer
   void aStringLongerThanAllBuffersIsReadInSlicesWithoutACopy(int letters) throws IOException {
     byte[] a = new byte[3 << 20];
-    Random random = new Random(3);
+    Random random = new Random(Long.getLong("seed", 3));
     for (int i = 0; i < a.length; i++) {
       a[i] = (byte) random.nextInt(letters);
     }

@@ -14,7 +14,7 @@ class HashSlotTest {
 
   @Test
   void keysOfAnyLengthHaveTheSlotOfTheBitwiseChecksum() {
-    Random random = new Random(21);
+    Random random = new Random(Long.getLong("seed", 21));
     for (int i = 0; i < 1000; i++) {
       byte[] key = new byte[i % 23];
       int crc = 0;

@@ -211,7 +211,7 @@ class HashValueTest {
 
   @Test
   void picksAreNeverExpiredThoughNearlyAllFieldsAre() {
-    Random random = new Random(7);
+    Random random = new Random(Long.getLong("seed", 7));
     for (int size : new int[] {50, 2000}) {
       fill(size);
       for (int i = 1; i < size; i++) {

@@ -200,7 +200,7 @@ class SetValueTest {
 
   @Test
   void samplesAndPicksAreUniform() {
-    Random random = new Random(20240607);
+    Random random = new Random(Long.getLong("seed", 20240607));
     for (String prefix : new String[] {"", "m", "member that is too long for the short array"}) {
       limits.setMaxListpackValue = 10;
       set = new SetValue(limits);

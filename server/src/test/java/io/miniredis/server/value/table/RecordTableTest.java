@@ -327,7 +327,7 @@ class RecordTableTest {
 
   @Test
   void randomPicksAreUniform() {
-    Random random = new Random(20240607);
+    Random random = new Random(Long.getLong("seed", 20240607));
     RecordTable table = new RecordTable();
     int n = 300;
     for (int i = 0; i < n || !table.isGrowing(); i++) {

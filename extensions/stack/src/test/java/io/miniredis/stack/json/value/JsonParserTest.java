@@ -90,7 +90,7 @@ class JsonParserTest {
 
   @Test
   void aDecimalKeepsItsSpellingOnlyIfThatIsTheShortest() {
-    Random random = new Random(1);
+    Random random = new Random(Long.getLong("seed", 1));
     for (int i = 0; i < 5000; i++) {
       String text =
           BigDecimal.valueOf(random.nextLong() >> random.nextInt(64), 1 + random.nextInt(18))

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Random changes beside plain lists, while containers grow into chunks and shrink again. */
 class JsonUpdatesTest {
-  private final Random random = new Random(1);
+  private final Random random = new Random(Long.getLong("seed", 1));
   private final List<JsonNode> names = new ArrayList<>();
   private final List<JsonNode> values = new ArrayList<>();
 

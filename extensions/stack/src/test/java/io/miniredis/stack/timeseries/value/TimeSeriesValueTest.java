@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TimeSeriesValueTest {
-  private final Random random = new Random(1);
+  private final Random random = new Random(Long.getLong("seed", 1));
 
   private static TimeSeriesValue series(long retention, boolean isCompressed) {
     return new TimeSeriesValue(
