@@ -23,7 +23,9 @@ class EmbeddedStartTest {
     String withoutNatives =
         Launcher.classPathWithout(
             "netty-transport-native-epoll", "netty-transport-native-io_uring");
-    String output = Launcher.java("-cp", withoutNatives, Program.class.getName()).run();
+    // Without it, Netty logs a warning of its own on a machine that has no network interface.
+    String machineId = "-Dio.netty.machineId=02:00:00:00:00:00";
+    String output = Launcher.java(machineId, "-cp", withoutNatives, Program.class.getName()).run();
     assertThat(output).contains("transport nio").doesNotContain("WARNING");
   }
 }

@@ -78,9 +78,12 @@ class BadMasterTest extends ReplicationTestBase {
             "1"),
         new Case(
             synced + TestClient.encode("LPUSH", "k", "a"), "", "LPUSH fails here: 'WRONGTYPE", "1"),
-        new Case(synced + "*1\r\n$999999999\r\n", block, "no room for its command", "1"),
+        new Case(synced + "*1\r\n$999999999\r\n", block, "not enough memory for its command", "1"),
         new Case(
-            synced + half, TestClient.encode("SET", "k", block), "no room for its command", "1"));
+            synced + half,
+            TestClient.encode("SET", "k", block),
+            "not enough memory for its command",
+            "1"));
   }
 
   @ParameterizedTest
