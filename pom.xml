@@ -538,6 +538,8 @@
             </statelessTestsetInfoReporter>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <systemPropertyVariables>
+              <!-- Otherwise Netty logs a warning on a machine without a network interface. -->
+              <io.netty.machineId>02:00:00:00:00:00</io.netty.machineId>
               <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
               <!-- A leak is reported with the stack of its allocation; a stack for each access is slow. -->
               <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
