@@ -53,6 +53,9 @@ class RdbExchangeTest {
 
   @AfterEach
   void stop() throws IOException {
+    if (real == null) { // the test is skipped
+      return;
+    }
     toReal.close();
     toOurs.close();
     real.close();

@@ -60,7 +60,11 @@ class CorruptFilesTest {
     Map<String, String> content = new TreeMap<>();
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
-        content.put(file.toString(), Files.readString(file, StandardCharsets.ISO_8859_1));
+        content.put(
+            file.toString(),
+            Files.isReadable(file)
+                ? Files.readString(file, StandardCharsets.ISO_8859_1)
+                : Files.size(file) + " bytes of " + Files.getLastModifiedTime(file));
       }
     }
     return content;

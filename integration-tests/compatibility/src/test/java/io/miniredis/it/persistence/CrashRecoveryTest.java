@@ -191,11 +191,13 @@ class CrashRecoveryTest {
   }
 
   private void killUnderLoad(MiniRedisProcess server, Moment moment) throws Exception {
+    long before = loads.getFirst().acknowledged.get();
     List<Thread> threads = new ArrayList<>();
     for (Load load : loads) {
       load.port = server.port();
       threads.add(Thread.ofPlatform().daemon().start(load));
     }
+    Await.patiently("a write is acknowledged", () -> loads.getFirst().acknowledged.get() > before);
     TimeUnit.MILLISECONDS.sleep(20 + random.nextInt(300)); // at a random moment
     if (moment != Moment.NOTHING_ELSE) {
       try (Jedis redis = new Jedis("127.0.0.1", server.port(), PATIENCE_MILLIS)) {
