@@ -50,8 +50,10 @@ final class ConfigurationDoc {
 
     - **At run time**: whether `CONFIG SET` can change the setting; *guarded* ones require
       `enable-protected-configs`.
-    - **Works**: whether the setting is implemented. Others are accepted, and the server logs a line at the
-      start if their value would matter.
+    - **Works**: a setting has its effect, or its absence is harmless.
+      - *standalone*: an embedded server leaves the process and the log to its host, and logs a warning.
+      - *ignored*: any value is accepted, so that existing files load. The description says why nothing is lost, and the server logs that reason if you might miss the effect.
+      - *refused*: ignoring it would be unsafe, so any value but the default stops the start, and fails in `CONFIG SET`.
     - Units of bytes: `k`, `m`, `g` are thousands, `kb`, `mb`, `gb` are 1024.
     - `rename-command`, `include` and `user` are supported too; `loadmodule` takes [the modules that are built in](migrating.md#from-redis-stack). `sentinel` is rejected.
 
@@ -103,8 +105,21 @@ final class ConfigurationDoc {
             setting.defaultText().isEmpty() ? "" : "`" + setting.defaultText() + "`",
             escaped(setting.takes()),
             runTime,
-            setting.effective() ? "yes" : "no",
-            escaped(description(setting)));
+            verdict(setting),
+            escaped(description(setting) + reason(setting)));
+  }
+
+  private static String verdict(Setting<?> setting) {
+    if (setting.effective()) {
+      return setting.has(Setting.Trait.STANDALONE) ? "standalone" : "yes";
+    }
+    return setting.refuses() ? "refused" : "ignored";
+  }
+
+  private static String reason(Setting<?> setting) {
+    return setting.reason().isEmpty()
+        ? ""
+        : (setting.refuses() ? ". Refused: " : ". Ignored: ") + setting.reason();
   }
 
   private static String escaped(String text) {

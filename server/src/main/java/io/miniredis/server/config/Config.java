@@ -142,6 +142,7 @@ public final class Config {
   public void load(List<ConfigDirective> directives) {
     ConfigLoader loader = new ConfigLoader(values.copy());
     directives.forEach(loader::apply);
+    loader.requireSupported();
     values = loader.values();
     renamedCommands = joined(renamedCommands, loader.renamed());
     users = Stream.concat(users.stream(), loader.users().stream()).toList();
@@ -219,6 +220,7 @@ public final class Config {
     settingType.parse(settingType.arguments(settingType.print(value)), value);
     SettingValues next = values.copy();
     next.put(setting, value);
+    next.requireSupported(setting);
     Refusal refusal = publish(next, List.of(setting));
     if (refusal != null) {
       throw refusal.reason();

@@ -41,10 +41,22 @@ final class ConfigLoader {
     given.forEach(
         (setting, directive) -> {
           if (values.withoutEffect(setting)) {
-            lines.add(warning(directive, "is accepted but has no effect"));
+            lines.add(warning(directive, "is accepted but has no effect: " + setting.reason()));
           }
         });
     return lines;
+  }
+
+  /** Checks the final values, since a later directive may replace an unsupported one. */
+  void requireSupported() {
+    given.forEach(
+        (setting, directive) -> {
+          try {
+            values.requireSupported(setting);
+          } catch (ConfigException e) {
+            throw directive.errorWithText(String.valueOf(e.getMessage()));
+          }
+        });
   }
 
   void apply(ConfigDirective directive) {

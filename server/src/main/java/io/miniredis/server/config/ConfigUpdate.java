@@ -47,7 +47,7 @@ final class ConfigUpdate {
     }
     return settings.stream()
         .filter(next::withoutEffect)
-        .map(setting -> setting.name() + " is accepted but has no effect")
+        .map(setting -> setting.name() + " is accepted but has no effect: " + setting.reason())
         .toList();
   }
 
@@ -80,6 +80,7 @@ final class ConfigUpdate {
   private static <T> void parse(SettingValues next, Setting<T> setting, Pair pair) {
     try {
       next.parse(setting, setting.settingType().arguments(pair.value()), false);
+      next.requireSupported(setting);
     } catch (ConfigException e) {
       throw failed(pair.name().toLowerCase(Locale.ROOT), e.getMessage());
     }

@@ -47,9 +47,24 @@ public final class SettingValues {
     return setting.settingType().lines(get(setting));
   }
 
-  /** Whether the setting has a value that this server ignores. */
-  <T> boolean withoutEffect(Setting<T> setting) {
-    return !setting.effective() && !setting.harmless(get(setting));
+  boolean isDefault(Setting<?> setting) {
+    return get(setting).equals(setting.defaultValue());
+  }
+
+  /** Whether the setting has a value that this server ignores with a warning. */
+  boolean withoutEffect(Setting<?> setting) {
+    return setting.warns() && !isDefault(setting);
+  }
+
+  /**
+   * Checks that this server supports the value of a setting.
+   *
+   * @throws ConfigException with the reason if it does not
+   */
+  void requireSupported(Setting<?> setting) {
+    if (setting.refuses() && !isDefault(setting)) {
+      throw new ConfigException("not supported: " + setting.reason());
+    }
   }
 
   boolean same(Setting<?> setting, SettingValues other) {

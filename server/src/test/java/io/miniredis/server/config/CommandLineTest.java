@@ -147,8 +147,9 @@ class CommandLineTest {
 
   @Test
   void warningsNameTheOption() {
-    assertThat(config("--rdb-del-sync-files", "yes", "--save", "").warnings())
-        .containsExactly("--rdb-del-sync-files is accepted but has no effect");
+    assertThat(config("--activedefrag", "yes", "--save", "").warnings())
+        .containsExactly(
+            "--activedefrag is accepted but has no effect: memory is always compacted");
   }
 
   @Test

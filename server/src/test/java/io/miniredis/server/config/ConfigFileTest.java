@@ -154,15 +154,15 @@ class ConfigFileTest {
   void settingsWithoutEffectCauseOneWarning() {
     Config config =
         load(
-            "rdb-del-sync-files no\n"
-                + "rdb-del-sync-files yes\n"
+            "activedefrag no\n"
+                + "activedefrag yes\n"
                 + "tls-port 0\n"
                 + "port 2\n"
                 + "lua-replicate-commands yes\n"
                 + "heap-limit 62%");
     assertThat(config.warnings())
         .containsExactlyInAnyOrder(
-            "redis.conf:2: rdb-del-sync-files is accepted but has no effect",
+            "redis.conf:2: activedefrag is accepted but has no effect: memory is always compacted",
             "redis.conf:5: lua-replicate-commands is obsolete and has no effect",
             "redis.conf:6: heap-limit is obsolete and has no effect");
   }
@@ -170,6 +170,18 @@ class ConfigFileTest {
   @Test
   void harmlessValuesCauseNoWarning() {
     assertThat(load("replica-ignore-maxmemory no").warnings()).isEmpty();
+  }
+
+  @Test
+  void anUnsupportedValueIsRefusedWithItsLineAndReason() {
+    assertThatExceptionOfType(ConfigException.class)
+        .isThrownBy(() -> load("port 1\nsocket-mark-id 7"))
+        .withMessageStartingWith("redis.conf:2: socket-mark-id 7: not supported: the JVM cannot");
+  }
+
+  @Test
+  void aLaterLineMayReplaceAnUnsupportedValue() {
+    assertThat(load("socket-mark-id 7\nsocket-mark-id 0").warnings()).isEmpty();
   }
 
   @Test

@@ -290,8 +290,17 @@ class ConfigUpdateTest {
 
   @Test
   void settingsWithoutEffectAreReported() {
-    assertThat(set("rdb-del-sync-files", "yes", "timeout", "3", "save", ""))
-        .containsExactly("rdb-del-sync-files is accepted but has no effect");
+    assertThat(set("activedefrag", "yes", "timeout", "3", "save", ""))
+        .containsExactly("activedefrag is accepted but has no effect: memory is always compacted");
+  }
+
+  @Test
+  void anUnsupportedValueIsRefusedWithItsReasonAndChangesNothing() {
+    assertThatExceptionOfType(ConfigException.class)
+        .isThrownBy(() -> set("timeout", "3", "tls-groups", "X25519"))
+        .withMessageContainingAll("'tls-groups') - not supported: ", "jdk.tls.namedGroups");
+    assertThat(config.integer(Settings.TIMEOUT)).isZero();
+    assertThat(set("tls-groups", "")).isEmpty();
   }
 
   @Test

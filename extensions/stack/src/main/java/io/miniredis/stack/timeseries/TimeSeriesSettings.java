@@ -54,8 +54,11 @@ interface TimeSeriesSettings {
               TimeSeriesSettings::difference)
           .with(EFFECTIVE);
 
-  /** Threads for queries across a cluster; a query stays on its node here. */
-  Setting<Integer> TS_NUM_THREADS = TIME_SERIES.integer("ts-num-threads", 3, 1, 16);
+  /** Threads for queries across a cluster. */
+  Setting<Integer> TS_NUM_THREADS =
+      TIME_SERIES
+          .integer("ts-num-threads", 3, 1, 16)
+          .ignored("a query uses the threads of the cluster node");
 
   /** Default RETENTION in milliseconds; 0 keeps all samples. */
   Setting<Long> TS_RETENTION_POLICY =

@@ -35,7 +35,10 @@ interface ClusterSettings {
 
   /** File with the node's view of the cluster. */
   Setting<String> CLUSTER_CONFIG_FILE =
-      CLUSTER.text("cluster-config-file", "nodes.conf").with(IMMUTABLE);
+      CLUSTER
+          .text("cluster-config-file", "nodes.conf")
+          .with(IMMUTABLE)
+          .ignored("a node keeps its view of the cluster in dir/raft");
 
   /** Port of the cluster bus; 0 is port + 10000. */
   Setting<Integer> CLUSTER_PORT =
@@ -47,18 +50,26 @@ interface ClusterSettings {
 
   /** Node timeouts without its master after which a replica may not be promoted. */
   Setting<Integer> CLUSTER_REPLICA_VALIDITY_FACTOR =
-      CLUSTER.count("cluster-replica-validity-factor", 10).alias("cluster-slave-validity-factor");
+      CLUSTER
+          .count("cluster-replica-validity-factor", 10)
+          .alias("cluster-slave-validity-factor")
+          .ignored("only a replica with all acknowledged writes can be elected");
 
   /** Never start a failover as a replica. */
   Setting<Boolean> CLUSTER_REPLICA_NO_FAILOVER =
       CLUSTER.bool("cluster-replica-no-failover", false).alias("cluster-slave-no-failover");
 
   /** Replicas that a master keeps when one migrates to another master. */
-  Setting<Integer> CLUSTER_MIGRATION_BARRIER = CLUSTER.count("cluster-migration-barrier", 1);
+  Setting<Integer> CLUSTER_MIGRATION_BARRIER =
+      CLUSTER
+          .count("cluster-migration-barrier", 1)
+          .ignored("a replica never leaves its shard by itself");
 
   /** Let replicas migrate to masters without replicas. */
   Setting<Boolean> CLUSTER_ALLOW_REPLICA_MIGRATION =
-      CLUSTER.bool("cluster-allow-replica-migration", true);
+      CLUSTER
+          .bool("cluster-allow-replica-migration", true)
+          .ignored("a replica never leaves its shard by itself");
 
   /** Reject all keys while any slot is not served. */
   Setting<Boolean> CLUSTER_REQUIRE_FULL_COVERAGE =
@@ -73,7 +84,8 @@ interface ClusterSettings {
       CLUSTER.bool("cluster-allow-pubsubshard-when-down", true).with(EFFECTIVE);
 
   /** Maximum bytes of the send buffer to another node; 0 is no limit. */
-  Setting<Long> CLUSTER_LINK_SENDBUF_LIMIT = CLUSTER.memory("cluster-link-sendbuf-limit", 0, 0);
+  Setting<Long> CLUSTER_LINK_SENDBUF_LIMIT =
+      CLUSTER.memory("cluster-link-sendbuf-limit", 0, 0).ignored("each link has a fixed limit");
 
   /** Host of this node in cluster-nodes; read at the start. */
   Setting<String> CLUSTER_ANNOUNCE_IP = CLUSTER.text("cluster-announce-ip", "").with(EFFECTIVE);
@@ -96,7 +108,9 @@ interface ClusterSettings {
 
   /** Name of this node in logs. */
   Setting<String> CLUSTER_ANNOUNCE_HUMAN_NODENAME =
-      CLUSTER.text("cluster-announce-human-nodename", "", "a name", SettingValidators::nodename);
+      CLUSTER
+          .text("cluster-announce-human-nodename", "", "a name", SettingValidators::nodename)
+          .ignored("logs name a node by its address");
 
   /** Type of the addresses in CLUSTER SLOTS and redirections. */
   Setting<String> CLUSTER_PREFERRED_ENDPOINT_TYPE =
@@ -104,11 +118,15 @@ interface ClusterSettings {
 
   /** Share of commands to check for use in a cluster, in percent. */
   Setting<Integer> CLUSTER_COMPATIBILITY_SAMPLE_RATIO =
-      CLUSTER.integer("cluster-compatibility-sample-ratio", 0, 0, 100);
+      CLUSTER
+          .integer("cluster-compatibility-sample-ratio", 0, 0, 100)
+          .ignored("commands are not sampled, and INFO has no cluster_incompatible_ops");
 
   /** Bytes that a node may be behind when it takes over a migrated slot. */
   Setting<Long> CLUSTER_SLOT_MIGRATION_HANDOFF_MAX_LAG_BYTES =
-      CLUSTER.memory("cluster-slot-migration-handoff-max-lag-bytes", 1 << 20, 0);
+      CLUSTER
+          .memory("cluster-slot-migration-handoff-max-lag-bytes", 1 << 20, 0)
+          .ignored("a slot changes its node only with all of its writes");
 
   /** Milliseconds for which writes may pause while a slot changes its node. */
   Setting<Long> CLUSTER_SLOT_MIGRATION_WRITE_PAUSE_TIMEOUT =

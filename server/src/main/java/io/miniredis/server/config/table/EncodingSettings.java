@@ -28,7 +28,10 @@ public interface EncodingSettings {
           .with(EFFECTIVE);
 
   /** Nodes at each end of a list that stay uncompressed; 0 compresses none. */
-  Setting<Integer> LIST_COMPRESS_DEPTH = ENCODING.count("list-compress-depth", 0);
+  Setting<Integer> LIST_COMPRESS_DEPTH =
+      ENCODING
+          .count("list-compress-depth", 0)
+          .ignored("lists are not compressed, and count in full for maxmemory");
 
   /** Maximum members of a set of integers in the compact encoding. */
   Setting<Long> SET_MAX_INTSET_ENTRIES =
@@ -77,34 +80,54 @@ public interface EncodingSettings {
       ENCODING.integer("stream-idmp-maxsize", 100, 1, 10_000).with(EFFECTIVE);
 
   /** Elements of one part of a large array. */
-  Setting<Integer> ARRAY_SLICE_SIZE = ENCODING.integer("array-slice-size", 4096, 256, 65_536);
+  Setting<Integer> ARRAY_SLICE_SIZE =
+      ENCODING
+          .integer("array-slice-size", 4096, 256, 65_536)
+          .ignored("arrays have a fixed layout in memory");
 
   /** Elements up to which a part of an array is stored with their indexes. */
   Setting<Integer> ARRAY_SPARSE_KMAX =
-      ENCODING.integer("array-sparse-kmax", 10, 0, Integer.MAX_VALUE);
+      ENCODING
+          .integer("array-sparse-kmax", 10, 0, Integer.MAX_VALUE)
+          .ignored("arrays have a fixed layout in memory");
 
   /** Elements below which a part of an array is stored with their indexes again. */
   Setting<Integer> ARRAY_SPARSE_KMIN =
-      ENCODING.integer("array-sparse-kmin", 5, 0, Integer.MAX_VALUE);
+      ENCODING
+          .integer("array-sparse-kmin", 5, 0, Integer.MAX_VALUE)
+          .ignored("arrays have a fixed layout in memory");
 
   /** Minimum fields of a hash that shares its field names (Redis 8.10). */
-  Setting<Integer> HASH_MIN_TEMPLATE_ENTRIES = ENCODING.count("hash-min-template-entries", 0);
+  Setting<Integer> HASH_MIN_TEMPLATE_ENTRIES =
+      ENCODING
+          .count("hash-min-template-entries", 0)
+          .ignored("each hash stores its own field names");
 
   /** Maximum fields of a hash that shares its field names (Redis 8.10). */
-  Setting<Integer> HASH_MAX_TEMPLATE_ENTRIES = ENCODING.count("hash-max-template-entries", 0);
+  Setting<Integer> HASH_MAX_TEMPLATE_ENTRIES =
+      ENCODING
+          .count("hash-max-template-entries", 0)
+          .ignored("each hash stores its own field names");
 
   /** Minimum fields of a loaded hash that shares its field names (Redis 8.10). */
   Setting<Integer> HASH_RDB_LOAD_MIN_TEMPLATE_ENTRIES =
-      ENCODING.count("hash-rdb-load-min-template-entries", 0);
+      ENCODING
+          .count("hash-rdb-load-min-template-entries", 0)
+          .ignored("each hash stores its own field names");
 
   /** Maximum fields of a loaded hash that shares its field names (Redis 8.10). */
   Setting<Integer> HASH_RDB_LOAD_MAX_TEMPLATE_ENTRIES =
-      ENCODING.count("hash-rdb-load-max-template-entries", 0);
+      ENCODING
+          .count("hash-rdb-load-max-template-entries", 0)
+          .ignored("each hash stores its own field names");
 
   /** Minimum loaded hashes that share the same field names (Redis 8.10). */
   Setting<Integer> HASH_RDB_LOAD_TEMPLATE_DISASSEMBLY_THRESHOLD =
-      ENCODING.count("hash-rdb-load-template-disassembly-threshold", 0);
+      ENCODING
+          .count("hash-rdb-load-template-disassembly-threshold", 0)
+          .ignored("each hash stores its own field names");
 
-  /** Compress new bitmaps (Redis 8.12); here they are strings. */
-  Setting<Boolean> BITMAP_DEFAULT_ROARING = ENCODING.bool("bitmap-default-roaring", false);
+  /** Compress new bitmaps (Redis 8.12). */
+  Setting<Boolean> BITMAP_DEFAULT_ROARING =
+      ENCODING.bool("bitmap-default-roaring", false).ignored("bitmaps are always strings");
 }

@@ -38,51 +38,78 @@ public interface MemorySettings {
   Setting<Integer> LFU_DECAY_TIME = MEMORY.count("lfu-decay-time", 1).with(EFFECTIVE);
 
   /** Free evicted values in the background, as UNLINK does. */
-  Setting<Boolean> LAZYFREE_LAZY_EVICTION = MEMORY.bool("lazyfree-lazy-eviction", false);
+  Setting<Boolean> LAZYFREE_LAZY_EVICTION =
+      MEMORY
+          .bool("lazyfree-lazy-eviction", false)
+          .ignored("the garbage collector frees values in the background");
 
   /** Free expired values in the background, as UNLINK does. */
-  Setting<Boolean> LAZYFREE_LAZY_EXPIRE = MEMORY.bool("lazyfree-lazy-expire", false);
+  Setting<Boolean> LAZYFREE_LAZY_EXPIRE =
+      MEMORY
+          .bool("lazyfree-lazy-expire", false)
+          .ignored("the garbage collector frees values in the background");
 
   /** Free replaced values in the background, as UNLINK does. */
-  Setting<Boolean> LAZYFREE_LAZY_SERVER_DEL = MEMORY.bool("lazyfree-lazy-server-del", false);
+  Setting<Boolean> LAZYFREE_LAZY_SERVER_DEL =
+      MEMORY
+          .bool("lazyfree-lazy-server-del", false)
+          .ignored("the garbage collector frees values in the background");
 
   /** DEL frees values in the background, as UNLINK does. */
-  Setting<Boolean> LAZYFREE_LAZY_USER_DEL = MEMORY.bool("lazyfree-lazy-user-del", false);
+  Setting<Boolean> LAZYFREE_LAZY_USER_DEL =
+      MEMORY
+          .bool("lazyfree-lazy-user-del", false)
+          .ignored("the garbage collector frees values in the background");
 
   /** FLUSHALL and FLUSHDB are ASYNC by default. */
-  Setting<Boolean> LAZYFREE_LAZY_USER_FLUSH = MEMORY.bool("lazyfree-lazy-user-flush", false);
+  Setting<Boolean> LAZYFREE_LAZY_USER_FLUSH =
+      MEMORY
+          .bool("lazyfree-lazy-user-flush", false)
+          .ignored("the garbage collector frees values in the background");
 
   /** Finish resizing hash tables in idle time. */
-  Setting<Boolean> ACTIVEREHASHING = MEMORY.bool("activerehashing", true);
+  Setting<Boolean> ACTIVEREHASHING =
+      MEMORY.bool("activerehashing", true).ignored("the resizing of hash tables changes no reply");
 
-  /** Defragment memory; the JVM's garbage collector does this here. */
-  Setting<Boolean> ACTIVEDEFRAG = MEMORY.bool("activedefrag", false);
+  /** Defragment memory. */
+  Setting<Boolean> ACTIVEDEFRAG =
+      MEMORY.bool("activedefrag", false).ignored("memory is always compacted");
 
   /** Fragmentation in bytes below which defragmentation does not start. */
   Setting<Long> ACTIVE_DEFRAG_IGNORE_BYTES =
-      MEMORY.memory("active-defrag-ignore-bytes", 100L << 20, 1);
+      MEMORY
+          .memory("active-defrag-ignore-bytes", 100L << 20, 1)
+          .ignored("memory is always compacted");
 
   /** Percentage of fragmentation at which defragmentation starts. */
   Setting<Integer> ACTIVE_DEFRAG_THRESHOLD_LOWER =
-      MEMORY.integer("active-defrag-threshold-lower", 10, 0, 1000);
+      MEMORY
+          .integer("active-defrag-threshold-lower", 10, 0, 1000)
+          .ignored("memory is always compacted");
 
   /** Percentage of fragmentation at which defragmentation uses most CPU. */
   Setting<Integer> ACTIVE_DEFRAG_THRESHOLD_UPPER =
-      MEMORY.integer("active-defrag-threshold-upper", 100, 0, 1000);
+      MEMORY
+          .integer("active-defrag-threshold-upper", 100, 0, 1000)
+          .ignored("memory is always compacted");
 
   /** Minimum percentage of CPU for defragmentation. */
-  Setting<Integer> ACTIVE_DEFRAG_CYCLE_MIN = MEMORY.integer("active-defrag-cycle-min", 1, 1, 99);
+  Setting<Integer> ACTIVE_DEFRAG_CYCLE_MIN =
+      MEMORY.integer("active-defrag-cycle-min", 1, 1, 99).ignored("memory is always compacted");
 
   /** Maximum percentage of CPU for defragmentation. */
-  Setting<Integer> ACTIVE_DEFRAG_CYCLE_MAX = MEMORY.integer("active-defrag-cycle-max", 25, 1, 99);
+  Setting<Integer> ACTIVE_DEFRAG_CYCLE_MAX =
+      MEMORY.integer("active-defrag-cycle-max", 25, 1, 99).ignored("memory is always compacted");
 
   /** Elements of a value that defragmentation moves at a time. */
   Setting<Long> ACTIVE_DEFRAG_MAX_SCAN_FIELDS =
-      MEMORY.number("active-defrag-max-scan-fields", 1000, 1);
+      MEMORY.number("active-defrag-max-scan-fields", 1000, 1).ignored("memory is always compacted");
 
-  /** Background thread of jemalloc, which this server does not use. */
-  Setting<Boolean> JEMALLOC_BG_THREAD = MEMORY.bool("jemalloc-bg-thread", true);
+  /** Background thread of jemalloc. */
+  Setting<Boolean> JEMALLOC_BG_THREAD =
+      MEMORY.bool("jemalloc-bg-thread", true).ignoredSilently("the server does not use jemalloc");
 
   /** Microseconds of one step of defragmentation (Valkey). */
-  Setting<Integer> ACTIVE_DEFRAG_CYCLE_US = MEMORY.count("active-defrag-cycle-us", 500);
+  Setting<Integer> ACTIVE_DEFRAG_CYCLE_US =
+      MEMORY.count("active-defrag-cycle-us", 500).ignored("memory is always compacted");
 }

@@ -3,6 +3,7 @@ package io.miniredis.server.config.table;
 import static io.miniredis.server.config.table.Setting.Trait.EFFECTIVE;
 import static io.miniredis.server.config.table.Setting.Trait.HIDDEN;
 import static io.miniredis.server.config.table.Setting.Trait.IMMUTABLE;
+import static io.miniredis.server.config.table.Setting.Trait.STANDALONE;
 
 import io.miniredis.server.config.type.KeyspaceEventMask;
 import io.miniredis.server.config.type.LogFormat;
@@ -17,22 +18,32 @@ public interface MonitoringSettings {
   SettingTable OBSERVING = new SettingTable("Logging and monitoring");
 
   /** Lowest level of messages that are logged. */
-  Setting<LogLevel> LOGLEVEL = OBSERVING.oneOf("loglevel", LogLevel.NOTICE).with(EFFECTIVE);
+  Setting<LogLevel> LOGLEVEL =
+      OBSERVING.oneOf("loglevel", LogLevel.NOTICE).with(EFFECTIVE, STANDALONE);
 
   /** Log file; empty is the standard output. */
-  Setting<String> LOGFILE = OBSERVING.text("logfile", "").with(IMMUTABLE, EFFECTIVE);
+  Setting<String> LOGFILE = OBSERVING.text("logfile", "").with(IMMUTABLE, EFFECTIVE, STANDALONE);
 
   /** Format of log lines: text as Redis writes it, or one JSON object per line. */
-  Setting<LogFormat> LOG_FORMAT = OBSERVING.oneOf("log-format", LogFormat.TEXT).with(EFFECTIVE);
+  Setting<LogFormat> LOG_FORMAT =
+      OBSERVING.oneOf("log-format", LogFormat.TEXT).with(EFFECTIVE, STANDALONE);
 
   /** Keep keys and values out of the log. */
   Setting<Boolean> HIDE_USER_DATA_FROM_LOG = OBSERVING.bool("hide-user-data-from-log", false);
 
-  /** Log to syslog; ignored, since the log goes to logfile or the standard output. */
-  Setting<Boolean> SYSLOG_ENABLED = OBSERVING.bool("syslog-enabled", false).with(IMMUTABLE);
+  /** Log to syslog. */
+  Setting<Boolean> SYSLOG_ENABLED =
+      OBSERVING
+          .bool("syslog-enabled", false)
+          .with(IMMUTABLE)
+          .ignored("the log goes to logfile or the standard output only");
 
   /** Name of this server in syslog. */
-  Setting<String> SYSLOG_IDENT = OBSERVING.text("syslog-ident", "redis").with(IMMUTABLE);
+  Setting<String> SYSLOG_IDENT =
+      OBSERVING
+          .text("syslog-ident", "redis")
+          .with(IMMUTABLE)
+          .ignored("the log goes to logfile or the standard output only");
 
   /** Syslog facility. */
   Setting<String> SYSLOG_FACILITY =
@@ -49,7 +60,8 @@ public interface MonitoringSettings {
               "local5",
               "local6",
               "local7")
-          .with(IMMUTABLE);
+          .with(IMMUTABLE)
+          .ignored("the log goes to logfile or the standard output only");
 
   /** Microseconds from which a command is logged in SLOWLOG; -1 is never. */
   Setting<Long> SLOWLOG_LOG_SLOWER_THAN =
@@ -86,7 +98,10 @@ public interface MonitoringSettings {
       OBSERVING.number("slowlog-entry-max-string-len", 128, 1).with(EFFECTIVE);
 
   /** Count the bytes of keys by type. */
-  Setting<Boolean> KEY_MEMORY_HISTOGRAMS = OBSERVING.bool("key-memory-histograms", false);
+  Setting<Boolean> KEY_MEMORY_HISTOGRAMS =
+      OBSERVING
+          .bool("key-memory-histograms", false)
+          .ignored("INFO has no such histograms; MEMORY USAGE is exact");
 
   /** Maximum entries of SLOWLOG. */
   Setting<Long> SLOWLOG_MAX_LEN =

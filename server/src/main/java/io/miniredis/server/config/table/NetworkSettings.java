@@ -49,7 +49,11 @@ public interface NetworkSettings {
 
   /** Mark of all sockets for the system's packet filter. */
   Setting<Long> SOCKET_MARK_ID =
-      NETWORK.row("socket-mark-id", SettingTypes.longInteger(0, 0xFFFF_FFFFL), 0L).with(IMMUTABLE);
+      NETWORK
+          .row("socket-mark-id", SettingTypes.longInteger(0, 0xFFFF_FFFFL), 0L)
+          .with(IMMUTABLE)
+          .onlyDefault(
+              "the JVM cannot mark sockets, so packet filter rules for the mark would not apply; match on the user or cgroup of the process instead");
 
   /** Transport of Netty; auto is epoll if it loads, else nio; io_uring is experimental. */
   Setting<Transport> TRANSPORT =
@@ -73,7 +77,10 @@ public interface NetworkSettings {
       NETWORK.integer("max-new-tls-connections-per-cycle", 1, 1, 1000).with(EFFECTIVE);
 
   /** Commands of a pipeline that are decoded ahead. */
-  Setting<Integer> LOOKAHEAD = NETWORK.integer("lookahead", 16, 1, Integer.MAX_VALUE);
+  Setting<Integer> LOOKAHEAD =
+      NETWORK
+          .integer("lookahead", 16, 1, Integer.MAX_VALUE)
+          .ignored("pipelines are decoded and prefetched in batches of a fixed size");
 
   /** Maximum bytes of a client's incomplete commands before it is disconnected. */
   Setting<Long> CLIENT_QUERY_BUFFER_LIMIT =
@@ -99,12 +106,18 @@ public interface NetworkSettings {
   /** Event loops that serve clients; 0 is one per core, used as the load needs them. */
   Setting<Integer> IO_THREADS = NETWORK.integer("io-threads", 0, 0, 128).with(IMMUTABLE, EFFECTIVE);
 
-  /** Whether I/O threads also read; the event loops of this server always do. */
+  /** Whether I/O threads also read. */
   Setting<Boolean> IO_THREADS_DO_READS =
-      NETWORK.bool("io-threads-do-reads", false).with(IMMUTABLE, HIDDEN);
+      NETWORK
+          .bool("io-threads-do-reads", false)
+          .with(IMMUTABLE, HIDDEN)
+          .ignoredSilently("the event loops always read");
 
   /** Commands whose keys are prefetched together (Valkey). */
-  Setting<Integer> PREFETCH_BATCH_MAX_SIZE = NETWORK.count("prefetch-batch-max-size", 16);
+  Setting<Integer> PREFETCH_BATCH_MAX_SIZE =
+      NETWORK
+          .count("prefetch-batch-max-size", 16)
+          .ignored("pipelines are decoded and prefetched in batches of a fixed size");
 
   /** Group of the Unix socket (Valkey). */
   Setting<String> UNIXSOCKETGROUP = NETWORK.text("unixsocketgroup", "");

@@ -72,7 +72,8 @@ public interface PersistenceSettings {
               "loading-process-events-interval-bytes",
               SettingTypes.longInteger(1024, Integer.MAX_VALUE),
               2L << 20)
-          .with(HIDDEN);
+          .with(HIDDEN)
+          .ignoredSilently("a load has its own thread, and does not hold up clients");
 
   /** Reject writes after a failed snapshot. */
   Setting<Boolean> STOP_WRITES_ON_BGSAVE_ERROR =

@@ -2,7 +2,6 @@ package io.miniredis.server.config.table;
 
 import static io.miniredis.server.config.table.Setting.Trait.DENY_LOADING;
 import static io.miniredis.server.config.table.Setting.Trait.EFFECTIVE;
-import static io.miniredis.server.config.table.Setting.Trait.HARMLESS;
 import static io.miniredis.server.config.table.Setting.Trait.IMMUTABLE;
 import static io.miniredis.server.config.table.Setting.Trait.SECRET;
 
@@ -52,7 +51,7 @@ public interface ReplicationSettings {
       REPLICATION
           .bool("replica-ignore-maxmemory", true)
           .alias("slave-ignore-maxmemory")
-          .with(HARMLESS); // a replica never evicts
+          .ignoredSilently("a replica never evicts");
 
   /** Keep running as a replica when the disk fails. */
   Setting<Boolean> REPLICA_IGNORE_DISK_WRITE_ERRORS =
@@ -138,5 +137,7 @@ public interface ReplicationSettings {
 
   /** Send the snapshot to replicas on a second connection (Valkey). */
   Setting<Boolean> DUAL_CHANNEL_REPLICATION_ENABLED =
-      REPLICATION.bool("dual-channel-replication-enabled", false);
+      REPLICATION
+          .bool("dual-channel-replication-enabled", false)
+          .ignored("the snapshot and the stream share one connection");
 }

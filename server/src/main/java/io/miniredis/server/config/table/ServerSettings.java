@@ -3,6 +3,7 @@ package io.miniredis.server.config.table;
 import static io.miniredis.server.config.table.Setting.Trait.EFFECTIVE;
 import static io.miniredis.server.config.table.Setting.Trait.HIDDEN;
 import static io.miniredis.server.config.table.Setting.Trait.IMMUTABLE;
+import static io.miniredis.server.config.table.Setting.Trait.STANDALONE;
 
 import io.miniredis.server.config.type.SettingTypes;
 import io.miniredis.server.config.type.SettingValidators;
@@ -21,45 +22,71 @@ public interface ServerSettings {
   Setting<Integer> HZ = SERVER.row("hz", SettingTypes.clampedInteger(1, 500), 10).with(EFFECTIVE);
 
   /** Raise hz with the number of clients. */
-  Setting<Boolean> DYNAMIC_HZ = SERVER.bool("dynamic-hz", true);
+  Setting<Boolean> DYNAMIC_HZ =
+      SERVER.bool("dynamic-hz", true).ignored("hz is constant, and only paces background work");
 
   /** CPU share of active expiry: a quarter, and 2 % more per step. */
   Setting<Integer> ACTIVE_EXPIRE_EFFORT =
       SERVER.integer("active-expire-effort", 1, 1, 10).with(EFFECTIVE);
 
   /** Run in the background. */
-  Setting<Boolean> DAEMONIZE = SERVER.bool("daemonize", false).with(IMMUTABLE);
+  Setting<Boolean> DAEMONIZE =
+      SERVER
+          .bool("daemonize", false)
+          .with(IMMUTABLE)
+          .ignored("not implemented, so the server stays in the foreground");
 
   /** Notify the service manager when the server is ready. */
   Setting<String> SUPERVISED =
-      SERVER.choice("supervised", "no", "upstart", "systemd", "auto", "no").with(IMMUTABLE);
+      SERVER
+          .choice("supervised", "no", "upstart", "systemd", "auto", "no")
+          .with(IMMUTABLE)
+          .ignored("not implemented, so the service manager is not notified");
 
   /** File that contains the process id while the server runs. */
-  Setting<String> PIDFILE = SERVER.text("pidfile", "").with(IMMUTABLE, EFFECTIVE);
+  Setting<String> PIDFILE = SERVER.text("pidfile", "").with(IMMUTABLE, EFFECTIVE, STANDALONE);
 
   /** Print a logo at every start. */
-  Setting<Boolean> ALWAYS_SHOW_LOGO = SERVER.bool("always-show-logo", false).with(IMMUTABLE);
+  Setting<Boolean> ALWAYS_SHOW_LOGO =
+      SERVER.bool("always-show-logo", false).with(IMMUTABLE).ignoredSilently("there is no logo");
 
   /** Show the address in the process list. */
-  Setting<Boolean> SET_PROC_TITLE = SERVER.bool("set-proc-title", true).with(IMMUTABLE);
+  Setting<Boolean> SET_PROC_TITLE =
+      SERVER
+          .bool("set-proc-title", true)
+          .with(IMMUTABLE)
+          .ignored(
+              "the process list shows the command line of the JVM, so keep passwords in a file");
 
   /** Title in the process list. */
   Setting<String> PROC_TITLE_TEMPLATE =
-      SERVER.text(
-          "proc-title-template",
-          "{title} {listen-addr} {server-mode}",
-          "text",
-          SettingValidators::title);
+      SERVER
+          .text(
+              "proc-title-template",
+              "{title} {listen-addr} {server-mode}",
+              "text",
+              SettingValidators::title)
+          .ignored(
+              "the process list shows the command line of the JVM, so keep passwords in a file");
 
   /** Warnings of the startup checks to ignore. */
-  Setting<String> IGNORE_WARNINGS = SERVER.text("ignore-warnings", "");
+  Setting<String> IGNORE_WARNINGS =
+      SERVER
+          .text("ignore-warnings", "")
+          .ignoredSilently("no warning of the startup checks stops the start");
 
   /** Disable transparent huge pages. */
-  Setting<Boolean> DISABLE_THP = SERVER.bool("disable-thp", true).with(IMMUTABLE);
+  Setting<Boolean> DISABLE_THP =
+      SERVER
+          .bool("disable-thp", true)
+          .with(IMMUTABLE)
+          .ignored("the server does not fork, so huge pages cause no copying");
 
   /** Adjust the standalone process's score for Linux's out-of-memory killer. */
   Setting<String> OOM_SCORE_ADJ =
-      SERVER.choice("oom-score-adj", "no", "no", "yes", "relative", "absolute").with(EFFECTIVE);
+      SERVER
+          .choice("oom-score-adj", "no", "no", "yes", "relative", "absolute")
+          .with(EFFECTIVE, STANDALONE);
 
   /** Out-of-memory scores of a master, a replica and a background child; the first is used. */
   Setting<List<String>> OOM_SCORE_ADJ_VALUES =
@@ -68,22 +95,39 @@ public interface ServerSettings {
               "oom-score-adj-values",
               new StringListType("three numbers, -2000 to 2000", SettingValidators::oomScores),
               List.of("0", "200", "800"))
-          .with(EFFECTIVE);
+          .with(EFFECTIVE, STANDALONE);
 
   /** CPUs of the threads that serve clients. */
   Setting<String> SERVER_CPULIST =
-      SERVER.text("server-cpulist", "").alias("server_cpulist").with(IMMUTABLE);
+      SERVER
+          .text("server-cpulist", "")
+          .alias("server_cpulist")
+          .with(IMMUTABLE)
+          .ignored("threads are not pinned to CPUs; use taskset for the whole process");
 
   /** CPUs of background threads. */
-  Setting<String> BIO_CPULIST = SERVER.text("bio-cpulist", "").alias("bio_cpulist").with(IMMUTABLE);
+  Setting<String> BIO_CPULIST =
+      SERVER
+          .text("bio-cpulist", "")
+          .alias("bio_cpulist")
+          .with(IMMUTABLE)
+          .ignored("threads are not pinned to CPUs; use taskset for the whole process");
 
   /** CPUs of the append-only file rewrite. */
   Setting<String> AOF_REWRITE_CPULIST =
-      SERVER.text("aof-rewrite-cpulist", "").alias("aof_rewrite_cpulist").with(IMMUTABLE);
+      SERVER
+          .text("aof-rewrite-cpulist", "")
+          .alias("aof_rewrite_cpulist")
+          .with(IMMUTABLE)
+          .ignored("threads are not pinned to CPUs; use taskset for the whole process");
 
   /** CPUs of background saves. */
   Setting<String> BGSAVE_CPULIST =
-      SERVER.text("bgsave-cpulist", "").alias("bgsave_cpulist").with(IMMUTABLE);
+      SERVER
+          .text("bgsave-cpulist", "")
+          .alias("bgsave_cpulist")
+          .with(IMMUTABLE)
+          .ignored("threads are not pinned to CPUs; use taskset for the whole process");
 
   /** Seconds after which the shutdown no longer waits for a stuck script, client or disk. */
   Setting<Integer> SHUTDOWN_TIMEOUT = SERVER.count("shutdown-timeout", 10).with(EFFECTIVE);
@@ -101,22 +145,38 @@ public interface ServerSettings {
 
   /** Run the commands of vector sets in the main thread. */
   Setting<Boolean> VSET_FORCE_SINGLE_THREADED_EXECUTION =
-      SERVER.bool("vset-force-single-threaded-execution", false);
+      SERVER
+          .bool("vset-force-single-threaded-execution", false)
+          .ignoredSilently("the choice of threads changes no reply");
 
   /** Locale for comparing strings; empty is the system's. */
-  Setting<String> LOCALE_COLLATE = SERVER.text("locale-collate", "");
+  Setting<String> LOCALE_COLLATE =
+      SERVER
+          .text("locale-collate", "")
+          .ignored("SORT ALPHA and Lua compare bytes, as in the C locale");
 
   /** Log a report when the server crashes. */
-  Setting<Boolean> CRASH_LOG_ENABLED = SERVER.bool("crash-log-enabled", true);
+  Setting<Boolean> CRASH_LOG_ENABLED =
+      SERVER
+          .bool("crash-log-enabled", true)
+          .ignored("the server writes no crash report; the JVM has options for its own");
 
   /** Test the memory when the server crashes. */
-  Setting<Boolean> CRASH_MEMCHECK_ENABLED = SERVER.bool("crash-memcheck-enabled", true);
+  Setting<Boolean> CRASH_MEMCHECK_ENABLED =
+      SERVER
+          .bool("crash-memcheck-enabled", true)
+          .ignored("the server writes no crash report; the JVM has options for its own");
 
   /** Exit instead of aborting after a fatal error. */
-  Setting<Boolean> USE_EXIT_ON_PANIC = SERVER.bool("use-exit-on-panic", false).with(HIDDEN);
+  Setting<Boolean> USE_EXIT_ON_PANIC =
+      SERVER
+          .bool("use-exit-on-panic", false)
+          .with(HIDDEN)
+          .ignoredSilently("a fatal error always exits, without a core dump");
 
   /** Milliseconds after which a stall is logged. */
-  Setting<Integer> WATCHDOG_PERIOD = SERVER.count("watchdog-period", 0).with(HIDDEN);
+  Setting<Integer> WATCHDOG_PERIOD =
+      SERVER.count("watchdog-period", 0).with(HIDDEN).ignored("SLOWLOG and LATENCY report stalls");
 
   private static Setting<List<String>> shutdownOptions(String name) {
     String description = "default, or some of save, nosave, now, force";
@@ -129,9 +189,11 @@ public interface ServerSettings {
   /** Zone that the server reports to clients (Valkey). */
   Setting<String> AVAILABILITY_ZONE = SERVER.text("availability-zone", "");
 
-  /** Report the name Redis, as this server always does (Valkey). */
+  /** Report the name Redis (Valkey). */
   Setting<Boolean> EXTENDED_REDIS_COMPATIBILITY =
-      SERVER.bool("extended-redis-compatibility", false);
+      SERVER
+          .bool("extended-redis-compatibility", false)
+          .ignoredSilently("the server always reports the name Redis");
 
   /** Whether to try snapshots of unknown versions (Valkey). */
   Setting<String> RDB_VERSION_CHECK = SERVER.text("rdb-version-check", "strict");

@@ -11,6 +11,10 @@ import java.util.Set;
  * One row of the table of settings: name, type, default and traits. {@link Config} has a server's
  * value.
  *
+ * <p>Nothing is accepted and then ignored at the user's expense, so each row has one of three
+ * verdicts: it is {@link Trait#EFFECTIVE}, it is {@link #ignored} for a reason that makes its
+ * absence harmless, or it has the {@link #onlyDefault} value.
+ *
  * @param <T> the type of the value
  */
 public final class Setting<T> {
@@ -33,10 +37,10 @@ public final class Setting<T> {
     NAMES_CONTENT,
     /** Can be changed at run time only if {@code enable-protected-configs} allows it. */
     PROTECTED,
-    /** Implemented. Other settings are accepted without effect. */
+    /** Implemented. */
     EFFECTIVE,
-    /** Not implemented, and every value can be ignored without a warning. */
-    HARMLESS
+    /** Concerns the process or its log, which an embedded server leaves to its host. */
+    STANDALONE
   }
 
   private int index = -1; // set once, by Settings
@@ -46,6 +50,9 @@ public final class Setting<T> {
   private final T defaultValue;
   private final List<String> aliases = new ArrayList<>(1);
   private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
+  private String reason = "";
+  private boolean silent;
+  private boolean refuses;
 
   Setting(String group, String name, SettingType<T> settingType, T defaultValue) {
     this.group = group;
@@ -62,6 +69,32 @@ public final class Setting<T> {
   public Setting<T> with(Trait... more) {
     traits.addAll(List.of(more));
     return this;
+  }
+
+  /**
+   * Accepts every value without effect. A value other than the default causes a warning.
+   *
+   * @param reason why that is harmless, in a few words
+   */
+  public Setting<T> ignored(String reason) {
+    this.reason = reason;
+    return this;
+  }
+
+  /** As {@link #ignored}, without the warning: no user would miss the effect. */
+  public Setting<T> ignoredSilently(String reason) {
+    silent = true;
+    return ignored(reason);
+  }
+
+  /**
+   * Refuses all values but the default, since ignoring them would lose data or open access.
+   *
+   * @param reason why it is not implemented, and what to do instead
+   */
+  public Setting<T> onlyDefault(String reason) {
+    refuses = true;
+    return ignoredSilently(reason);
   }
 
   /** The name in redis.conf and {@code CONFIG}, in lower case. */
@@ -93,7 +126,7 @@ public final class Setting<T> {
     return !traits.contains(Trait.IMMUTABLE);
   }
 
-  /** Whether the setting is implemented; if not, it is accepted without effect. */
+  /** Whether the setting is implemented; if not, it has a {@link #reason}. */
   public boolean effective() {
     return traits.contains(Trait.EFFECTIVE);
   }
@@ -112,9 +145,19 @@ public final class Setting<T> {
     return traits.contains(trait);
   }
 
-  /** Whether the value can be ignored without a warning. */
-  public boolean harmless(T value) {
-    return value.equals(defaultValue) || has(Trait.HARMLESS);
+  /** Why the setting is ignored or refused; empty if it is implemented. */
+  public String reason() {
+    return reason;
+  }
+
+  /** Whether values other than the default cause a warning. */
+  public boolean warns() {
+    return !effective() && !silent;
+  }
+
+  /** Whether values other than the default are refused. */
+  public boolean refuses() {
+    return refuses;
   }
 
   /** The index in {@link Config}'s arrays. */

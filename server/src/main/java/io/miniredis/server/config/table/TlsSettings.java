@@ -33,8 +33,11 @@ public interface TlsSettings {
   Setting<String> TLS_CLIENT_KEY_FILE_PASS =
       TLS.text("tls-client-key-file-pass", "").with(SECRET, NAMES_CONTENT, EFFECTIVE);
 
-  /** Parameters of Diffie-Hellman: the file is checked, but the JVM uses its own groups. */
-  Setting<String> TLS_DH_PARAMS_FILE = TLS.text("tls-dh-params-file", "").with(NAMES_CONTENT);
+  /** Parameters of Diffie-Hellman. */
+  Setting<String> TLS_DH_PARAMS_FILE =
+      TLS.text("tls-dh-params-file", "")
+          .with(NAMES_CONTENT)
+          .ignored("the file is checked, but the JVM uses the groups of RFC 7919");
 
   /** PEM file with the trusted certificate authorities. */
   Setting<String> TLS_CA_CERT_FILE =
@@ -81,8 +84,11 @@ public interface TlsSettings {
   Setting<Integer> TLS_SESSION_CACHE_TIMEOUT =
       TLS.count("tls-session-cache-timeout", 300).with(EFFECTIVE);
 
-  /** Groups of the key exchange (Redis 8.12); the JVM takes them from jdk.tls.namedGroups. */
-  Setting<String> TLS_GROUPS = TLS.text("tls-groups", "");
+  /** Groups of the key exchange (Redis 8.12). */
+  Setting<String> TLS_GROUPS =
+      TLS.text("tls-groups", "")
+          .onlyDefault(
+              "the JVM would still offer its own groups; set them with the Java option -Djdk.tls.namedGroups instead");
 
   /** Seconds between reloads of the certificates (Valkey). */
   Setting<Integer> TLS_AUTO_RELOAD_INTERVAL = TLS.count("tls-auto-reload-interval", 0);
