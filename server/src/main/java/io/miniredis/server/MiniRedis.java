@@ -11,6 +11,7 @@ import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConfigDirective;
 import io.miniredis.server.config.ConfigFile;
+import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.ServerControl;
@@ -150,7 +151,7 @@ public final class MiniRedis implements AutoCloseable {
       ready = true;
     } catch (IOException e) {
       shutdownSequence.close();
-      throw new UncheckedIOException(e.getMessage(), e);
+      throw new UncheckedIOException(FileErrors.describe(e), e);
     } catch (RuntimeException | Error e) {
       shutdownSequence.close();
       throw e;
@@ -446,7 +447,7 @@ public final class MiniRedis implements AutoCloseable {
             serverReset.restart(data);
           });
     } catch (IOException e) {
-      throw new UncheckedIOException(e.getMessage(), e);
+      throw new UncheckedIOException(FileErrors.describe(e), e);
     }
   }
 

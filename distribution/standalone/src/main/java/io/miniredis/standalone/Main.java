@@ -3,6 +3,7 @@ package io.miniredis.standalone;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.command.Commands;
 import io.miniredis.server.config.CommandLine;
+import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.engine.stats.RedisVersion;
 import io.miniredis.server.persistence.AofCheck;
 import io.miniredis.server.persistence.RdbCheck;
@@ -67,9 +68,9 @@ public final class Main {
         case SERVE -> ServerProcess.serve(line.configure(System.in, System.getenv()));
       }
     } catch (ConfigException | IllegalArgumentException e) {
-      fail(e);
+      fail(String.valueOf(e.getMessage()));
     } catch (UncheckedIOException e) {
-      fail(e.getCause() == null ? e : e.getCause());
+      fail(FileErrors.describe(e));
     }
   }
 
@@ -120,9 +121,9 @@ public final class Main {
         : null;
   }
 
-  private static void fail(Throwable why) {
+  private static void fail(String why) {
     ServerProcess.flushLogs();
-    System.err.println("mini-redis: " + why.getMessage());
+    System.err.println("mini-redis: " + why);
     Runtime.getRuntime().halt(FAILURE); // a shutdown hook would change the status to success
   }
 }

@@ -2,6 +2,7 @@ package io.miniredis.standalone;
 
 import io.miniredis.backport.MoreMath;
 import io.miniredis.server.config.Config;
+import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.settings.ConfigException;
 import java.io.IOException;
@@ -50,7 +51,7 @@ final class OomScore {
         original = null;
       }
     } catch (IOException e) {
-      throw new ConfigException("Failed to set oom_score_adj: " + e.getMessage());
+      throw new ConfigException("Failed to set oom_score_adj: " + FileErrors.describe(e));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.miniredis.standalone;
 
+import io.miniredis.server.config.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -18,7 +19,7 @@ final class PidFile {
     try {
       Files.writeString(Path.of(name), ProcessHandle.current().pid() + "\n");
     } catch (IOException | InvalidPathException e) {
-      log.warn("Could not write the pid file {}: {}", name, e.toString());
+      log.warn("Could not write the pid file {}: {}", name, FileErrors.reason(e));
     }
   }
 
@@ -30,7 +31,7 @@ final class PidFile {
     try {
       Files.deleteIfExists(Path.of(name));
     } catch (IOException | InvalidPathException e) {
-      log.debug("Could not delete the pid file {}: {}", name, e.toString());
+      log.debug("Could not delete the pid file {}: {}", name, FileErrors.reason(e));
     }
   }
 }

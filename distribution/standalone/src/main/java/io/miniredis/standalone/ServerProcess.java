@@ -3,6 +3,7 @@ package io.miniredis.standalone;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.StandaloneBuilder;
 import io.miniredis.server.config.Config;
+import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.persistence.TemporarySnapshots;
 import io.miniredis.standalone.logging.ServerLoggerFactory;
@@ -156,7 +157,8 @@ final class ServerProcess {
       Files.deleteIfExists(TemporarySnapshots.of(snapshot));
     } catch (IOException e) {
       log.warn(
-          "Could not delete the incomplete snapshot; the next start deletes it: {}", e.toString());
+          "Could not delete the incomplete snapshot; the next start deletes it: {}",
+          FileErrors.describe(e));
     }
   }
 

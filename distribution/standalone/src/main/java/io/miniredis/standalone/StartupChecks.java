@@ -1,10 +1,10 @@
 package io.miniredis.standalone;
 
 import io.miniredis.server.config.Config;
+import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.settings.ConfigException;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -105,18 +105,9 @@ final class StartupChecks {
     return "cannot write to "
         + directory
         + " as "
-        + user()
+        + FileErrors.user()
         + ": make it writable for that user, choose another"
         + " directory with --dir, or disable persistence with --save"
         + " \"\" --appendonly no";
-  }
-
-  private static String user() {
-    String name = System.getProperty("user.name", "?");
-    try {
-      return "user " + Files.getAttribute(Path.of("/proc/self"), "unix:uid") + " (" + name + ")";
-    } catch (IOException | UnsupportedOperationException e) {
-      return "user " + name;
-    }
   }
 }

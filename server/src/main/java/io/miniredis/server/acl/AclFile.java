@@ -3,6 +3,7 @@ package io.miniredis.server.acl;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.miniredis.server.config.AtomicFileWriter;
+import io.miniredis.server.config.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,12 @@ public final class AclFile {
   public Contents read() throws IOException {
     Map<String, User> parsed = new LinkedHashMap<>();
     List<String> errors = new ArrayList<>();
-    List<String> lines = Files.readAllLines(file, ISO_8859_1);
+    List<String> lines;
+    try {
+      lines = Files.readAllLines(file, ISO_8859_1);
+    } catch (IOException e) {
+      throw FileErrors.at(file, e);
+    }
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i).strip();
       String error = line.isEmpty() ? "" : parse(List.of(line.split("\\s+")), parsed);
@@ -64,6 +70,10 @@ public final class AclFile {
     for (User user : users.all()) {
       lines.append(user.toLine()).append('\n');
     }
-    AtomicFileWriter.replace(file, lines.toString().getBytes(ISO_8859_1));
+    try {
+      AtomicFileWriter.replace(file, lines.toString().getBytes(ISO_8859_1));
+    } catch (IOException e) {
+      throw FileErrors.at(file, e);
+    }
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConfigDirective;
+import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.settings.ConfigException;
@@ -50,7 +51,7 @@ public final class InitialUsers {
       }
       users.replace(contents);
     } catch (IOException e) {
-      throw new ConfigException("aclfile cannot be read: " + e);
+      throw new ConfigException("aclfile cannot be read: " + FileErrors.describe(e));
     }
   }
 

@@ -204,7 +204,7 @@ public final class Config {
       List<String> now = lines == null ? null : lines.get();
       AtomicFileWriter.replace(file, ConfigRewriter.rewrite(file, old, values, now, withDefaults));
     } catch (IOException e) {
-      throw new ConfigException("ERR Rewriting config file: " + ConfigFile.reason(e));
+      throw new ConfigException("ERR Rewriting config file: " + FileErrors.reason(e));
     } catch (ConfigException e) {
       throw new ConfigException("ERR Rewriting config file: " + e.getMessage());
     }

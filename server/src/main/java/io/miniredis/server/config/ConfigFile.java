@@ -8,10 +8,9 @@ import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.settings.ConfigException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -50,7 +49,7 @@ public final class ConfigFile {
     try {
       reader.readLines(name, in.readAllBytes(), 0);
     } catch (IOException e) {
-      throw new ConfigException("cannot read " + name + ": " + reason(e));
+      throw new ConfigException("cannot read " + name + ": " + FileErrors.reason(e));
     }
     return reader.directives;
   }
@@ -67,7 +66,7 @@ public final class ConfigFile {
     try {
       bytes = Files.readAllBytes(file);
     } catch (IOException e) {
-      throw new ConfigException("cannot read " + file + ": " + reason(e));
+      throw new ConfigException("cannot read " + file + ": " + FileErrors.reason(e));
     }
     readLines(file.toString(), bytes, depth);
   }
@@ -105,9 +104,13 @@ public final class ConfigFile {
       throw directive.errorWithText("includes are nested more than " + depth + " levels deep");
     }
     for (Path file : files(directive)) {
-      if (!Files.isReadable(file) || Files.isDirectory(file)) {
-        throw directive.errorWithText(
-            Files.exists(file) ? "this file cannot be read" : "there is no such file");
+      try {
+        file.getFileSystem().provider().checkAccess(file, AccessMode.READ);
+      } catch (IOException e) {
+        throw directive.errorWithText(FileErrors.reason(e));
+      }
+      if (Files.isDirectory(file)) {
+        throw directive.errorWithText("this is a directory");
       }
       readFile(file, depth + 1);
     }
@@ -155,15 +158,5 @@ public final class ConfigFile {
     }
     Setting<?> setting = Settings.find(text.substring(0, end));
     return setting == null || setting.secret() ? text.substring(0, end) + " ..." : text;
-  }
-
-  /** Formats the cause of an I/O error. */
-  static String reason(IOException e) {
-    if (e instanceof NoSuchFileException) {
-      return "there is no such file";
-    }
-    return e instanceof AccessDeniedException
-        ? "permission denied"
-        : String.valueOf(e.getMessage());
   }
 }

@@ -102,7 +102,7 @@ public final class EnvironmentSettings {
       String line = text.endsWith("\n") ? text.substring(0, text.length() - 1) : text;
       return line.endsWith("\r") ? line.substring(0, line.length() - 1) : line;
     } catch (IOException e) {
-      throw new ConfigException(variable + ": cannot read " + file + ": " + ConfigFile.reason(e));
+      throw new ConfigException(variable + ": cannot read " + file + ": " + FileErrors.reason(e));
     } catch (InvalidPathException e) {
       throw new ConfigException(variable + ": cannot read " + file + ": invalid path");
     }

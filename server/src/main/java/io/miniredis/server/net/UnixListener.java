@@ -1,5 +1,6 @@
 package io.miniredis.server.net;
 
+import io.miniredis.server.config.FileErrors;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -63,7 +64,8 @@ final class UnixListener {
       }
     } catch (IOException | InvalidPathException | UnsupportedOperationException e) {
       close();
-      throw new IOException(refusal + e.getMessage(), e);
+      throw new IOException(
+          refusal + (e instanceof IOException ? FileErrors.reason(e) : e.getMessage()), e);
     }
   }
 

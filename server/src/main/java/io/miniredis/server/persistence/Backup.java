@@ -1,6 +1,7 @@
 package io.miniredis.server.persistence;
 
 import io.miniredis.backport.Lists;
+import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
 import io.miniredis.server.persistence.aof.BackupFiles;
@@ -102,12 +103,12 @@ public final class Backup {
         LOG.info("The backup is sealed: {}", Lists.last(last.files()));
       } catch (IOException | RuntimeException | OutOfMemoryError e) {
         String reason = verdict.getNow("");
-        last = failed(reason.isEmpty() ? e.toString() : reason);
+        last = failed(reason.isEmpty() ? FileErrors.describe(e) : reason);
         LOG.warn("The backup failed: {}", last.error());
         files.delete();
       }
     } catch (IOException e) {
-      LOG.warn("The files of the backup cannot be released: {}", e.toString());
+      LOG.warn("The files of the backup cannot be released: {}", FileErrors.describe(e));
     } finally {
       if (last.state() != State.SEALED) {
         unlock();
@@ -124,7 +125,7 @@ public final class Backup {
         lock.close();
       }
     } catch (IOException e) {
-      LOG.warn("The backup directory cannot be unlocked: {}", e.toString());
+      LOG.warn("The backup directory cannot be unlocked: {}", FileErrors.describe(e));
     }
   }
 
@@ -134,7 +135,7 @@ public final class Backup {
     }
     try {
       progress = new Status(State.SNAPSHOTTING, "", started, 0, List.of());
-      files.begin(bases, e -> verdict.complete(e.toString()));
+      files.begin(bases, e -> verdict.complete(FileErrors.describe(e)));
     } finally {
       jobs.release();
     }

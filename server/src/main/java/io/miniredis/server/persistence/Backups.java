@@ -1,6 +1,7 @@
 package io.miniredis.server.persistence;
 
 import io.miniredis.backport.Threads;
+import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.spec.CommandError;
@@ -175,7 +176,7 @@ public final class Backups {
             try {
               cleanUp();
             } catch (IOException | CommandError e) {
-              LOG.warn("The expired backup cannot be deleted: {}", e.toString());
+              LOG.warn("The expired backup cannot be deleted: {}", FileErrors.describe(e));
             }
           });
     }

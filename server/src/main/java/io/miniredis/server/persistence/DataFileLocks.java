@@ -1,6 +1,7 @@
 package io.miniredis.server.persistence;
 
 import io.miniredis.server.config.Config;
+import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.settings.ConfigException;
@@ -76,7 +77,7 @@ final class DataFileLocks {
     try {
       lockConfiguredFiles();
     } catch (IOException e) {
-      throw new ConfigException(String.valueOf(e.getMessage()));
+      throw new ConfigException(FileErrors.describe(e));
     }
   }
 
@@ -97,7 +98,7 @@ final class DataFileLocks {
     try {
       locks.computeIfAbsent(file, this::acquire);
     } catch (UncheckedIOException e) {
-      throw new IOException(e.getMessage(), e);
+      throw new IOException(FileErrors.describe(e), e);
     }
   }
 
@@ -105,7 +106,7 @@ final class DataFileLocks {
     try {
       return disk.lock(file);
     } catch (IOException e) {
-      throw new UncheckedIOException(e.getMessage(), e);
+      throw new UncheckedIOException(FileErrors.describe(e), e);
     }
   }
 
@@ -131,7 +132,7 @@ final class DataFileLocks {
     try {
       lock.close();
     } catch (IOException e) {
-      LOG.warn("A lock cannot be released: {}", e.toString());
+      LOG.warn("A lock cannot be released: {}", FileErrors.describe(e));
     }
   }
 }

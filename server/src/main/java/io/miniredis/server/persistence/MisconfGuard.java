@@ -1,6 +1,7 @@
 package io.miniredis.server.persistence;
 
 import io.miniredis.server.config.Config;
+import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.keyspace.WriteRefusal;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
@@ -57,7 +58,7 @@ final class MisconfGuard {
     AppendOnlyFile aof = appendOnly.get();
     IOException failure = aof == null ? null : aof.failure();
     if (failure != null) {
-      return NOT_APPENDED + failure.getMessage();
+      return NOT_APPENDED + FileErrors.reason(failure);
     }
     boolean counts =
         record.lastSaveFailed()

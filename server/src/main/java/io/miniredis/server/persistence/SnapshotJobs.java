@@ -1,5 +1,6 @@
 package io.miniredis.server.persistence;
 
+import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.keyspace.SnapshotGivenUpException;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
@@ -103,7 +104,7 @@ record SnapshotJobs(
         status.rewriteGivenUp();
       } else {
         status.rewriteFailed();
-        LOG.warn("Background AOF rewrite terminated with error: {}", e.toString());
+        LOG.warn("Background AOF rewrite terminated with error: {}", FileErrors.describe(e));
       }
       return false;
     } finally {

@@ -1,5 +1,6 @@
 package io.miniredis.server.persistence;
 
+import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.keyspace.SnapshotGivenUpException;
 import io.miniredis.server.persistence.disk.DataFiles;
@@ -45,7 +46,7 @@ record SnapshotSaver(
       if (jobs.isCancelled()) {
         LOG.info("Saving to {} was cancelled", file);
       } else if (!(e instanceof SnapshotGivenUpException)) { // which is logged already
-        LOG.error("Write error while saving DB to the disk, {}: {}", file, e.toString());
+        LOG.error("Write error while saving DB to the disk, {}: {}", file, FileErrors.reason(e));
       }
       deleteQuietly(fresh);
       throw e instanceof IOException io ? io : new IOException(e);

@@ -1,5 +1,6 @@
 package io.miniredis.server.persistence;
 
+import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.persistence.disk.DataException;
@@ -154,7 +155,8 @@ public final class SyncSnapshots {
       writeReserved(old, () -> 0);
       jobs.cancelBy(() -> {}); // the job must not keep the snapshot in the heap
     } catch (IOException e) {
-      throw new DataException(NAME, "the old data cannot be kept during its load: " + e);
+      throw new DataException(
+          NAME, "the old data cannot be kept during its load: " + FileErrors.describe(e));
     }
   }
 

@@ -2,6 +2,7 @@ package io.miniredis.server.replication;
 
 import io.miniredis.backport.Threads;
 import io.miniredis.server.config.Config;
+import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.persistence.SyncFile;
@@ -103,7 +104,9 @@ final class FullSync {
       if (abort.isDone()) {
         LOG.info("The snapshot for replicas was cancelled, since none is left");
       } else {
-        LOG.warn("SYNC failed. The snapshot for replicas could not be written: {}", e.toString());
+        LOG.warn(
+            "SYNC failed. The snapshot for replicas could not be written: {}",
+            FileErrors.describe(e));
         if (!begun.get()) {
           in(ReplicaFeed.State.WAITS_FOR_SNAPSHOT).forEach(ReplicaFeed::close);
         }

@@ -1,7 +1,9 @@
 package io.miniredis.server.tls;
 
+import io.miniredis.server.config.FileErrors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -43,6 +45,8 @@ final class CertificateReader {
       }
     } catch (NoSuchFileException | NotDirectoryException e) {
       throw new IOException("no such directory", e);
+    } catch (AccessDeniedException e) {
+      throw new IOException(FileErrors.reason(e), e);
     }
     if (found.isEmpty()) {
       throw new IOException("no file in it contains a PEM certificate");

@@ -1,5 +1,6 @@
 package io.miniredis.server.tls;
 
+import io.miniredis.server.config.FileErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,8 +35,8 @@ record PemBlock(String type, Map<String, String> headers, byte[] bytes) {
       text = Files.readString(file, StandardCharsets.ISO_8859_1);
     } catch (NoSuchFileException e) {
       throw new IOException("no such file", e);
-    } catch (java.nio.file.AccessDeniedException e) {
-      throw new IOException("permission denied", e);
+    } catch (IOException e) {
+      throw new IOException(FileErrors.reason(e), e);
     }
     List<PemBlock> blocks = new ArrayList<>();
     int begin = text.indexOf(BEGIN);

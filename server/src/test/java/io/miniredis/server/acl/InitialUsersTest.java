@@ -151,6 +151,22 @@ class InitialUsersTest {
     }
   }
 
+  @Test
+  void anAclFileThatIsGoneGivesAnErrorWithItsPathAndKeepsTheUsers() throws IOException {
+    Path folder = Files.createDirectory(directory.resolve("acl"));
+    Path file = Files.writeString(folder.resolve("users.acl"), "user alice on nopass +@all\n");
+    try (MiniRedis server = start(Map.of(), "--aclfile", file.toString());
+        TestClient client = new TestClient("127.0.0.1", server.port())) {
+      Files.delete(file);
+      Files.delete(folder);
+
+      assertThat(client.send("ACL", "LOAD"))
+          .isEqualTo("-ERR Error loading ACLs, opening file " + file + ": there is no such file");
+      assertThat(client.send("ACL", "SAVE")).startsWith("-ERR There was an error trying to save");
+      assertThat(client.send("AUTH", "alice", "any")).isEqualTo("+OK");
+    }
+  }
+
   /** As in Redis 7.4; earlier versions disconnected the clients of every changed user. */
   @Test
   void aclLoadOnlyDisconnectsClientsThatLosePermissionsInUse() throws IOException {

@@ -221,7 +221,7 @@ class ConfigFileTest {
     Path directory = write("other.conf", "include " + dir);
     assertThatExceptionOfType(ConfigException.class)
         .isThrownBy(() -> ConfigFile.read(directory))
-        .withMessage(directory + ":1: include " + dir + ": this file cannot be read");
+        .withMessage(directory + ":1: include " + dir + ": this is a directory");
   }
 
   @Test

@@ -1,11 +1,11 @@
 package io.miniredis.standalone.logging;
 
+import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.settings.ConfigException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -45,16 +45,9 @@ interface LogSink {
       } catch (NoSuchFileException e) {
         throw new ConfigException(
             "can't open the log file " + name + ": its directory does not exist; create it first");
-      } catch (AccessDeniedException e) {
-        throw new ConfigException(
-            "can't open the log file " + name + ": user " + user() + " has no write permission");
       } catch (IOException e) {
-        throw new ConfigException("can't open the log file " + name + ": " + e.getMessage());
+        throw new ConfigException("can't open the log file " + name + ": " + FileErrors.reason(e));
       }
-    }
-
-    private static String user() {
-      return System.getProperty("user.name", "?");
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.miniredis.server.cluster.spi.StateMachine;
 import io.miniredis.server.cluster.topology.GroupForm;
 import io.miniredis.server.config.AtomicFileWriter;
 import io.miniredis.server.config.Config;
+import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.persistence.disk.Disk;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -224,7 +225,7 @@ public final class RaftGroupLog implements GroupLog {
   }
 
   private void fail(Exception error) {
-    failure.complete("Cannot use " + directory + ": " + error.getMessage());
+    failure.complete("Cannot use " + directory + ": " + FileErrors.describe(error));
   }
 
   @Override

@@ -20,6 +20,7 @@ import io.miniredis.server.cluster.spi.CommittedEntry;
 import io.miniredis.server.cluster.spi.CommittedEntry.SnapshotSource;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.spi.StateMachine;
+import io.miniredis.server.config.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -181,7 +182,9 @@ final class RaftStateMachine extends StateMachineAdapter {
       writer.addFile(SNAPSHOT_FILE);
       return Status.OK();
     } catch (IOException | RuntimeException e) {
-      LOG.warn("Could not save a snapshot, so the Raft log is not compacted: {}", e.getMessage());
+      LOG.warn(
+          "Could not save a snapshot, so the Raft log is not compacted: {}",
+          FileErrors.describe(e));
       return new Status(RaftError.ECANCELED, "not saved");
     }
   }

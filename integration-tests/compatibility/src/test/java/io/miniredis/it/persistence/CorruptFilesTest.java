@@ -198,19 +198,30 @@ class CorruptFilesTest {
     assertThat(refusal("--appendonly", "yes")).startsWith(file("appendonlydir").toString());
   }
 
-  @Test
-  void filesThatMayNotBeRead() throws Exception {
+  /** A file that cannot be seen must not count as absent: the server would start empty. */
+  @ParameterizedTest
+  @CsvSource({"dump.rdb, no", "appendonlydir, yes", "users.acl, no"})
+  void filesThatMayNotBeRead(String name, String appendonly) throws Exception {
     make();
+    if (appendonly.equals("yes")) {
+      Files.createDirectories(file("appendonlydir"));
+    }
+    write("users.acl", new byte[0]);
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
-    Files.setPosixFilePermissions(file("dump.rdb"), PosixFilePermissions.fromString("---------"));
+    Files.setPosixFilePermissions(file(name), PosixFilePermissions.fromString("---------"));
     List<String> asNobody = List.of();
     if (System.getProperty("user.name").equals("root")) { // root can read every file
       TestRequirements.that(Files.isExecutable(Path.of("/usr/bin/setpriv")), "no setpriv");
       asNobody =
           List.of("/usr/bin/setpriv", "--reuid", NOBODY, "--regid", NOBODY, "--clear-groups");
     }
-    assertThat(refusal(asNobody))
-        .isEqualTo(file("dump.rdb") + " cannot be read: permission denied");
+    String users = file("users.acl").toString();
+    try {
+      assertThat(refusal(asNobody, "--appendonly", appendonly, "--aclfile", users))
+          .contains("permission denied for user ", file(name) + " has the owner ", "---------");
+    } finally {
+      Files.setPosixFilePermissions(file(name), PosixFilePermissions.fromString("rwx------"));
+    }
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
+import io.miniredis.server.config.FileErrors;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +42,8 @@ public final class MetadataFile {
         saved = known;
       }
     } catch (IOException e) {
-      LOG.warn("The users and the topology of this node cannot be saved: {}", e.toString());
+      LOG.warn(
+          "The users and the topology of this node cannot be saved: {}", FileErrors.describe(e));
     }
   }
 }

@@ -8,6 +8,7 @@ import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.spi.SpillBuffer;
 import io.miniredis.server.cluster.spi.StateMachine;
+import io.miniredis.server.config.FileErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -90,7 +91,7 @@ final class LocalGroup {
     try {
       part.close();
     } catch (IOException e) {
-      LOG.warn("Could not close a temporary file of the Raft log: {}", e.toString());
+      LOG.warn("Could not close a temporary file of the Raft log: {}", FileErrors.describe(e));
     }
   }
 
@@ -160,7 +161,7 @@ final class LocalGroup {
 
   private void fail(Member member, Throwable cause) {
     members.remove(member);
-    member.machine.failed(cause.toString());
+    member.machine.failed(FileErrors.describe(cause));
   }
 
   private final class Entry implements CommittedEntry {
@@ -193,7 +194,9 @@ final class LocalGroup {
           snapshot = written;
         }
       } catch (IOException e) {
-        LOG.warn("Could not save a snapshot, so the Raft log is not compacted: {}", e.getMessage());
+        LOG.warn(
+            "Could not save a snapshot, so the Raft log is not compacted: {}",
+            FileErrors.describe(e));
       } finally {
         close(unused);
       }

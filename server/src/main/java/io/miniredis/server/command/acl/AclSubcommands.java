@@ -9,6 +9,7 @@ import io.miniredis.server.acl.Users;
 import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.command.shared.ContainerErrors;
 import io.miniredis.server.config.Config;
+import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.AccessControl;
 import io.miniredis.server.engine.Call;
@@ -17,6 +18,7 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.engine.spec.CommandSpec;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -24,6 +26,7 @@ import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Executors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -157,7 +160,7 @@ final class AclSubcommands {
    */
   void load(Call call) {
     AclFile file = file();
-    AclFile.Contents contents = call.offload(file::read);
+    AclFile.Contents contents = call.offload(() -> read(file));
     if (!contents.errors().isEmpty()) {
       throw CommandError.of("ERR " + String.join(" ", contents.errors()) + WARNING);
     }
@@ -169,6 +172,14 @@ final class AclSubcommands {
     users.all().forEach(access::endForbiddenSubscribers);
     cluster.usersChanged(call, users.all());
     call.reply().simple(SharedReplies.OK);
+  }
+
+  private static AclFile.Contents read(AclFile file) {
+    try {
+      return file.read();
+    } catch (IOException e) {
+      throw CommandError.of("ERR Error loading ACLs, opening file " + FileErrors.describe(e));
+    }
   }
 
   static final CommandSpec ACL_SAVE =
@@ -183,19 +194,19 @@ final class AclSubcommands {
    */
   void save(Call call) {
     AclFile file = file();
+    call.offload(Executors.callable(() -> write(file)));
+    call.reply().simple(SharedReplies.OK);
+  }
+
+  private static void write(AclFile file) {
     try {
-      call.offload(
-          () -> {
-            file.save();
-            return true;
-          });
-    } catch (IllegalStateException e) {
-      LOG.warn("ACL SAVE failed", e);
+      file.save();
+    } catch (IOException e) {
+      LOG.warn("ACL SAVE failed: {}", FileErrors.describe(e));
       throw CommandError.of(
           "ERR There was an error trying to save the ACLs. Please check the server logs for more"
               + " information");
     }
-    call.reply().simple(SharedReplies.OK);
   }
 
   static final CommandSpec ACL_DELUSER =

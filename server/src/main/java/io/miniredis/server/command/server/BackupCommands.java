@@ -6,6 +6,7 @@ import static io.miniredis.server.engine.CommandDefinition.container;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.server.command.shared.ServerParts;
+import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.spec.CommandError;
@@ -94,7 +95,7 @@ final class BackupCommands {
                 transition.applyTo(backups);
                 return "OK";
               } catch (IOException e) {
-                throw CommandError.of("ERR Backup failed: " + e.getMessage());
+                throw CommandError.of("ERR Backup failed: " + FileErrors.describe(e));
               }
             });
     call.reply().simple(reply);

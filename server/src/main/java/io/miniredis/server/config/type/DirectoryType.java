@@ -1,6 +1,8 @@
 package io.miniredis.server.config.type;
 
+import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.settings.ConfigException;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -16,8 +18,13 @@ public final class DirectoryType extends SettingType<Path> {
     } catch (InvalidPathException e) {
       throw new ConfigException("No such file or directory");
     }
-    if (args.get(0).isEmpty() || !Files.exists(path)) {
+    if (args.get(0).isEmpty() || Files.notExists(path)) {
       throw new ConfigException("No such file or directory");
+    }
+    try {
+      path.getFileSystem().provider().checkAccess(path.resolve("."));
+    } catch (IOException e) {
+      throw new ConfigException(FileErrors.reason(e)); // its files could not be told from none
     }
     if (!Files.isDirectory(path)) {
       throw new ConfigException("Not a directory");

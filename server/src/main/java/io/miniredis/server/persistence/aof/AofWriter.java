@@ -2,6 +2,7 @@ package io.miniredis.server.persistence.aof;
 
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.DebugSwitches;
+import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.AppendFsync;
 import io.miniredis.server.engine.changelog.ChangeLog;
@@ -467,7 +468,7 @@ final class AofWriter implements ChangeLog.Follower {
 
   private void fail(IOException e) {
     failure = e;
-    LOG.error("Error writing to the AOF file: {}", e.toString());
+    LOG.error("Error writing to the AOF file: {}", FileErrors.describe(e));
     owner.failed(e);
     owner.progressed(); // commands no longer wait for the disk
     closeQuietly();
@@ -633,7 +634,7 @@ final class AofWriter implements ChangeLog.Follower {
       }
       if (stall == null) {
         stall = e;
-        LOG.error("Error writing to the AOF file: {}", e.toString());
+        LOG.error("Error writing to the AOF file: {}", FileErrors.describe(e));
         owner.failed(e);
         owner.progressed(); // commands no longer wait for the disk
       }

@@ -1,5 +1,6 @@
 package io.miniredis.server.persistence.disk;
 
+import io.miniredis.server.config.FileErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -101,7 +102,7 @@ public final class DataFileLock implements Closeable {
         LOG.warn(
             "{} cannot be locked: make sure that no other server uses it: {}",
             locked,
-            e.toString());
+            FileErrors.describe(e));
         return null;
       } finally {
         if (!done && channel != null) {

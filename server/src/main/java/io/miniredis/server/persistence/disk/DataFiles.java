@@ -1,8 +1,8 @@
 package io.miniredis.server.persistence.disk;
 
+import io.miniredis.server.config.FileErrors;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -23,11 +23,9 @@ public final class DataFiles {
     try {
       return FileChannel.open(file, StandardOpenOption.READ);
     } catch (NoSuchFileException e) {
-      throw e;
-    } catch (AccessDeniedException e) {
-      throw new IOException(file + " cannot be read: permission denied", e);
+      throw FileErrors.at(file, e);
     } catch (IOException e) {
-      throw new IOException(file + " cannot be read: " + e.getMessage(), e);
+      throw new IOException(file + " cannot be read: " + FileErrors.reason(e), e);
     }
   }
 

@@ -1,12 +1,18 @@
 package io.miniredis.server.persistence.disk;
 
+import static java.util.Objects.requireNonNull;
+
+import io.miniredis.server.config.FileErrors;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -14,7 +20,7 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
-/** The operating system's files. */
+/** The operating system's files. The message of each exception has the path and the cause. */
 final class FileDisk implements Disk {
   /** The JDK copies a write through a direct buffer of its size, which each thread keeps. */
   private static final int MAX_WRITE = 256 << 10;
@@ -22,9 +28,11 @@ final class FileDisk implements Disk {
   private final LongAdder completedOperations = new LongAdder();
 
   private final class FileAppender implements Appender {
+    private final Path file;
     private final FileChannel channel;
 
-    FileAppender(FileChannel channel) {
+    FileAppender(Path file, FileChannel channel) {
+      this.file = file;
       this.channel = channel;
     }
 
@@ -32,38 +40,66 @@ final class FileDisk implements Disk {
     public void write(ByteBuffer bytes) throws IOException {
       while (bytes.hasRemaining()) {
         int length = Math.min(bytes.remaining(), MAX_WRITE);
-        bytes.position(bytes.position() + channel.write(bytes.slice(bytes.position(), length)));
+        try {
+          bytes.position(bytes.position() + channel.write(bytes.slice(bytes.position(), length)));
+        } catch (IOException e) {
+          throw FileErrors.at(file, e);
+        }
       }
       completedOperations.increment();
     }
 
     @Override
     public void force() throws IOException {
-      channel.force(false);
+      try {
+        channel.force(false);
+      } catch (IOException e) {
+        throw FileErrors.at(file, e);
+      }
       completedOperations.increment();
     }
 
     @Override
     public void truncate(long length) throws IOException {
-      channel.truncate(length);
+      try {
+        channel.truncate(length);
+      } catch (IOException e) {
+        throw FileErrors.at(file, e);
+      }
     }
 
     @Override
     public long size() throws IOException {
-      return channel.size();
+      try {
+        return channel.size();
+      } catch (IOException e) {
+        throw FileErrors.at(file, e);
+      }
     }
 
     @Override
     public void close() throws IOException {
-      channel.close();
+      try {
+        channel.close();
+      } catch (IOException e) {
+        throw FileErrors.at(file, e);
+      }
     }
   }
 
   @Override
   public Appender append(Path file) throws IOException {
-    return new FileAppender(
-        FileChannel.open(
-            file, StandardOpenOption.WRITE, StandardOpenOption.CREATE, StandardOpenOption.APPEND));
+    try {
+      return new FileAppender(
+          file,
+          FileChannel.open(
+              file,
+              StandardOpenOption.WRITE,
+              StandardOpenOption.CREATE,
+              StandardOpenOption.APPEND));
+    } catch (IOException e) {
+      throw FileErrors.at(file, e);
+    }
   }
 
   @Override
@@ -73,7 +109,7 @@ final class FileDisk implements Disk {
 
   @Override
   public boolean exists(Path file) {
-    return Files.exists(file);
+    return !Files.notExists(file); // a file behind a missing permission is not absent
   }
 
   @Override
@@ -88,28 +124,43 @@ final class FileDisk implements Disk {
 
   @Override
   public List<String> list(Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return List.of();
-    }
     try (Stream<Path> files = Files.list(directory)) {
       return files.map(file -> file.getFileName().toString()).toList();
+    } catch (NoSuchFileException | NotDirectoryException e) {
+      return List.of();
+    } catch (IOException e) {
+      throw FileErrors.at(directory, e);
+    } catch (UncheckedIOException e) {
+      throw FileErrors.at(directory, requireNonNull(e.getCause()));
     }
   }
 
   @Override
   public void makeDirectory(Path directory) throws IOException {
-    Files.createDirectories(directory);
+    try {
+      Files.createDirectories(directory);
+    } catch (IOException e) {
+      throw FileErrors.at(directory, e);
+    }
   }
 
   @Override
   public void rename(Path from, Path to) throws IOException {
-    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    try {
+      Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    } catch (IOException e) {
+      throw FileErrors.at(from, e);
+    }
     completedOperations.increment();
   }
 
   @Override
   public void delete(Path file) throws IOException {
-    Files.deleteIfExists(file);
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException e) {
+      throw FileErrors.at(file, e);
+    }
   }
 
   @Override
