@@ -187,7 +187,10 @@
 
     <!-- The JVM flags that every test runs with; the heap is the same on every machine, as limits are shares of it. -->
     <test.jvm.flags>-Xmx2g -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1 -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED @{coverage.agent}</test.jvm.flags>
+    <module.jvm.flags />
     <coverage.agent />
+    <!-- A dotless i, Arabic digits, a code page and an odd time zone: no byte may depend on them. -->
+    <hostile-locale.flags>-Duser.language=tr -Duser.country=TR -Duser.extensions=u-nu-arab -Dfile.encoding=windows-1254 -Duser.timezone=Pacific/Chatham</hostile-locale.flags>
   </properties>
 
   <dependencyManagement>
@@ -530,7 +533,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm.flags}</argLine>
+            <argLine>${test.jvm.flags} ${module.jvm.flags}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- The console gets failures and totals. A test's output is in target/surefire-reports. -->
             <statelessTestsetInfoReporter>
@@ -588,7 +591,7 @@
     <!--
       The tests of `mvn verify`: all but those that are tagged slow or external. They need only the
       JDK, and the build keeps it so: they find no program and no Docker client, and with CI=true a
-      missing requirement fails them. It is active unless -Dtest names tests.
+      missing requirement fails them. They run in a hostile locale. It is active unless -Dtest names tests.
     -->
     <profile>
       <id>short-tests</id>
@@ -613,6 +616,7 @@
                 <execution>
                   <id>default-test</id>
                   <configuration>
+                    <argLine>${test.jvm.flags} ${module.jvm.flags} ${hostile-locale.flags}</argLine>
                     <classpathDependencyExcludes combine.children="append">
                       <exclude>com.github.docker-java:docker-java-transport-zerodep</exclude>
                     </classpathDependencyExcludes>
@@ -791,6 +795,37 @@
                       </includes>
                     </bannedDependencies>
                   </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>de.thetaphi</groupId>
+            <artifactId>forbiddenapis</artifactId>
+            <version>3.11</version>
+            <executions>
+              <execution>
+                <phase>process-classes</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <bundledSignatures>
+                    <bundledSignature>jdk-unsafe</bundledSignature>
+                  </bundledSignatures>
+                  <signatures>
+                    @defaultMessage Name the locale, charset or time zone: that of the machine must not decide a byte
+                    java.util.Locale#getDefault(**)
+                    java.nio.charset.Charset#defaultCharset()
+                    java.time.ZoneId#systemDefault()
+                    java.time.Clock#systemDefaultZone()
+                    java.util.TimeZone#getDefault()
+                  </signatures>
+                  <excludes>
+                    <!-- The log has the local time, as that of Redis has. -->
+                    <exclude>**/ServerLoggerFactory.class</exclude>
+                    <exclude>**/jmh_generated/*</exclude>
+                  </excludes>
                 </configuration>
               </execution>
             </executions>

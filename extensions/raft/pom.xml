@@ -14,6 +14,11 @@
   <name>Mini-Redis cluster</name>
   <description>Raft and the cluster bus, for a cluster of several processes.</description>
 
+  <properties>
+    <!-- Protobuf and Disruptor use Unsafe. Unlike the option of that name, JDK 21 accepts the property. -->
+    <module.jvm.flags>-Dsun.misc.unsafe.memory.access=allow</module.jvm.flags>
+  </properties>
+
   <dependencies>
     <!-- The program brings the server: this one, or mini-redis-embedded. -->
     <dependency>
@@ -122,13 +127,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Protobuf and Disruptor use Unsafe. Unlike the option of that name, JDK 21 accepts the property. -->
-          <argLine>${test.jvm.flags} -Dsun.misc.unsafe.memory.access=allow</argLine>
-        </configuration>
       </plugin>
     </plugins>
   </build>

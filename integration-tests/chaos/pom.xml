@@ -19,6 +19,8 @@
     <maven.main.skip>true</maven.main.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- Protobuf uses Unsafe. -->
+    <module.jvm.flags>-Dsun.misc.unsafe.memory.access=allow</module.jvm.flags>
   </properties>
 
   <dependencies>
@@ -60,10 +62,6 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Protobuf uses Unsafe. -->
-          <argLine>${test.jvm.flags} -Dsun.misc.unsafe.memory.access=allow</argLine>
-        </configuration>
         <executions>
           <execution>
             <!-- They start processes, so `mvn test` leaves them out. -->

@@ -6,14 +6,12 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs the snippets of {@code fidelity.txt} in Lua engines
- * for the JVM and, through EVAL, in a real redis-server. Prints the differences.
- * Usage: {@code Engines PORT ENGINE...}: the port of the redis-server, then luaj, luajava, or the
- * port of another server.
+ * Runs the snippets of {@code fidelity.txt} in Lua engines for the JVM and, through EVAL, in a real
+ * redis-server. Prints the differences. Usage: {@code Engines PORT ENGINE...}: the port of the
+ * redis-server, then luaj, luajava, or the port of another server.
  */
 public class Engines {
   interface Engine {
@@ -31,7 +29,7 @@ public class Engines {
       Engine engine = engine(args[a]);
       int same = 0;
       for (String line : lines) {
-        String script = String.format(WRAP, quote(line));
+        String script = String.format(Locale.ROOT, WRAP, quote(line));
         String want = redis.eval(script);
         String got = attempt(engine, script);
         if (want.equals(got)) {
@@ -40,12 +38,14 @@ public class Engines {
           System.out.printf("%s: %s%n   redis: %s%n   %s: %s%n", args[a], line, want, args[a], got);
         }
       }
-      System.out.printf("== %s: %d of %d as redis%n", args[a], same, lines.size());
+      System.out.printf(Locale.ROOT, "== %s: %d of %d as redis%n", args[a], same, lines.size());
     }
   }
 
   static List<String> read(String file) throws Exception {
-    return Files.readAllLines(Path.of(file)).stream().filter(l -> !l.isBlank() && !l.startsWith("#")).toList();
+    return Files.readAllLines(Path.of(file)).stream()
+        .filter(l -> !l.isBlank() && !l.startsWith("#"))
+        .toList();
   }
 
   static String attempt(Engine e, String script) {

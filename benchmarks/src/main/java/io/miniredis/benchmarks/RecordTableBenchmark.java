@@ -6,6 +6,7 @@ import io.miniredis.server.value.table.PackedRecord;
 import io.miniredis.server.value.table.RecordTable;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -57,13 +58,13 @@ public class RecordTableBenchmark {
   /** Fills the table and the map. */
   @Setup
   public void fill() {
-    name = String.format(KEY, 0).getBytes(StandardCharsets.US_ASCII);
+    name = String.format(Locale.ROOT, KEY, 0).getBytes(StandardCharsets.US_ASCII);
     table = new RecordTable();
     map = new HashMap<>();
     for (int i = 0; i < records; i++) {
       Slice k = pick(i);
       table.insert(PackedRecord.of(k, value), hash(k));
-      map.put(String.format(KEY, i), value.toBytes());
+      map.put(String.format(Locale.ROOT, KEY, i), value.toBytes());
     }
   }
 

@@ -6,6 +6,7 @@ import io.miniredis.server.value.sortedset.ScoreRange;
 import io.miniredis.server.value.sortedset.SortedSetCursor;
 import io.miniredis.server.value.sortedset.SortedSetValue;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -42,7 +43,7 @@ public class SortedSetBenchmark {
   /** Fills the set. */
   @Setup
   public void fill() {
-    name = String.format(MEMBER, 0).getBytes(StandardCharsets.US_ASCII);
+    name = String.format(Locale.ROOT, MEMBER, 0).getBytes(StandardCharsets.US_ASCII);
     set = new SortedSetValue(new ValueLimits());
     for (int i = 0; i < members; i++) {
       set.put(pick(i), random.nextInt(members), 0);

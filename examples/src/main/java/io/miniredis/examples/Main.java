@@ -2,6 +2,7 @@ package io.miniredis.examples;
 
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 
 /** Runs the example named by the first argument, or lists the examples. */
@@ -58,7 +59,7 @@ public final class Main {
     Entry entry = all.get(name.matches("\\d") ? "0" + name : name);
     if (entry == null) {
       System.out.println("usage: bin/example NAME [--port N]");
-      all.forEach((key, it) -> System.out.printf("  %-11s %s%n", key, it.about()));
+      all.forEach((key, it) -> System.out.printf(Locale.ROOT, "  %-11s %s%n", key, it.about()));
       System.exit(name.isEmpty() ? 0 : 2);
       return;
     }

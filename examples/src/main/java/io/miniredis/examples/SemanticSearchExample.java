@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -37,7 +38,7 @@ final class SemanticSearchExample implements Example {
       index(server, tips);
       out.println(tips.size() + " tips are indexed");
       for (Sentence question : load("questions")) {
-        out.printf("%n%s (topic: %s)%n", question.text(), question.topic());
+        out.printf(Locale.ROOT, "%n%s (topic: %s)%n", question.text(), question.topic());
         search(server, question).forEach(tip -> out.println("  " + tip));
       }
     }

@@ -16,6 +16,7 @@ import io.miniredis.server.tls.TlsContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Locale;
 import java.util.ServiceLoader;
 import java.util.Set;
 import javax.net.ssl.SSLEngine;
@@ -53,11 +54,12 @@ record ConsoleEngine(Engine engine, NetworkServer network) implements ConsoleSer
   String uri() {
     String bind = engine.config().get(Settings.CONSOLE_BIND);
     String host = Set.of("*", "0.0.0.0", "::").contains(bind) ? "127.0.0.1" : bind;
-    return "%s://%s:%s/"
-        .formatted(
-            network.tlsContext() == null ? "http" : "https",
-            host.contains(":") ? "[" + host + "]" : host,
-            engine.config().integer(Settings.CONSOLE_PORT));
+    return String.format(
+        Locale.ROOT,
+        "%s://%s:%s/",
+        network.tlsContext() == null ? "http" : "https",
+        host.contains(":") ? "[" + host + "]" : host,
+        engine.config().integer(Settings.CONSOLE_PORT));
   }
 
   @Override

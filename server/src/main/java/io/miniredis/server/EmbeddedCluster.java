@@ -28,6 +28,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -119,8 +120,11 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   private String shape() {
     return hasSlots
-        ? "a cluster with masters=%d and replicas=%d"
-            .formatted(groups.size(), size / groups.size() - 1)
+        ? String.format(
+            Locale.ROOT,
+            "a cluster with masters=%d and replicas=%d",
+            groups.size(),
+            size / groups.size() - 1)
         : "a replication group of " + size + " nodes";
   }
 

@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.joining;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.journal.CommandJournal;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -166,16 +167,17 @@ public final class Journal {
       List<JournalEntry> similar =
           all.stream().filter(e -> patterns.stream().anyMatch(p -> p.matchesName(e))).toList();
       throw new AssertionError(
-          "Expected the order %s%s, but found no '%s'%s.%s %s"
-              .formatted(
-                  texts.stream().collect(joining("', '", "'", "'")),
-                  scope,
-                  texts.get(found),
-                  found == 0 ? "" : " after '" + texts.get(found - 1) + "'",
-                  incompleteness(contents),
-                  similar.isEmpty()
-                      ? "The last commands:" + lines(all)
-                      : "Commands of these names:" + lines(similar)));
+          String.format(
+              Locale.ROOT,
+              "Expected the order %s%s, but found no '%s'%s.%s %s",
+              texts.stream().collect(joining("', '", "'", "'")),
+              scope,
+              texts.get(found),
+              found == 0 ? "" : " after '" + texts.get(found - 1) + "'",
+              incompleteness(contents),
+              similar.isEmpty()
+                  ? "The last commands:" + lines(all)
+                  : "Commands of these names:" + lines(similar)));
     }
   }
 

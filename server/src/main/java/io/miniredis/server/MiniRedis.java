@@ -40,6 +40,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -924,8 +925,12 @@ public final class MiniRedis implements AutoCloseable {
       long max = HeapLimits.ofWholeHeap().hard();
       if (bytes < HeapLimits.MIN_BYTES || bytes > max) {
         throw new IllegalArgumentException(
-            "heapLimit must be from %d to %d bytes with this JVM's -Xmx, was %d"
-                .formatted(HeapLimits.MIN_BYTES, max, bytes));
+            String.format(
+                Locale.ROOT,
+                "heapLimit must be from %d to %d bytes with this JVM's -Xmx, was %d",
+                HeapLimits.MIN_BYTES,
+                max,
+                bytes));
       }
       heapLimits = HeapLimits.ofEmbedded(bytes);
       return this;

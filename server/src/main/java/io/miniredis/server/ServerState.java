@@ -10,6 +10,7 @@ import io.miniredis.server.engine.host.EngineReset;
 import io.miniredis.server.persistence.DatasetImage;
 import io.miniredis.server.scripting.LazyScripting;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -69,8 +70,11 @@ record ServerState(
     int databases = settings.integer(Settings.DATABASES);
     if (databases != engine.dataset().databases()) {
       throw new IllegalArgumentException(
-          "the snapshot is of a server with %d databases, but this one has %d"
-              .formatted(databases, engine.dataset().databases()));
+          String.format(
+              Locale.ROOT,
+              "the snapshot is of a server with %d databases, but this one has %d",
+              databases,
+              engine.dataset().databases()));
     }
     if (!settings.renamedCommands().equals(engine.config().renamedCommands())) {
       throw new IllegalArgumentException(
@@ -78,8 +82,11 @@ record ServerState(
     }
     if (data != null && data.heapBytes() > engine.memory().hardLimit()) {
       throw new IllegalArgumentException(
-          "the snapshot's data needs %d bytes of heap, but this server may use %d"
-              .formatted(data.heapBytes(), engine.memory().hardLimit()));
+          String.format(
+              Locale.ROOT,
+              "the snapshot's data needs %d bytes of heap, but this server may use %d",
+              data.heapBytes(),
+              engine.memory().hardLimit()));
     }
   }
 

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -95,7 +96,7 @@ class ShadedJarTest {
   @Test
   void itIsSmall() throws IOException {
     long size = Files.size(JAR);
-    System.out.printf("mini-redis-embedded: %,d bytes%n", size);
+    System.out.printf(Locale.ROOT, "mini-redis-embedded: %,d bytes%n", size);
     assertThat(size).isLessThan(14 * MEBIBYTE);
   }
 

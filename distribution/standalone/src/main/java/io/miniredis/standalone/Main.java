@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,7 @@ public final class Main {
 
   /** Starts the server that the arguments describe, and runs until it is shut down. */
   public static void main(String[] args) {
+    Locale.setDefault(Locale.ROOT); // for the libraries, whose calls the build does not check
     PROPERTIES.forEach(System.getProperties()::putIfAbsent);
     Security.setProperty("networkaddress.cache.negative.ttl", "1"); // its name may appear late
     if (args.length > 0 && args[0].equals("check-rdb")) {
@@ -76,8 +78,11 @@ public final class Main {
 
   /** The line of redis-server, since test tools compare its version. */
   private static String versionLine() {
-    return "Redis server v=%s sha=00000000:0 malloc=jvm bits=64 build=mini-redis-%s"
-        .formatted(RedisVersion.TEXT, MiniRedis.version());
+    return String.format(
+        Locale.ROOT,
+        "Redis server v=%s sha=00000000:0 malloc=jvm bits=64 build=mini-redis-%s",
+        RedisVersion.TEXT,
+        MiniRedis.version());
   }
 
   /** Runs {@code check-rdb}. The exit status is 0 if the file is intact, else 1. */

@@ -3,6 +3,7 @@ package io.miniredis.monitoring;
 import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -170,7 +171,9 @@ final class InfoMetrics {
     String labels = "{redis_version=\"%s\",transport=\"%s\",version=\"%s\"}";
     addSample(
         "info"
-            + labels.formatted(
+            + String.format(
+                Locale.ROOT,
+                labels,
                 fields.get("redis_version"),
                 fields.get("multiplexing_api"),
                 fields.get("mini_redis_version")),

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -287,8 +288,13 @@ class ConcurrentSearchTest extends SearchTestBase {
             : !promised || !possible.stream().allMatch(n -> n != ABSENT && probe.matches.test(n));
     if (!agrees) {
       throw new AssertionError(
-          "%s has %s for the key %d, whose numbers were %s"
-              .formatted(probe.query, row, key, possible));
+          String.format(
+              Locale.ROOT,
+              "%s has %s for the key %d, whose numbers were %s",
+              probe.query,
+              row,
+              key,
+              possible));
     }
   }
 }

@@ -6,6 +6,7 @@ import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /** The data of Redis Stack and the indexes reach a replica, by its snapshot and by its stream. */
@@ -24,12 +25,12 @@ class ReplicatedStackTest extends SearchTestBase {
 
   private void write(int number) {
     given(
-        "JSON.SET p%d $ '{\"t\":\"car\",\"n\":%<d}'".formatted(number),
+        String.format(Locale.ROOT, "JSON.SET p%d $ '{\"t\":\"car\",\"n\":%<d}'", number),
         "FT.DICTADD words word" + number,
-        "FT.SUGADD suggestions apple%d %<d".formatted(number),
-        "TS.MADD series %d1 1 series %<d2 2".formatted(number),
+        String.format(Locale.ROOT, "FT.SUGADD suggestions apple%d %<d", number),
+        String.format(Locale.ROOT, "TS.MADD series %d1 1 series %<d2 2", number),
         "BF.ADD filter " + number,
-        "VADD vectors VALUES 2 1 %d element%<d".formatted(number));
+        String.format(Locale.ROOT, "VADD vectors VALUES 2 1 %d element%<d", number));
   }
 
   @Test

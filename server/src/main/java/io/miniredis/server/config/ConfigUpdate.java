@@ -88,7 +88,10 @@ final class ConfigUpdate {
 
   private static ConfigException failed(String name, @Nullable String reason) {
     return new ConfigException(
-        "ERR CONFIG SET failed (possibly related to argument '%s') - %s"
-            .formatted(name, Objects.requireNonNull(reason)));
+        String.format(
+            Locale.ROOT,
+            "ERR CONFIG SET failed (possibly related to argument '%s') - %s",
+            name,
+            Objects.requireNonNull(reason)));
   }
 }

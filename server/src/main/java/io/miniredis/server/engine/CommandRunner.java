@@ -30,6 +30,7 @@ import io.miniredis.server.engine.stats.SlowCommandRecorder;
 import io.miniredis.server.engine.stats.UnblockedStats;
 import io.miniredis.server.engine.tracking.ClientSideCaching;
 import io.miniredis.server.pubsub.PubSub;
+import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -410,7 +411,12 @@ public final class CommandRunner {
       changeLog.unit().abandon(); // the followers start again from the data as it is now
     }
     String line = "OOM the JVM's heap of %d bytes is exhausted; raise -Xmx";
-    fail(call, reply, mark, line.formatted(Runtime.getRuntime().maxMemory()), "OOM");
+    fail(
+        call,
+        reply,
+        mark,
+        String.format(Locale.ROOT, line, Runtime.getRuntime().maxMemory()),
+        "OOM");
     LOG.warn("{} failed: the JVM's heap is exhausted", call.spec().name());
   }
 

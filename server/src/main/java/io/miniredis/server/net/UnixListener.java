@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.EnumSet;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -73,8 +74,11 @@ final class UnixListener {
     int length = path.toString().getBytes(java.nio.charset.StandardCharsets.UTF_8).length;
     if (length > MAX_BYTES) {
       throw new IOException(
-          "the path has %d bytes, the system's limit is %d: choose a shorter one"
-              .formatted(length, MAX_BYTES));
+          String.format(
+              Locale.ROOT,
+              "the path has %d bytes, the system's limit is %d: choose a shorter one",
+              length,
+              MAX_BYTES));
     }
     Path directory = path.toAbsolutePath().getParent();
     if (directory != null && !Files.isDirectory(directory)) {

@@ -9,6 +9,7 @@ import io.miniredis.server.persistence.SyncSnapshots;
 import io.miniredis.server.persistence.disk.DataException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -148,8 +149,11 @@ final class ReplicaData {
         engine.role().holdsHalfTransaction();
       }
       if (error.startsWith("OOM ")) {
-        return "the master has more data than the %d MiB that this replica may hold; raise %s"
-            .formatted(memory.limits().replicated() >> 20, memory.setting());
+        return String.format(
+            Locale.ROOT,
+            "the master has more data than the %d MiB that this replica may hold; raise %s",
+            memory.limits().replicated() >> 20,
+            memory.setting());
       }
       return "its command "
           + replay.lastCommand()

@@ -21,6 +21,7 @@ import io.miniredis.server.persistence.SyncSnapshots;
 import io.miniredis.server.persistence.rdb.KeyFormatter;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.List;
+import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -272,16 +273,22 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
     for (int database = 0; database < engine.databases().used(); database++) {
       byte[] key = engine.databases().anySetWithExpiries(database);
       if (key != null) {
-        return "the key %s in database %d is a set with expiring members, which Redis 8.8 cannot hold"
-            .formatted(KeyFormatter.of(Slice.of(key)), database);
+        return String.format(
+            Locale.ROOT,
+            "the key %s in database %d is a set with expiring members, which Redis 8.8 cannot hold",
+            KeyFormatter.of(Slice.of(key)),
+            database);
       }
     }
     return null;
   }
 
   private static String cannotHold(int database, byte[] key) {
-    return "the key %s in database %d is a queue, which only a Mini-Redis replica can hold"
-        .formatted(KeyFormatter.of(Slice.of(key)), database);
+    return String.format(
+        Locale.ROOT,
+        "the key %s in database %d is a queue, which only a Mini-Redis replica can hold",
+        KeyFormatter.of(Slice.of(key)),
+        database);
   }
 
   /** Drops the replicas that would skip the writes of a new queue, before these are logged. */

@@ -7,6 +7,7 @@ import io.miniredis.lua.LuaString;
 import io.miniredis.lua.LuaThread;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /** The script library {@code cmsgpack}. */
 final class MessagePackLibrary {
@@ -40,8 +41,11 @@ final class MessagePackLibrary {
     byte[] in = t.string(1).bytes();
     if (offset < 0 || limit < 0) {
       throw LuaError.of(
-          "Invalid request to unpack with offset of %s and limit of %s."
-              .formatted(offset, in.length));
+          String.format(
+              Locale.ROOT,
+              "Invalid request to unpack with offset of %s and limit of %s.",
+              offset,
+              in.length));
     }
     if (offset > in.length) {
       throw LuaError.of("Start offset " + offset + " greater than input length " + in.length + ".");

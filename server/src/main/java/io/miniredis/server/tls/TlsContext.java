@@ -153,8 +153,10 @@ public final class TlsContext {
     String forbidden = String.valueOf(Security.getProperty("jdk.tls.disabledAlgorithms"));
     if (List.of(forbidden.split(",\\s*")).containsAll(wanted)) {
       throw new TlsException(
-          "tls-protocols '%s' contains only protocols that this JVM disables (jdk.tls.disabledAlgorithms)"
-              .formatted(setting));
+          String.format(
+              Locale.ROOT,
+              "tls-protocols '%s' contains only protocols that this JVM disables (jdk.tls.disabledAlgorithms)",
+              setting));
     }
     return wanted.toArray(String[]::new);
   }
@@ -181,8 +183,11 @@ public final class TlsContext {
             .toList();
     if (!there.containsAll(named)) {
       throw new TlsException(
-          "Failed to configure ciphersuites: %s (there are %s)"
-              .formatted(setting, String.join(":", there)));
+          String.format(
+              Locale.ROOT,
+              "Failed to configure ciphersuites: %s (there are %s)",
+              setting,
+              String.join(":", there)));
     }
     return named.isEmpty() ? there : named;
   }

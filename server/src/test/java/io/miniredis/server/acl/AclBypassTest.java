@@ -11,6 +11,7 @@ import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.TestClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -178,10 +179,15 @@ class AclBypassTest {
 
   private void printed(String lacking) {
     System.out.printf(
+        Locale.ROOT,
         "refused for want of %s: %d alone, %d in MULTI, %d in scripts (each by call, pcall,"
             + " acl_check_cmd, in MULTI and by a function); not for scripts at all: %d; bypasses:"
             + " 0%n",
-        lacking, plain, queued, scripted, notForScripts);
+        lacking,
+        plain,
+        queued,
+        scripted,
+        notForScripts);
   }
 
   /** The command with its minimum number of arguments, all of them forbidden channels. */

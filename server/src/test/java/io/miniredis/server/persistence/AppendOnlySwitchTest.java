@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -154,8 +155,11 @@ class AppendOnlySwitchTest {
     change();
     checkImage();
     System.out.printf(
+        Locale.ROOT,
         "%d changes while settings changed: %d images, %d of them with 'always'; lost: 0%n",
-        digests.size() - 1, images, strict);
+        digests.size() - 1,
+        images,
+        strict);
     persistence.disableSaveAtEnd();
     persistence.end();
     local.close();

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -192,9 +193,13 @@ class DamagedStartTest {
 
   private void report(String what) {
     System.out.printf(
+        Locale.ROOT,
         "%s: %d starts, of which %d were rejected and %d have exactly the state of a moment;"
             + " silent corruption: 0%n",
-        what, refused + loaded, refused, loaded);
+        what,
+        refused + loaded,
+        refused,
+        loaded);
   }
 
   @Test

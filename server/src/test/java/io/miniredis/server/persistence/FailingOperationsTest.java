@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -139,7 +140,8 @@ class FailingOperationsTest {
     while (new Run().fails(operation)) {
       operation++;
     }
-    System.out.printf("%d operations of a disk, each failed once; lost: 0%n", operation - 1);
+    System.out.printf(
+        Locale.ROOT, "%d operations of a disk, each failed once; lost: 0%n", operation - 1);
     assertThat(operation).isGreaterThan(40);
     TestLogs.takeErrors(); // each failure is logged
   }

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -173,7 +174,7 @@ class LargeValuesInSnapshotsTest {
   @ValueSource(strings = {"SET k %s", "SETRANGE k 1 %s"})
   void aLargeStringIsSavedWithoutACopy(String command) throws Exception {
     int length = 16 << 20;
-    send(command.formatted("v".repeat(length)));
+    send(String.format(Locale.ROOT, command, "v".repeat(length)));
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     List<Long> allocated = new ArrayList<>(List.of(threads.getCurrentThreadAllocatedBytes()));
 
@@ -191,7 +192,7 @@ class LargeValuesInSnapshotsTest {
     send("SETRANGE grown 399999 a");
     String digest = send("DEBUG DIGEST");
 
-    assertHolds(write(() -> send(change.formatted("b".repeat(400_000)))), digest);
+    assertHolds(write(() -> send(String.format(Locale.ROOT, change, "b".repeat(400_000)))), digest);
   }
 
   @ParameterizedTest

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -146,9 +147,12 @@ class PowerLossTest {
       torn += digest.equals(digests.get(to - 1)) ? 0 : 1;
     }
     System.out.printf(
+        Locale.ROOT,
         "power loss: %d images of %d commands, %d of them without the last; acknowledged and lost:"
             + " 0%n",
-        images.size(), sent, torn);
+        images.size(),
+        sent,
+        torn);
     assertThat(images).hasSizeGreaterThan(COMMANDS / 4);
   }
 
@@ -216,9 +220,13 @@ class PowerLossTest {
       worst = Math.max(worst, lost);
     }
     System.out.printf(
+        Locale.ROOT,
         "power loss, everysec: %d images of %d commands in %d s; the oldest change that was lost"
             + " was %d ms old%n",
-        images.size(), sent, (local.clock.millis() - times.getFirst()) / 1000, worst);
+        images.size(),
+        sent,
+        (local.clock.millis() - times.getFirst()) / 1000,
+        worst);
     local.close();
   }
 
@@ -310,7 +318,10 @@ class PowerLossTest {
       left.close();
     }
     System.out.printf(
-        "power loss while loading: %d images of %d starts; lost: 0%n", again, images.size());
+        Locale.ROOT,
+        "power loss while loading: %d images of %d starts; lost: 0%n",
+        again,
+        images.size());
     local.close();
   }
 
@@ -346,8 +357,10 @@ class PowerLossTest {
       left.close();
     }
     System.out.printf(
+        Locale.ROOT,
         "power loss, snapshots: %d images of %d snapshots; damaged: 0%n",
-        images.size(), COMMANDS / 10);
+        images.size(),
+        COMMANDS / 10);
     local.close();
   }
 }

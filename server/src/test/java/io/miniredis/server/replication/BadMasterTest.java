@@ -12,6 +12,7 @@ import io.miniredis.testkit.FakeMaster;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -194,7 +195,10 @@ class BadMasterTest extends ReplicationTestBase {
     bytes.append(TestClient.encode("SETRANGE", "big", "400000", "x"));
     for (int i = 0; i < 1000; i++) {
       bytes.append(
-          TestClient.encode(write.formatted(i).replace("<value>", "v".repeat(10_000)).split(" ")));
+          TestClient.encode(
+              String.format(Locale.ROOT, write, i)
+                  .replace("<value>", "v".repeat(10_000))
+                  .split(" ")));
     }
     FakeMaster master = fakeMaster(bytes.toString(), "");
     MiniRedis replica = replicaWithOldData(master.port(), "dir " + directory);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.TestClient;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,8 +24,12 @@ class FunctionPersistenceTest {
   }
 
   private static String library(String name, int version) {
-    return "#!lua name=%s\nredis.register_function('%s', function() return %d end)"
-        .formatted(name, name, version);
+    return String.format(
+        Locale.ROOT,
+        "#!lua name=%s\nredis.register_function('%s', function() return %d end)",
+        name,
+        name,
+        version);
   }
 
   @ParameterizedTest

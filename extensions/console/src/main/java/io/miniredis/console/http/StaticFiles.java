@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -38,8 +39,10 @@ public final class StaticFiles {
     String importMap =
         IMPORT_MAP.matcher(new String(page, UTF_8)).results().findFirst().orElseThrow().group(1);
     policy =
-        "default-src 'none'; script-src 'self' 'sha256-%s'; style-src 'self'; img-src 'self';"
-                .formatted(sha256(importMap))
+        String.format(
+                Locale.ROOT,
+                "default-src 'none'; script-src 'self' 'sha256-%s'; style-src 'self'; img-src 'self';",
+                sha256(importMap))
             + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
             + " require-trusted-types-for 'script'";
   }

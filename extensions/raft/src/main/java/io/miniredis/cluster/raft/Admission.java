@@ -6,6 +6,7 @@ import io.miniredis.server.cluster.spi.NodeAddress;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -72,8 +73,12 @@ final class Admission {
       String theirs = report.getValue().form();
       if (!hasHistory && !theirs.isEmpty() && !theirs.equals(form)) {
         return new Wait(
-            "the settings differ: %s has '%s', this node '%s'"
-                .formatted(report.getKey(), theirs, form));
+            String.format(
+                Locale.ROOT,
+                "the settings differ: %s has '%s', this node '%s'",
+                report.getKey(),
+                theirs,
+                form));
       }
     }
     List<NodeAddress> silent =

@@ -67,8 +67,12 @@ record FunctionCall(String name, List<Operand> arguments) {
     if (arguments.size() < min || arguments.size() > max) {
       String expected = min == max ? String.valueOf(min) : "between " + min + " and " + max;
       throw SearchError.EXPR.of(
-          "Function '%s' expects %s arguments, but got %s"
-              .formatted(name, expected, arguments.size()));
+          String.format(
+              Locale.ROOT,
+              "Function '%s' expects %s arguments, but got %s",
+              name,
+              expected,
+              arguments.size()));
     }
     return body;
   }
@@ -213,7 +217,8 @@ record FunctionCall(String name, List<Operand> arguments) {
   private CommandError wrongType(int index, Object value) {
     int type = value instanceof Double ? 1 : value instanceof String ? 2 : 3;
     return SearchError.PARSE_ARGS.of(
-        "Invalid type (%s) for argument %s in function '%s'".formatted(type, index, name));
+        String.format(
+            Locale.ROOT, "Invalid type (%s) for argument %s in function '%s'", type, index, name));
   }
 
   private static double numberOrNan(Object value) {

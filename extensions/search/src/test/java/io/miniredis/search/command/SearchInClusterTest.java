@@ -18,6 +18,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -61,15 +62,27 @@ class SearchInClusterTest extends SearchTestBase {
       String text = i % 2 == 0 ? "red shoes" : "blue socks" + (i == 7 ? " rare" : "");
       both(
           "h:" + i,
-          "HSET h:%d t '%s' g g%d n %d m %d v %s"
-              .formatted(i, text, i % 3, i, 7 * i % KEYS, blob(i)));
+          String.format(
+              Locale.ROOT,
+              "HSET h:%d t '%s' g g%d n %d m %d v %s",
+              i,
+              text,
+              i % 3,
+              i,
+              7 * i % KEYS,
+              blob(i)));
     }
     for (int i = 0; i < 9; i++) {
       both(
           "j:" + i,
-          "JSON.SET j:%d $ {\"a\":[%d,1]}".formatted(i, i).replace("{", "'{").replace("}", "}'"));
-      both("ts:" + i, "TS.ADD ts:%d %d %d LABELS kind cpu rack r%d".formatted(i, i % 2, i, i % 4));
-      both("ts:" + i, "TS.ADD ts:%d %d 1".formatted(i, 10 + i));
+          String.format(Locale.ROOT, "JSON.SET j:%d $ {\"a\":[%d,1]}", i, i)
+              .replace("{", "'{")
+              .replace("}", "}'"));
+      both(
+          "ts:" + i,
+          String.format(
+              Locale.ROOT, "TS.ADD ts:%d %d %d LABELS kind cpu rack r%d", i, i % 2, i, i % 4));
+      both("ts:" + i, String.format(Locale.ROOT, "TS.ADD ts:%d %d 1", i, 10 + i));
     }
   }
 
@@ -255,8 +268,13 @@ class SearchInClusterTest extends SearchTestBase {
       for (String key : List.of("b", "d", "a")) { // the slots 3300, 11298 and 15495
         for (String write :
             List.of(
-                "HSET h:{%s} t shoes g old%s n %d v %s"
-                    .formatted(key, key, (int) key.charAt(0), blob(key.charAt(0))),
+                String.format(
+                    Locale.ROOT,
+                    "HSET h:{%s} t shoes g old%s n %d v %s",
+                    key,
+                    key,
+                    (int) key.charAt(0),
+                    blob(key.charAt(0))),
                 "TS.ADD ts:{%s} 1 1 LABELS kind cpu".formatted(key))) {
           given(write);
           on(two.masterOf(key), write);

@@ -3,6 +3,7 @@ package io.miniredis.search.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.search.SearchTestBase;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -25,7 +26,9 @@ class WorkingMemoryTest extends SearchTestBase {
   }
 
   private static String times(int count, String format) {
-    return IntStream.range(0, count).mapToObj(format::formatted).collect(Collectors.joining());
+    return IntStream.range(0, count)
+        .mapToObj(i -> String.format(Locale.ROOT, format, i))
+        .collect(Collectors.joining());
   }
 
   static Stream<String> tooLarge() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.miniredis.search.SearchTestBase;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,8 +106,16 @@ class IndexViewTest extends SearchTestBase {
     for (int i = 0; i < 600; i++) {
       int n = i % 6;
       given(
-          "HSET k%d t 'running w%d shoes' u 'red%d' n %d p 10,5%d s 'POINT(%d 1)' %s"
-              .formatted(i, n, n, n - 2, n, n, n < 2 ? "" : "g tag" + n));
+          String.format(
+              Locale.ROOT,
+              "HSET k%d t 'running w%d shoes' u 'red%d' n %d p 10,5%d s 'POINT(%d 1)' %s",
+              i,
+              n,
+              n,
+              n - 2,
+              n,
+              n,
+              n < 2 ? "" : "g tag" + n));
     }
     String shape = " DIALECT 2 PARAMS 2 shape 'POLYGON((0.5 0, 2.5 0, 2.5 2, 0.5 2, 0.5 0))'";
     Map<String, Integer> sixths =

@@ -298,15 +298,16 @@ final class BloomCommands {
     for (int i = 0; i < filter.subFilters(); i++) {
       BloomLayer layer = filter.layer(i);
       String line =
-          "bytes:%s bits:%s hashes:%s hashwidth:%s capacity:%s size:%s ratio:%s"
-              .formatted(
-                  layer.bytes(),
-                  layer.bits(),
-                  layer.hashes(),
-                  filter.hashWidth(),
-                  layer.capacity(),
-                  filter.items(i),
-                  sixDigits(layer.errorRate()));
+          String.format(
+              Locale.ROOT,
+              "bytes:%s bits:%s hashes:%s hashwidth:%s capacity:%s size:%s ratio:%s",
+              layer.bytes(),
+              layer.bits(),
+              layer.hashes(),
+              filter.hashWidth(),
+              layer.capacity(),
+              filter.items(i),
+              sixDigits(layer.errorRate()));
       call.reply().bulk(line);
     }
   }

@@ -19,6 +19,7 @@ import io.miniredis.stack.probabilistic.value.CuckooParameters;
 import io.miniredis.stack.probabilistic.value.MembershipFilter.Insertion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /** The CF.* commands, on cuckoo filters. */
 final class CuckooCommands {
@@ -321,15 +322,16 @@ final class CuckooCommands {
     CuckooFilter filter = MembershipFilters.existing(call, CuckooFilter.TYPE);
     CuckooParameters parameters = filter.parameters();
     String line =
-        "bktsize:%s buckets:%s items:%s deletes:%s filters:%s max_iterations:%s expansion:%s"
-            .formatted(
-                parameters.bucketSize(),
-                parameters.buckets(),
-                filter.items(),
-                filter.deletions(),
-                filter.subFilters(),
-                parameters.maxIterations(),
-                parameters.expansion());
+        String.format(
+            Locale.ROOT,
+            "bktsize:%s buckets:%s items:%s deletes:%s filters:%s max_iterations:%s expansion:%s",
+            parameters.bucketSize(),
+            parameters.buckets(),
+            filter.items(),
+            filter.deletions(),
+            filter.subFilters(),
+            parameters.maxIterations(),
+            parameters.expansion());
     call.reply().bulk(line);
   }
 

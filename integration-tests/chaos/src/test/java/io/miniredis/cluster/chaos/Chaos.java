@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -69,11 +70,16 @@ public final class Chaos {
         (fault, millis) -> {
           Collections.sort(millis);
           System.out.printf(
+              Locale.ROOT,
               "| %s | %d | %d | %d |%n",
-              fault, millis.size(), millis.get(millis.size() / 2), millis.getLast());
+              fault,
+              millis.size(),
+              millis.get(millis.size() / 2),
+              millis.getLast());
         });
     KeyHistory.Verdict verdict = cluster.check();
     System.out.printf(
+        Locale.ROOT,
         "%nacknowledged writes %d, lost %d; reads %d; violations %d%n",
         cluster.workloads.stream().mapToLong(workload -> workload.writes.get()).sum(),
         verdict.lost().size(),

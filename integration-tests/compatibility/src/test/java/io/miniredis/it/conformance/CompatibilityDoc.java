@@ -132,15 +132,17 @@ final class CompatibilityDoc {
   }
 
   private static String searchSuite() {
-    return """
+    return String.format(
+            Locale.ROOT,
+            """
 
             ## RediSearch's test suite
 
             The flow tests of RediSearch 8.10 were run against one server, without those that need internal commands, replicas or a cluster.
             Of 1,027 tests, %d fail:
 
-            """
-            .formatted(CommandCatalogue.rows("/search-suite.tsv").size())
+            """,
+            CommandCatalogue.rows("/search-suite.tsv").size())
         + failures("/search-suite.tsv");
   }
 
@@ -177,7 +179,9 @@ final class CompatibilityDoc {
   private String head() {
     List<Row> own = CommandCatalogue.own().stream().map(Row::of).toList();
     List<Row> redis = rows().filter(row -> !own.contains(row)).toList();
-    return """
+    return String.format(
+        Locale.ROOT,
+        """
     # Compatibility
 
     This page lists which commands work, and how they differ from Redis. The server has the commands of Redis 8.12, is compared with Redis 8.8, and reports itself as 8.8.
@@ -199,22 +203,22 @@ final class CompatibilityDoc {
 
     | | works | not yet | will not |
     | --- | --- | --- | --- |
-    """
-        .formatted(
-            redis.size(),
-            redis.stream().filter(in(WORKS)).count(),
-            CompatibilityDocTest.COMMAND,
-            notes("*").map(note -> "- " + note.text() + "\n").collect(Collectors.joining()));
+    """,
+        redis.size(),
+        redis.stream().filter(in(WORKS)).count(),
+        CompatibilityDocTest.COMMAND,
+        notes("*").map(note -> "- " + note.text() + "\n").collect(Collectors.joining()));
   }
 
   private String overview(Section section) {
-    return "| [%s](#%s) | %d | %d | %d |\n"
-        .formatted(
-            section.title(),
-            section.title().toLowerCase(Locale.ROOT).replace(' ', '-'),
-            rows(section).filter(in(WORKS)).count(),
-            rows(section).filter(in(NOT_YET)).count(),
-            rows(section).filter(in(WILL_NOT)).count());
+    return String.format(
+        Locale.ROOT,
+        "| [%s](#%s) | %d | %d | %d |\n",
+        section.title(),
+        section.title().toLowerCase(Locale.ROOT).replace(' ', '-'),
+        rows(section).filter(in(WORKS)).count(),
+        rows(section).filter(in(NOT_YET)).count(),
+        rows(section).filter(in(WILL_NOT)).count());
   }
 
   private String section(Section section) {

@@ -1,6 +1,7 @@
 package io.miniredis.it.conformance;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
@@ -29,8 +30,13 @@ record Difference(Case test, int protocol, String command, String ours, String r
       common++;
     }
     return String.format(
+        Locale.ROOT,
         "%s in RESP%d%n  %s%n    ours : %s%n    redis: %s",
-        test.place(), protocol, command, around(ours, common), around(redis, common));
+        test.place(),
+        protocol,
+        command,
+        around(ours, common),
+        around(redis, common));
   }
 
   /** Shortens a long reply to the part around the difference. */

@@ -259,7 +259,7 @@ class ExtremeNumbersTest {
       return ": " + our.reply();
     }
     if (bytes > MAX_BYTES || nanos > MAX_NANOS) {
-      return ": took %,d bytes and %,d ns of CPU time".formatted(bytes, nanos);
+      return String.format(Locale.ROOT, ": took %,d bytes and %,d ns of CPU time", bytes, nanos);
     }
     if (real == null) {
       return "";

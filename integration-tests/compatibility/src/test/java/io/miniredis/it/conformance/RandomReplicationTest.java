@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -101,6 +102,7 @@ class RandomReplicationTest {
       long full = number(toMaster, "sync_full");
       long partial = number(toMaster, "sync_partial_ok");
       System.out.printf(
+          Locale.ROOT,
           "%s: %d rounds, %d commands, %d full and %d partial synchronizations, %d keys evicted, %d expired%n",
           pair,
           round,

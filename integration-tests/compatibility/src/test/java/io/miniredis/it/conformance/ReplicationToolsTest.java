@@ -11,6 +11,7 @@ import io.miniredis.testkit.TestClient;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,14 +60,17 @@ class ReplicationToolsTest {
       Path settings =
           Files.writeString(
               directory.resolve("sentinel.conf"),
-              """
+              String.format(
+                  Locale.ROOT,
+                  """
               port %d
               bind 127.0.0.1
               sentinel monitor main 127.0.0.1 %d 1
               sentinel down-after-milliseconds main 1500
               sentinel failover-timeout main 10000
-              """
-                  .formatted(port, master.port()));
+              """,
+                  port,
+                  master.port()));
       try (ChildProcess sentinel = program("redis-server", settings, "--sentinel").start()) {
         sentinel.await(
             "know both replicas",

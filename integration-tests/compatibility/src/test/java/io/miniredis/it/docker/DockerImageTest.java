@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -308,8 +309,11 @@ class DockerImageTest {
               .getStdout()
               .strip();
       System.out.printf(
+          Locale.ROOT,
           "The image takes %d MB; a container is made and ready in %d ms, and takes %s kB%n",
-          bytes / 1_000_000, millis, resident);
+          bytes / 1_000_000,
+          millis,
+          resident);
       assertThat(bytes).isLessThan(150_000_000);
     }
   }

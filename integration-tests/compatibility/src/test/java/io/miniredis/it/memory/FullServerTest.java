@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -289,8 +290,11 @@ class FullServerTest {
 
   /** The direct memory is that of a small container. One compiler is enough, and starts sooner. */
   private static String options(int heap, String collector) {
-    return "-Xmx%dm -XX:+Use%sGC -XX:MaxDirectMemorySize=16m -XX:TieredStopAtLevel=1"
-        .formatted(heap / MIB, collector);
+    return String.format(
+        Locale.ROOT,
+        "-Xmx%dm -XX:+Use%sGC -XX:MaxDirectMemorySize=16m -XX:TieredStopAtLevel=1",
+        heap / MIB,
+        collector);
   }
 
   /** Adds elements until one is refused. Returns the number of those before it. */

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -133,8 +134,12 @@ class CrashRecoveryTest {
       check(server.port());
     }
     System.out.printf(
+        Locale.ROOT,
         "%d kills %s: %d rounds of 3 writes acknowledged, lost 0; snapshots looked at: %d, damaged 0%n",
-        KILLS, kills, acknowledged, snapshots);
+        KILLS,
+        kills,
+        acknowledged,
+        snapshots);
     assertThat(acknowledged).isGreaterThan(KILLS / 2);
   }
 

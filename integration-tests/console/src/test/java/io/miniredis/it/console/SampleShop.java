@@ -3,6 +3,7 @@ package io.miniredis.it.console;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.TestClient;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.stream.Stream;
 
@@ -99,7 +100,8 @@ final class SampleShop {
       run(
           "Q.PUT",
           "emails",
-          "{\"to\":\"%s@example.org\",\"order\":%d}".formatted(NAMES.get(i % 7), 7001 + i),
+          String.format(
+              Locale.ROOT, "{\"to\":\"%s@example.org\",\"order\":%d}", NAMES.get(i % 7), 7001 + i),
           "DELAY",
           i < 130 ? 0 : 3_600_000);
       run("Q.PUT", i % 4 == 0 ? "invoices" : "thumbnails", "order:" + (7001 + i));

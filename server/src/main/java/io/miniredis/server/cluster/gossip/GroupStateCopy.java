@@ -7,6 +7,7 @@ import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.engine.tracking.ClientSideCaching;
 import java.io.IOException;
+import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -77,8 +78,11 @@ public final class GroupStateCopy implements ReplicatedState {
     GroupState committed = GroupState.read(in);
     if (!committed.form.equals(unfounded.form)) {
       throw new IOException(
-          "the members were bootstrapped with '%s', but this node has '%s'"
-              .formatted(committed.form, unfounded.form));
+          String.format(
+              Locale.ROOT,
+              "the members were bootstrapped with '%s', but this node has '%s'",
+              committed.form,
+              unfounded.form));
     }
     gossip.learn(committed.metadata.merge(ClusterMetadata.of(committed.group)));
     set(committed);

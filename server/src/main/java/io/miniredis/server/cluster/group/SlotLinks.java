@@ -4,6 +4,7 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.HashSlot;
 import io.miniredis.server.value.bytes.Slice;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,9 +22,12 @@ public final class SlotLinks {
           (linked, reads) -> {
             if (HashSlot.of(linked) != HashSlot.of(key)) {
               throw CommandError.of(
-                  ("CROSSSLOT '%s' is linked to '%s' in another slot; give"
-                          + " both the same hash tag, or use a replication group")
-                      .formatted(key, linked));
+                  String.format(
+                      Locale.ROOT,
+                      "CROSSSLOT '%s' is linked to '%s' in another slot; give"
+                          + " both the same hash tag, or use a replication group",
+                      key,
+                      linked));
             }
           });
     }

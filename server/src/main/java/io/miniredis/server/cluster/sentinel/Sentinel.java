@@ -15,6 +15,7 @@ import io.miniredis.server.engine.spec.CommandError;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -189,12 +190,13 @@ public final class Sentinel {
       String alive = wasUp == null ? "+slave" : "-sdown";
       publish(
           replica.up ? alive : "+sdown",
-          "slave %s %s @ %s %s"
-              .formatted(
-                  replica.announced.endpoint(),
-                  words(replica.announced),
-                  masterName(),
-                  words(leader.announced)));
+          String.format(
+              Locale.ROOT,
+              "slave %s %s @ %s %s",
+              replica.announced.endpoint(),
+              words(replica.announced),
+              masterName(),
+              words(leader.announced)));
     }
   }
 

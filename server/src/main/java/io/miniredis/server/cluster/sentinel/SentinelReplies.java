@@ -9,6 +9,7 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.stats.RedisVersion;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -108,8 +109,11 @@ final class SentinelReplies {
     String state =
         master == null
             ? "status=odown"
-            : "status=ok,address=%s,slaves=%s"
-                .formatted(master.announced().endpoint(), sentinel.replicasOf(master).size());
+            : String.format(
+                Locale.ROOT,
+                "status=ok,address=%s,slaves=%s",
+                master.announced().endpoint(),
+                sentinel.replicasOf(master).size());
     byte[] text =
         String.join(
                 "\r\n",
@@ -122,8 +126,12 @@ final class SentinelReplies {
                 "# Sentinel",
                 "sentinel_masters:1",
                 "sentinel_tilt:0",
-                "master0:name=%s,%s,sentinels=%s"
-                    .formatted(sentinel.masterName(), state, sentinel.otherSentinels().size() + 1),
+                String.format(
+                    Locale.ROOT,
+                    "master0:name=%s,%s,sentinels=%s",
+                    sentinel.masterName(),
+                    state,
+                    sentinel.otherSentinels().size() + 1),
                 "")
             .getBytes(UTF_8);
     out.verbatim("txt", text, 0, text.length);

@@ -8,6 +8,7 @@ import io.miniredis.server.value.bytes.GlobPattern;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +21,11 @@ final class SentinelSubscriptions {
   private static final int MAX_NAME_LENGTH = 256;
   private static final CommandError TOO_MANY =
       CommandError.of(
-          "ERR A Sentinel client has at most %s subscriptions, of %s characters each"
-              .formatted(MAX_NAMES, MAX_NAME_LENGTH));
+          String.format(
+              Locale.ROOT,
+              "ERR A Sentinel client has at most %s subscriptions, of %s characters each",
+              MAX_NAMES,
+              MAX_NAME_LENGTH));
 
   private final ReplyWriter out;
   private final Set<String> channels = new LinkedHashSet<>();

@@ -9,6 +9,7 @@ import io.miniredis.server.engine.spec.KeySpec;
 import io.miniredis.server.value.queue.QueueOption;
 import io.miniredis.server.value.queue.QueueOptions;
 import io.miniredis.server.value.queue.QueueValue;
+import java.util.Locale;
 
 /**
  * Creates a queue and replies OK. Options that are not named have the defaults of {@link
@@ -67,8 +68,12 @@ final class QCreate implements Command {
     QueueOption option = present.firstDifference(wanted);
     if (option != null) {
       throw CommandError.of(
-          "ERR the queue exists with %s %s, not %s: use Q.ALTER to change it"
-              .formatted(option, present.text(option), wanted.text(option)));
+          String.format(
+              Locale.ROOT,
+              "ERR the queue exists with %s %s, not %s: use Q.ALTER to change it",
+              option,
+              present.text(option),
+              wanted.text(option)));
     }
   }
 }

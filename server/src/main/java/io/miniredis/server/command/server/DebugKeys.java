@@ -146,8 +146,13 @@ final class DebugKeys {
     int length = text == null ? 0 : text.length();
     call.reply()
         .simple(
-            "key_sds_len:%d, key_sds_avail:0, key_zmalloc: %d, val_sds_len:%d, val_sds_avail:%d,"
-                    .formatted(key, key, length, spare)
+            String.format(
+                    Locale.ROOT,
+                    "key_sds_len:%d, key_sds_avail:0, key_zmalloc: %d, val_sds_len:%d, val_sds_avail:%d,",
+                    key,
+                    key,
+                    length,
+                    spare)
                 + " val_zmalloc: "
                 + (length + spare));
   }

@@ -12,6 +12,7 @@ import io.miniredis.server.value.bytes.GlobPattern;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,13 +69,14 @@ final class DebugServer {
   private static void jmap(Call call) {
     Runtime jvm = Runtime.getRuntime();
     String text =
-        "heap max: %d\nheap committed: %d\nheap in use: %d\nprocessors: %d\nthreads: %d\n"
-            .formatted(
-                jvm.maxMemory(),
-                jvm.totalMemory(),
-                jvm.totalMemory() - jvm.freeMemory(),
-                jvm.availableProcessors(),
-                Thread.activeCount());
+        String.format(
+            Locale.ROOT,
+            "heap max: %d\nheap committed: %d\nheap in use: %d\nprocessors: %d\nthreads: %d\n",
+            jvm.maxMemory(),
+            jvm.totalMemory(),
+            jvm.totalMemory() - jvm.freeMemory(),
+            jvm.availableProcessors(),
+            Thread.activeCount());
     byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
     call.reply().verbatim("txt", bytes, 0, bytes.length);
   }

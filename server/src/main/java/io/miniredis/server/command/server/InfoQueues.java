@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Predicate;
 
 /**
@@ -81,7 +82,7 @@ final class InfoQueues {
       if (b >= ' ' && b < 0x7f && b != '\\') {
         escaped.append((char) b);
       } else {
-        escaped.append(String.format("\\x%02x", b));
+        escaped.append(String.format(Locale.ROOT, "\\x%02x", b));
       }
     }
     return escaped.toString();

@@ -9,6 +9,7 @@ import io.miniredis.server.replication.MasterLink;
 import io.miniredis.server.replication.Replication;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /** INFO replication and INFO cluster: the role of the server. */
 final class InfoReplication {
@@ -91,13 +92,14 @@ final class InfoReplication {
       ReplicationRole.Replica replica = replicas.get(i);
       text.put(
           "slave" + i,
-          "ip=%s,port=%s,state=%s,offset=%s,lag=%s"
-              .formatted(
-                  replica.host(),
-                  replica.port(),
-                  replica.state(),
-                  replica.offset(),
-                  replica.lagSeconds()));
+          String.format(
+              Locale.ROOT,
+              "ip=%s,port=%s,state=%s,offset=%s,lag=%s",
+              replica.host(),
+              replica.port(),
+              replica.state(),
+              replica.offset(),
+              replica.lagSeconds()));
     }
   }
 

@@ -4,6 +4,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.ExpiringCollection;
 import io.miniredis.server.value.bytes.Slice;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,8 +93,11 @@ public final class ElementOptions {
       } else if (sets && (word.is(element.ifNone) || word.is(element.ifAll))) {
         if (condition != 0) {
           throw CommandError.of(
-              "ERR Only one of %s or %s arguments can be specified"
-                  .formatted(element.ifAll, element.ifNone));
+              String.format(
+                  Locale.ROOT,
+                  "ERR Only one of %s or %s arguments can be specified",
+                  element.ifAll,
+                  element.ifNone));
         }
         condition = word.is(element.ifNone) ? -1 : 1;
         i++;
@@ -111,8 +115,10 @@ public final class ElementOptions {
   private int parseExpiry(@Nullable ExpiryOption option, int arg) {
     if (expirySeen) {
       throw CommandError.of(
-          "ERR Only one of EX, PX, EXAT, PXAT or %s arguments can be specified"
-              .formatted(sets ? "KEEPTTL" : "PERSIST"));
+          String.format(
+              Locale.ROOT,
+              "ERR Only one of EX, PX, EXAT, PXAT or %s arguments can be specified",
+              sets ? "KEEPTTL" : "PERSIST"));
     }
     expirySeen = true;
     if (option == null) {

@@ -3,6 +3,7 @@ package io.miniredis.server.config.type;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,7 +111,7 @@ public final class ArgumentSplitter {
       } else if (b >= ' ' && b < 0x7F) {
         quoted.append((char) b);
       } else {
-        quoted.append("\\x%02x".formatted(b & 0xFF));
+        quoted.append(String.format(Locale.ROOT, "\\x%02x", b & 0xFF));
       }
     }
     return quoted.append('"').toString();

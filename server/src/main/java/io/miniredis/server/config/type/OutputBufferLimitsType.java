@@ -55,8 +55,12 @@ public final class OutputBufferLimitsType extends SettingType<OutputBufferLimits
 
   @Override
   public String print(OutputBufferLimits value) {
-    return "normal %s slave %s pubsub %s"
-        .formatted(value.normal(), value.replica(), value.pubsub());
+    return String.format(
+        Locale.ROOT,
+        "normal %s slave %s pubsub %s",
+        value.normal(),
+        value.replica(),
+        value.pubsub());
   }
 
   @Override

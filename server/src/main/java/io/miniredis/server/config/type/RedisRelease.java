@@ -3,6 +3,7 @@ package io.miniredis.server.config.type;
 import io.miniredis.server.settings.ConfigException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 
 /** The releases of Redis that the server can emulate, and the order of version numbers. */
 public final class RedisRelease {
@@ -22,8 +23,11 @@ public final class RedisRelease {
     String series = version.replaceFirst("^(\\d+\\.\\d+)\\.\\d{1,2}$", "$1");
     if (!version.isEmpty() && !SERIES.contains(series)) {
       throw new ConfigException(
-          "unknown version of Redis '%s'; the known ones are %s, each also with a patch level (6.2.14)"
-              .formatted(version, String.join(", ", SERIES)));
+          String.format(
+              Locale.ROOT,
+              "unknown version of Redis '%s'; the known ones are %s, each also with a patch level (6.2.14)",
+              version,
+              String.join(", ", SERIES)));
     }
     return version;
   }

@@ -49,8 +49,11 @@ public final class UnknownCommandErrors {
 
   /** The error for an unknown subcommand, or its wrong arity, in the words of Redis 5 and 6. */
   public static String subcommandBefore7(Arguments args) {
-    return "ERR Unknown subcommand or wrong number of arguments for '%s'. Try %s HELP."
-        .formatted(text(args, 1, SHOWN), text(args, 0, SHOWN).toUpperCase(Locale.ROOT));
+    return String.format(
+        Locale.ROOT,
+        "ERR Unknown subcommand or wrong number of arguments for '%s'. Try %s HELP.",
+        text(args, 1, SHOWN),
+        text(args, 0, SHOWN).toUpperCase(Locale.ROOT));
   }
 
   /**

@@ -10,6 +10,7 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.HeapReservation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -184,14 +185,22 @@ public final class MemoryBudget {
   public String excessError() {
     return maxmemory > 0 && maxmemory <= limits.data()
         ? "OOM command not allowed when used memory > 'maxmemory'."
-        : "OOM command not allowed when used memory > 'jvm_heap_limit' of %d bytes; raise %s"
-            .formatted(limits.data(), limits.setting());
+        : String.format(
+            Locale.ROOT,
+            "OOM command not allowed when used memory > 'jvm_heap_limit' of %d bytes; raise %s",
+            limits.data(),
+            limits.setting());
   }
 
   /** An error line that names the limits of the heap, after the reason of a refusal. */
   public String error(String reason) {
-    return "OOM %s: 'jvm_heap_limit' is %d bytes for data, %d with working memory; raise %s"
-        .formatted(reason, limits.data(), limits.hard(), limits.setting());
+    return String.format(
+        Locale.ROOT,
+        "OOM %s: 'jvm_heap_limit' is %d bytes for data, %d with working memory; raise %s",
+        reason,
+        limits.data(),
+        limits.hard(),
+        limits.setting());
   }
 
   /** The error line for {@link CommandError#OUT_OF_HEAP}. */

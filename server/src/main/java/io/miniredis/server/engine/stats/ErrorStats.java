@@ -1,5 +1,6 @@
 package io.miniredis.server.engine.stats;
 
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -53,7 +54,10 @@ public final class ErrorStats {
     LOG.warn("Errorstats stopped adding new errors: there are more than {} codes", MAX_CODES);
     LOG.warn(
         "Current errors code list: {}",
-        counts.keySet().stream().sorted().map("%.32s"::formatted).toList());
+        counts.keySet().stream()
+            .sorted()
+            .map(code -> String.format(Locale.ROOT, "%.32s", code))
+            .toList());
     lazyFreed.add(counts.size());
     counts.clear();
   }

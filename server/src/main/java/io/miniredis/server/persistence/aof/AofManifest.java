@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -114,7 +115,7 @@ record AofManifest(@Nullable Entry base, List<Entry> changes, List<Entry> old) {
 
   private static String checksum(String rest) {
     byte[] bytes = rest.getBytes(StandardCharsets.UTF_8);
-    return String.format("%016x", Crc64.of(bytes, 0, bytes.length));
+    return String.format(Locale.ROOT, "%016x", Crc64.of(bytes, 0, bytes.length));
   }
 
   private static void line(StringBuilder text, Entry entry, char type) {

@@ -1,6 +1,7 @@
 package io.miniredis.server.persistence.rdb;
 
 import io.miniredis.server.value.bytes.Slice;
+import java.util.Locale;
 
 /** Formats keys for log and error messages. */
 public final class KeyFormatter {
@@ -23,7 +24,7 @@ public final class KeyFormatter {
       } else if (b >= ' ' && b < 0x7f) {
         text.append((char) b);
       } else {
-        text.append(String.format("\\x%02x", b));
+        text.append(String.format(Locale.ROOT, "\\x%02x", b));
       }
     }
     return text.toString();

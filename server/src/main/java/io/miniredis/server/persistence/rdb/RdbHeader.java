@@ -2,6 +2,7 @@ package io.miniredis.server.persistence.rdb;
 
 import io.miniredis.server.value.bytes.Slice;
 import java.io.IOException;
+import java.util.Locale;
 
 /**
  * The first nine bytes of an RDB file: the magic string and the version in digits. {@code
@@ -27,7 +28,7 @@ public final class RdbHeader {
   }
 
   static void write(int version, RdbOutput out) {
-    String head = REDIS + String.format("%04d", version);
+    String head = REDIS + String.format(Locale.ROOT, "%04d", version);
     for (int i = 0; i < head.length(); i++) {
       out.writeByte(head.charAt(i));
     }

@@ -7,6 +7,7 @@ import io.miniredis.server.metrics.SlowLog;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.TestClient;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -42,9 +43,13 @@ class LatencyTest {
     events().add("expire-cycle", SECOND, 120);
     assertThat(client.send("LATENCY", "LATEST"))
         .isEqualTo(
-            "[[command :%d :150 :200] [expire-cycle :%d :120 :120]]".formatted(SECOND, SECOND));
+            String.format(
+                Locale.ROOT,
+                "[[command :%d :150 :200] [expire-cycle :%d :120 :120]]",
+                SECOND,
+                SECOND));
     assertThat(client.send("LATENCY", "HISTORY", "command"))
-        .isEqualTo("[[:%d :200] [:%d :150]]".formatted(SECOND - 3, SECOND));
+        .isEqualTo(String.format(Locale.ROOT, "[[:%d :200] [:%d :150]]", SECOND - 3, SECOND));
     assertThat(client.send("LATENCY", "DOCTOR"))
         .contains(
             "1. command: in 2 seconds (mean 175 ms, mean deviation 25 ms, every 3.00 seconds)")

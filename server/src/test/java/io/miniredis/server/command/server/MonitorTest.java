@@ -6,6 +6,7 @@ import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.time.Duration;
+import java.util.Locale;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -23,8 +24,13 @@ class MonitorTest {
   }
 
   private String shown(int database, TestClient who, String arguments) {
-    return "+%d.000000 [%d 127.0.0.1:%d] %s"
-        .formatted(TestServer.START / 1000, database, who.localPort(), arguments);
+    return String.format(
+        Locale.ROOT,
+        "+%d.000000 [%d 127.0.0.1:%d] %s",
+        TestServer.START / 1000,
+        database,
+        who.localPort(),
+        arguments);
   }
 
   /** The next line without time and address. */

@@ -6,6 +6,7 @@ import io.miniredis.server.MiniRedis;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
+import java.util.Locale;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,8 +35,11 @@ class SlowLogCommandsTest {
     client.send("SET", "k", "v");
     assertThat(client.send("SLOWLOG", "GET", "1"))
         .isEqualTo(
-            "[[:2 :%d :0 [SET k v] 127.0.0.1:%d me]]"
-                .formatted(TestServer.START / 1000, client.localPort()));
+            String.format(
+                Locale.ROOT,
+                "[[:2 :%d :0 [SET k v] 127.0.0.1:%d me]]",
+                TestServer.START / 1000,
+                client.localPort()));
   }
 
   @Test

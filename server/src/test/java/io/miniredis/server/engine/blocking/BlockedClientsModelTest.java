@@ -7,6 +7,7 @@ import io.miniredis.server.engine.LocalEngine.Client;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -54,7 +55,7 @@ class BlockedClientsModelTest {
       clients.forEach(this::receive);
       for (String look : looks) {
         for (String key : KEYS) {
-          collect(other.send(String.format(look, key)));
+          collect(other.send(String.format(Locale.ROOT, look, key)));
         }
       }
       assertThat(popped)
@@ -119,7 +120,13 @@ class BlockedClientsModelTest {
           case 2 -> "BLMOVE " + key() + " " + key() + " " + end + " LEFT " + timeout();
           default ->
               String.format(
-                  "BLMPOP %s %d%s %s COUNT %d", timeout(), n, keys, end, 1 + random.nextInt(3));
+                  Locale.ROOT,
+                  "BLMPOP %s %d%s %s COUNT %d",
+                  timeout(),
+                  n,
+                  keys,
+                  end,
+                  1 + random.nextInt(3));
         });
   }
 
@@ -133,7 +140,13 @@ class BlockedClientsModelTest {
           case 1 -> "BZPOPMAX" + keys + " " + timeout();
           default ->
               String.format(
-                  "BZMPOP %s %d%s %s COUNT %d", timeout(), n, keys, end, 1 + random.nextInt(3));
+                  Locale.ROOT,
+                  "BZMPOP %s %d%s %s COUNT %d",
+                  timeout(),
+                  n,
+                  keys,
+                  end,
+                  1 + random.nextInt(3));
         });
   }
 

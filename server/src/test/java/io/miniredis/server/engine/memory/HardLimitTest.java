@@ -14,6 +14,7 @@ import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
@@ -322,7 +323,7 @@ class HardLimitTest {
     String reply = "";
     for (int i = 0; i < 40 && !reply.startsWith("-"); i++) {
       TestClient other = server.client();
-      reply = other.send(command.formatted(SMALL.repeat(90) + i).split(" "));
+      reply = other.send(String.format(Locale.ROOT, command, SMALL.repeat(90) + i).split(" "));
       other.send("PING"); // its state is counted by now
     }
     assertRefused(reply);

@@ -4,17 +4,18 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 
 /** Builds RDB data as old servers wrote it. Strings are Latin-1. */
 final class RdbBytes {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
   static RdbBytes file(int version) {
-    return new RdbBytes().raw("REDIS%04d".formatted(version));
+    return new RdbBytes().raw(String.format(Locale.ROOT, "REDIS%04d", version));
   }
 
   static RdbBytes valkey(int version) {
-    return new RdbBytes().raw("VALKEY%03d".formatted(version));
+    return new RdbBytes().raw(String.format(Locale.ROOT, "VALKEY%03d", version));
   }
 
   RdbBytes raw(String text) {

@@ -11,6 +11,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Random;
 import java.util.zip.CRC32;
@@ -99,7 +100,7 @@ class LongDoubleTest {
     }
     CRC32 crc = new CRC32();
     crc.update(result.getBytes(StandardCharsets.ISO_8859_1));
-    return "%d:%08x".formatted(result.length(), crc.getValue());
+    return String.format(Locale.ROOT, "%d:%08x", result.length(), crc.getValue());
   }
 
   private static List<String[]> recorded() throws IOException {

@@ -8,6 +8,7 @@ import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.SortedSet;
@@ -82,7 +83,7 @@ class SortedSetModelTest {
   @Test
   void agreesWithTheModelWhileElementsAreAppendedAndTakenFromTheFront() {
     for (int i = 0; i < 20_000; i++) {
-      put(String.format("m%08d", i), Math.floorDiv(i, 3));
+      put(String.format(Locale.ROOT, "m%08d", i), Math.floorDiv(i, 3));
       if (i % 3 == 0 || i > 15_000) {
         removeRanks(0, Math.min(set.size(), 1 + i % 2));
       }

@@ -6,6 +6,7 @@ import io.miniredis.server.testing.SeededRandom;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.sortedset.SortedSetNode.Leaf;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -80,7 +81,7 @@ class SortedSetNodeTest {
   }
 
   private static byte[] record(int number) {
-    return IndexedSortedSet.record(Slice.of("m%03d".formatted(number)), 0);
+    return IndexedSortedSet.record(Slice.of(String.format(Locale.ROOT, "m%03d", number)), 0);
   }
 
   private static double score(Random random) {

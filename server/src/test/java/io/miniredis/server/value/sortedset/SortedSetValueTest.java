@@ -6,6 +6,7 @@ import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -24,7 +25,7 @@ class SortedSetValueTest {
 
   private void fill(int elements, int from) {
     for (int i = from; i < from + elements; i++) {
-      put(String.format("m%06d", i), i);
+      put(String.format(Locale.ROOT, "m%06d", i), i);
     }
   }
 
@@ -171,7 +172,7 @@ class SortedSetValueTest {
   @ValueSource(ints = {100, 1000})
   void rangesOfMembersHaveOpenAndClosedEnds(int size) {
     for (int i = 0; i < size; i++) {
-      put(String.format("m%06d", i), 0);
+      put(String.format(Locale.ROOT, "m%06d", i), 0);
     }
     assertThat(read(set.members(at("m000003"), at("m000005"), false, 0)))
         .containsExactly("m000003", "m000004", "m000005");
@@ -234,7 +235,7 @@ class SortedSetValueTest {
       fill(5, 10_000 + 5 * round++);
     } while (cursor != 0);
     for (int i = 0; i < 3_000; i++) {
-      assertThat(seen).contains(String.format("m%06d", i));
+      assertThat(seen).contains(String.format(Locale.ROOT, "m%06d", i));
     }
   }
 
