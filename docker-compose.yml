@@ -18,7 +18,7 @@ services:
     mem_limit: 1g
     read_only: true
     tmpfs: /tmp
-    stop_grace_period: 30s         # more than shutdown-timeout: the last snapshot takes its time
+    stop_grace_period: 30s         # shutdown-timeout for replicas that lag, and then the last snapshot
     restart: unless-stopped
 
 volumes:

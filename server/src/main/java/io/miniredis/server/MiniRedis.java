@@ -111,7 +111,7 @@ public final class MiniRedis implements AutoCloseable {
     }
     InitialUsers.load(config, engine.users());
     network = new NetworkServer(engine, config.get(Settings.TRANSPORT));
-    shutdownSequence = new ShutdownSequence(engine, network, persistence, parts.cluster());
+    shutdownSequence = new ShutdownSequence(parts, network);
     embeddedCommands =
         new EmbeddedCommands(
             engine,
@@ -661,6 +661,16 @@ public final class MiniRedis implements AutoCloseable {
     }
 
     @Override
+    public boolean abortShutdown() {
+      return shutdownSequence.abort();
+    }
+
+    @Override
+    public long shutdownInMillis() {
+      return shutdownSequence.remainingMillis();
+    }
+
+    @Override
     public void fail() {
       Threads.startDaemon(
           "mini-redis-failure",
@@ -695,7 +705,8 @@ public final class MiniRedis implements AutoCloseable {
 
   /**
    * Stops listening, closes every connection, saves the data if so configured, and ends the
-   * server's threads.
+   * server's threads. Replicas get a quarter of a second to acknowledge the last writes, so that a
+   * paused one does not slow a test down; {@link #shutDown} waits for {@code shutdown-timeout}.
    *
    * @throws UncheckedIOException if not all data could be saved. The server has ended nevertheless;
    *     the log has the cause.
@@ -709,13 +720,14 @@ public final class MiniRedis implements AutoCloseable {
   }
 
   /**
-   * Shuts the server down as the command SHUTDOWN and signals do: pauses writes, saves the data if
-   * so configured, closes the server, and runs the action of {@link Builder#onShutdown}, or of
-   * {@link Builder#onFailure} if not all data could be written.
+   * Shuts the server down as the command SHUTDOWN and signals do: pauses writes, waits for replicas
+   * that lag, saves the data if so configured, closes the server, and runs the action of {@link
+   * Builder#onShutdown}, or of {@link Builder#onFailure} if not all data could be written.
    *
    * @param options words of the settings {@code shutdown-on-sigterm} and {@code
    *     shutdown-on-sigint}: save, nosave, now, force
-   * @return false if the data could not be saved and {@code force} is missing: the server runs on
+   * @return false if the data could not be saved and {@code force} is missing, or if SHUTDOWN ABORT
+   *     has ended the wait: the server runs on
    */
   public boolean shutDown(Collection<String> options) {
     return shutdownSequence.shutDown(options, onShutdown, onFailure);

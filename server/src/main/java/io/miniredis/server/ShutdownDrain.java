@@ -64,6 +64,18 @@ final class ShutdownDrain {
   void commands(long millis) {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     pausedCommands.begin(Long.MAX_VALUE, false);
+    CountDownLatch idle = whenLoopsAreIdle();
+    try {
+      if (idle.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+        replies(deadline);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** A latch that opens when each event loop has finished the commands that it runs now. */
+  CountDownLatch whenLoopsAreIdle() {
     CountDownLatch idle = new CountDownLatch(loops.size());
     for (Executor loop : loops) {
       try {
@@ -72,13 +84,7 @@ final class ShutdownDrain {
         idle.countDown(); // that loop has ended already
       }
     }
-    try {
-      if (idle.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-        replies(deadline);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    return idle;
   }
 
   private void replies(long deadline) {
@@ -106,7 +112,7 @@ final class ShutdownDrain {
    * Sleeps briefly. An interrupted thread does not sleep but keeps polling: an interrupt must not
    * cut the drain short.
    */
-  private static void pause() {
+  static void pause() {
     try {
       TimeUnit.MILLISECONDS.sleep(1);
     } catch (InterruptedException e) {

@@ -2,34 +2,42 @@ package io.miniredis.server;
 
 import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.command.shared.ClusterMode;
+import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.net.NetworkServer;
 import io.miniredis.server.persistence.FinalSaveResult;
 import io.miniredis.server.persistence.Persistence;
+import io.miniredis.server.replication.ReplicaFeeds;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends a server, by {@link MiniRedis#close}, SHUTDOWN or a signal: drains commands and replies,
- * writes the data, ends the threads. One thread at a time does this; other callers wait for its
- * outcome. An interrupt loses no data.
+ * Ends a server, by {@link MiniRedis#close}, SHUTDOWN or a signal: waits for replicas, drains
+ * commands and replies, writes the data, ends the threads. One thread at a time does this; other
+ * callers wait for its outcome. An interrupt loses no data.
  *
- * <p>{@code shutdown-timeout} limits each step: a script or a command may take a third of it, and
- * the disk may stall for the rest. A slow disk that makes progress is not given up, since that
- * would lose intact data.
+ * <p>{@code shutdown-timeout} limits the wait for replicas, and then the other steps together: a
+ * script or a command may take a third of it, and the disk may stall for the rest. A slow disk that
+ * makes progress is not given up, since that would lose intact data.
  */
 final class ShutdownSequence {
   private static final Logger LOG = LoggerFactory.getLogger(ShutdownSequence.class);
   private static final long MIN_MILLIS = 1000;
   private static final long THREADS_MILLIS = 2000; // for the event loops to end
   private static final int PARTS = 3;
+  private static final long CLOSE_MILLIS = 250; // for replicas, so that close() slows no test down
+  private static final long EARLY_SAVE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Engine engine;
   private final NetworkServer network;
@@ -38,6 +46,9 @@ final class ShutdownSequence {
   private final AtomicReference<@Nullable CompletableFuture<Outcome>> current =
       new AtomicReference<>();
   private final ClusterMode cluster;
+  private final ReplicaFeeds replicas;
+  private final AtomicReference<@Nullable ReplicaWait> waiting = new AtomicReference<>();
+  private final AtomicInteger hurries = new AtomicInteger(); // callers that end such a wait
   private volatile Runnable last = () -> {};
   private volatile boolean ended;
 
@@ -49,12 +60,12 @@ final class ShutdownSequence {
     DATA_LOST
   }
 
-  ShutdownSequence(
-      Engine engine, NetworkServer network, Persistence persistence, ClusterMode cluster) {
-    this.cluster = cluster;
-    this.engine = engine;
+  ShutdownSequence(ServerParts parts, NetworkServer network) {
+    this.cluster = parts.cluster();
+    this.engine = parts.engine();
     this.network = network;
-    this.persistence = persistence;
+    this.persistence = parts.persistence();
+    this.replicas = parts.replication().feeds();
     this.shutdownDrain =
         new ShutdownDrain(
             engine.sessionRegistry(), engine.pausedCommands(), engine.busy(), network.eventLoops());
@@ -78,6 +89,84 @@ final class ShutdownSequence {
   /** Whether the server has ended, or is ending irrevocably. */
   boolean hasEnded() {
     return ended;
+  }
+
+  /**
+   * The wait for replicas. Whoever removes it from {@link #waiting} decides how it ends.
+   *
+   * @param outcome of its shutdown
+   */
+  private record ReplicaWait(long deadline, CompletableFuture<Outcome> outcome) {}
+
+  /** The milliseconds for which a shutdown still waits for replicas; -1 if none waits. */
+  long remainingMillis() {
+    ReplicaWait wait = waiting.get();
+    return wait == null
+        ? -1
+        : Math.max(0, TimeUnit.NANOSECONDS.toMillis(wait.deadline - System.nanoTime()));
+  }
+
+  /** Cancels a shutdown that waits for replicas; false if there is none. */
+  boolean abort() {
+    ReplicaWait wait = waiting.getAndSet(null);
+    if (wait == null) {
+      return false;
+    }
+    LOG.info("Shutdown manually aborted.");
+    wait.outcome.join();
+    return true;
+  }
+
+  /**
+   * Waits until the replicas have acknowledged all writes, for {@code shutdown-timeout} at most.
+   * Writes are paused.
+   *
+   * <p>A supervisor may kill the process sooner: Docker's default grace period is as long as the
+   * default timeout. So a long wait saves the data meanwhile.
+   *
+   * @return false if the shutdown was aborted
+   */
+  private boolean awaitReplicas(Collection<String> options) {
+    long begin = System.nanoTime();
+    long timeout = TimeUnit.SECONDS.toNanos(engine.config().integer(Settings.SHUTDOWN_TIMEOUT));
+    if (options.contains("now") || timeout == 0 || replicas.isEmpty()) {
+      return true;
+    }
+    LOG.info("Waiting for replicas before shutting down.");
+    ReplicaWait wait = new ReplicaWait(begin + timeout, Objects.requireNonNull(current.get()));
+    waiting.set(wait);
+    BooleanSupplier inSync = replicasAreInSync(!options.contains("nosave"));
+    BooleanSupplier isOver =
+        () -> waiting.get() == null || hurries.get() > 0 || inSync.getAsBoolean();
+    if (!await(isOver, begin + Math.min(timeout, EARLY_SAVE_NANOS))) {
+      if (saves(options) && persistence.savesAtEnd() && !engine.busy().isRunning()) {
+        persistence.saveInBackground(true);
+      }
+      await(isOver, wait.deadline);
+    }
+    return waiting.compareAndSet(wait, null);
+  }
+
+  /**
+   * The condition that the replicas have all writes, also those that were running when the pause
+   * began.
+   *
+   * @param awaitsScript whether these include a slow script
+   */
+  private BooleanSupplier replicasAreInSync(boolean awaitsScript) {
+    CountDownLatch idle = shutdownDrain.whenLoopsAreIdle();
+    return () ->
+        (engine.busy().isOn() ? !awaitsScript : idle.getCount() == 0) && replicas.askIfInSync();
+  }
+
+  private static boolean await(BooleanSupplier condition, long deadline) {
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - deadline >= 0) {
+        return false;
+      }
+      ShutdownDrain.pause();
+    }
+    return true;
   }
 
   /** One shutdown with its deadline. */
@@ -110,11 +199,15 @@ final class ShutdownSequence {
                 + " shutdown-timeout: all changes since the last save are lost");
         persistence.abandon(diskTimeoutMillis());
       }
+      replicas.logLagging();
       ClusterNode node = cluster.node();
       if (node != null && quiet && !stuck) {
         node.resign();
       }
       shutdownDrain.commands(quiet && !stuck ? scriptTimeoutMillis() : 0);
+      if (engine.busy().isRunning()) {
+        replicas.closeAll(); // they must not get the first half of the script
+      }
       engine.busy().killForShutdown();
       network.close();
       engine.end();
@@ -126,9 +219,19 @@ final class ShutdownSequence {
   boolean close() {
     Outcome outcome = Outcome.CANCELLED;
     while (outcome == Outcome.CANCELLED) { // a concurrent SHUTDOWN may be cancelled
-      outcome = end(() -> drainAndEnd(new Attempt(true))).outcome();
+      outcome = end(this::closeNow, true).outcome();
     }
     return outcome == Outcome.SAVED;
+  }
+
+  private Outcome closeNow() {
+    if (!replicas.isEmpty()) {
+      engine.pausedCommands().pauseWritesForShutdown(true);
+      await(
+          replicasAreInSync(false),
+          System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_MILLIS));
+    }
+    return drainAndEnd(new Attempt(true));
   }
 
   /**
@@ -137,10 +240,10 @@ final class ShutdownSequence {
    * @param options some of save, nosave, now, force
    * @param then runs after a shutdown with all data written
    * @param otherwise runs after a shutdown without
-   * @return false if the data could not be saved: the server runs on
+   * @return false if the data could not be saved, or the shutdown was aborted: the server runs on
    */
   boolean shutDown(Collection<String> options, Runnable then, Runnable otherwise) {
-    End end = end(() -> begin(options));
+    End end = end(() -> begin(options), options.contains("now"));
     if (end.isOwn() && end.outcome() == Outcome.SAVED) {
       then.run();
     } else if (end.isOwn() && end.outcome() == Outcome.DATA_LOST) {
@@ -156,11 +259,19 @@ final class ShutdownSequence {
    */
   private record End(Outcome outcome, boolean isOwn) {}
 
-  private End end(Supplier<Outcome> way) {
+  /**
+   * Ends the server in this way, or waits for the outcome of the thread that came first.
+   *
+   * @param hurry whether that thread is to stop waiting for replicas
+   */
+  private End end(Supplier<Outcome> way, boolean hurry) {
     CompletableFuture<Outcome> own = new CompletableFuture<>();
     CompletableFuture<Outcome> other = current.compareAndExchange(null, own);
     if (other != null) {
-      return new End(other.join(), false);
+      hurries.addAndGet(hurry ? 1 : 0);
+      Outcome outcome = other.join();
+      hurries.addAndGet(hurry ? -1 : 0);
+      return new End(outcome, false);
     }
     boolean interrupted = Thread.interrupted();
     Outcome outcome = Outcome.CANCELLED;
@@ -171,6 +282,8 @@ final class ShutdownSequence {
       }
     } finally {
       if (outcome == Outcome.CANCELLED) {
+        waiting.set(null);
+        engine.pausedCommands().pauseWritesForShutdown(false);
         current.set(null);
       }
       own.complete(outcome);
@@ -191,14 +304,17 @@ final class ShutdownSequence {
 
   /** Saves the data if requested, and ends the server. Writes are paused from the beginning. */
   private Outcome begin(Collection<String> options) {
+    engine.pausedCommands().pauseWritesForShutdown(true);
+    if (!awaitReplicas(options)) {
+      return Outcome.CANCELLED;
+    }
     if (persistence.isWritingFirstAppendOnlyFile()
         && !options.contains("force")
         && !options.contains("nosave")) {
       LOG.error("Writing initial AOF, can't exit");
-      return Outcome.CANCELLED;
+      return failed();
     }
     Attempt attempt = new Attempt(!options.contains("now"));
-    engine.pausedCommands().begin(Long.MAX_VALUE, true);
     if (!saves(options)) {
       persistence.disableSaveAtEnd();
       return drainAndEnd(attempt);
@@ -208,13 +324,19 @@ final class ShutdownSequence {
         quiet ? persistence.saveAtEnd(attempt.diskTimeoutMillis()) : FinalSaveResult.DONE;
     if (saved == FinalSaveResult.FAILED && !options.contains("force")) {
       LOG.warn("Error trying to save the DB, can't exit");
-      engine.pausedCommands().end();
-      return Outcome.CANCELLED;
+      return failed();
     }
     persistence.disableSaveAtEnd();
     ended = true;
     Outcome outcome = attempt.end(quiet, saved == FinalSaveResult.STUCK);
     return saved == FinalSaveResult.STUCK ? Outcome.DATA_LOST : outcome;
+  }
+
+  private static Outcome failed() {
+    LOG.warn(
+        "Errors trying to shut down the server. Fix the cause, or shut down without saving:"
+            + " SHUTDOWN NOSAVE");
+    return Outcome.CANCELLED;
   }
 
   private boolean saves(Collection<String> options) {

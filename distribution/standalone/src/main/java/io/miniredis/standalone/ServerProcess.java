@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>SIGTERM and SIGINT shut the server down as {@code shutdown-on-sigterm} and {@code
  * shutdown-on-sigint} demand; SIGINT during a shutdown exits at once. As with Redis, the server
- * continues if its data cannot be saved. The status is 0 after a requested shutdown, 3 for an
- * exhausted heap, else 1.
+ * continues if its data cannot be saved, and after SHUTDOWN ABORT. The status is 0 after a
+ * requested shutdown, 3 for an exhausted heap, else 1.
  */
 final class ServerProcess {
   private static final int FAILURE = 1;
@@ -182,9 +182,6 @@ final class ServerProcess {
     }
     if (!ends) {
       ending.set(false);
-      log.error(
-          "Errors trying to shut down the server. Fix the cause, or shut down without saving:"
-              + " SHUTDOWN NOSAVE");
     }
   }
 }

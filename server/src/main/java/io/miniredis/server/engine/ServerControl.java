@@ -20,9 +20,25 @@ public interface ServerControl {
    * too.
    *
    * @param options the options of SHUTDOWN, in lower case
-   * @return false if the data could not be saved, so that the server keeps running
+   * @return false if the data could not be saved or the shutdown was aborted, so that the server
+   *     keeps running
    */
   boolean shutDown(Collection<String> options);
+
+  /**
+   * Aborts a shutdown that waits for replicas, and returns when writes run again. Not for an event
+   * loop.
+   *
+   * @return false if no shutdown waits
+   */
+  default boolean abortShutdown() {
+    return false;
+  }
+
+  /** The milliseconds for which a shutdown still waits for replicas; -1 if none waits. */
+  default long shutdownInMillis() {
+    return -1;
+  }
 
   /** Starts a shutdown after a fatal error. A server process then exits with a failure status. */
   void fail();

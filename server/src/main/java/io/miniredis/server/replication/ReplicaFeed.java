@@ -263,6 +263,15 @@ final class ReplicaFeed implements OutputSource {
     return acknowledged;
   }
 
+  /**
+   * Whether the peer has the stream up to an offset. One that acknowledges nothing must have been
+   * sent everything, and a backup is complete when its connection ends.
+   */
+  boolean has(long offset) {
+    return isOnline()
+        && (knowsPsync ? acknowledged >= offset : lines.isEmpty() && session.unreadBytes() == 0);
+  }
+
   /** The offset that the replica's append-only file has on disk; -1 if it has none. */
   long fsynced() {
     return fsynced;

@@ -130,7 +130,7 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
   }
 
   /** Closes the connections of all replicas. A backup has its moment already, and continues. */
-  void closeAll() {
+  public void closeAll() {
     for (ReplicaFeed feed : feeds.get()) {
       if (!feed.options.snapshotOnly || feed.state() == ReplicaFeed.State.WAITS_FOR_SNAPSHOT) {
         feed.close();
@@ -389,6 +389,46 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
         waiter.then.run();
       }
     }
+  }
+
+  // ---- shutdown. Writes are paused
+
+  /** Whether no replica or backup is connected. */
+  public boolean isEmpty() {
+    return feeds.get().isEmpty();
+  }
+
+  /** Whether all replicas have all writes, and all backups are sent. Asks for acknowledgements. */
+  public boolean askIfInSync() {
+    changeLog.betweenUnits(this::askForAcknowledgements);
+    long offset = offsetInSync();
+    return feeds.get().stream().allMatch(feed -> feed.has(offset));
+  }
+
+  /** Logs each replica that has not acknowledged all writes, in the words of Redis. */
+  public void logLagging() {
+    List<ReplicaFeed> all = feeds.get();
+    long offset = offsetInSync();
+    List<ReplicaFeed> lagging = all.stream().filter(feed -> !feed.has(offset)).toList();
+    for (ReplicaFeed feed : lagging) {
+      LOG.warn(
+          "Lagging replica {} reported offset {} behind master, lag={}, state={}.",
+          feed,
+          offset - Math.max(0, feed.acknowledged()),
+          feed.silentSeconds(),
+          feed.state().label);
+    }
+    if (!all.isEmpty()) {
+      LOG.info(
+          "{} of {} replicas are in sync when shutting down.",
+          all.size() - lagging.size(),
+          all.size());
+    }
+  }
+
+  /** A replica cannot tell the writes in its master's stream from the pings. */
+  private long offsetInSync() {
+    return follows ? writtenOffset() : backlog.offset();
   }
 
   // ---- periodic work

@@ -56,6 +56,10 @@ final class InfoServer {
         .put("config_file", file == null ? "" : file.toAbsolutePath().toString())
         .put("io_threads_active", engine.dispatchers().size() > 1 ? 1 : 0)
         .put("event_loops", engine.dispatchers().size());
+    long shutdownInMillis = engine.serverControl().shutdownInMillis();
+    if (shutdownInMillis >= 0) {
+      text.put("shutdown_in_milliseconds", shutdownInMillis);
+    }
     listeners(text, config, port, tlsPort);
   }
 

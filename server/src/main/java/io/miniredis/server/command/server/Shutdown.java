@@ -1,5 +1,6 @@
 package io.miniredis.server.command.server;
 
+import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.ServerControl;
@@ -16,12 +17,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Shuts the server down as SIGTERM does: a process exits, an embedded server closes. There is no
- * reply, and a disconnect of the client does not cancel the shutdown.
+ * reply, and a disconnect of the client does not cancel the shutdown. Without NOW it first waits
+ * for replicas that lag; ABORT ends that wait, and the waiting SHUTDOWN gets an error.
  *
  * <p>Checked in this order: the options' names; that SAVE excludes NOSAVE, and ABORT all others;
- * with ABORT that a shutdown is in progress, which is never the case without replicas; that no slow
- * script runs, unless NOSAVE is given; that the data were saved, with SAVE or with save points and
- * without NOSAVE, unless FORCE is given.
+ * with ABORT that a shutdown waits for replicas; that no slow script runs, unless NOSAVE is given;
+ * that the data were saved, with SAVE or with save points and without NOSAVE, unless FORCE is
+ * given.
  */
 final class Shutdown implements Command {
   private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
@@ -57,7 +59,11 @@ final class Shutdown implements Command {
       throw CommandError.SYNTAX;
     }
     if (aborts) {
-      throw NOT_ENDING;
+      if (!call.offload(serverControl::abortShutdown)) {
+        throw NOT_ENDING;
+      }
+      call.reply().simple(SharedReplies.OK);
+      return;
     }
     if (busy.isOn() && !options.contains("nosave") && !call.isResumed()) {
       throw CommandError.of(busy.reply());

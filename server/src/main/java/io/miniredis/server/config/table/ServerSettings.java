@@ -129,7 +129,10 @@ public interface ServerSettings {
           .with(IMMUTABLE)
           .ignored("threads are not pinned to CPUs; use taskset for the whole process");
 
-  /** Seconds after which the shutdown no longer waits for a stuck script, client or disk. */
+  /**
+   * Seconds that a shutdown waits for replicas that lag, and then for a stuck script, client or
+   * disk.
+   */
   Setting<Integer> SHUTDOWN_TIMEOUT = SERVER.count("shutdown-timeout", 10).with(EFFECTIVE);
 
   /** Options of the shutdown on SIGINT. */

@@ -24,6 +24,7 @@ public final class PausedCommands {
   private final ConcurrentLinkedQueue<Runnable> atEnd = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean releasesAtTick = new AtomicBoolean();
   private final ServerConditions conditions;
+  private volatile CommandPause shutdownPause = CommandPause.NONE;
 
   public PausedCommands(ServerConditions conditions) {
     this.conditions = conditions;
@@ -38,6 +39,16 @@ public final class PausedCommands {
   public void begin(long untilMillis, boolean writesOnly) {
     pause.updateAndGet(p -> p.with(untilMillis, writesOnly));
     conditions.update(ServerConditions.PAUSED, this::isOn);
+  }
+
+  /** Begins or ends the pause of writes for a shutdown, which is independent of CLIENT PAUSE. */
+  public void pauseWritesForShutdown(boolean on) {
+    shutdownPause = on ? new CommandPause(Long.MAX_VALUE, true) : CommandPause.NONE;
+    conditions.update(ServerConditions.PAUSED, this::isOn);
+    if (!on) {
+      runEndTasks();
+      release();
+    }
   }
 
   /** Ends the pause and releases the held commands. */
@@ -91,7 +102,7 @@ public final class PausedCommands {
   }
 
   public boolean isOn() {
-    return pause.get() != CommandPause.NONE;
+    return pause.get() != CommandPause.NONE || shutdownPause != CommandPause.NONE;
   }
 
   /** The number of clients that have a held command. */
@@ -109,7 +120,10 @@ public final class PausedCommands {
   }
 
   private boolean isFor(Session session, CommandSpec spec, int flags) {
-    CommandPause p = pause.get();
+    return isFor(pause.get(), session, spec, flags) || isFor(shutdownPause, session, spec, flags);
+  }
+
+  private static boolean isFor(CommandPause p, Session session, CommandSpec spec, int flags) {
     return p.holds(flags)
         || (spec.locks() == CommandSpec.Locks.TRANSACTION && p.holds(session.transaction()));
   }
