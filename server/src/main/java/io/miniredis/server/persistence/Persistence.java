@@ -313,6 +313,38 @@ public final class Persistence {
     return aof != null && aof.isDurable(aof.position());
   }
 
+  /**
+   * Keeps the changes that a failing disk does not take from filling the heap. For a replica, which
+   * cannot refuse its master's writes: beyond a limit they are dropped, and the file is written
+   * anew when the disk works. The caller must not hold locks of shards.
+   *
+   * @return false if there are too many, and a running job keeps them from being dropped for now
+   */
+  public boolean limitAppendOnlyBacklog() {
+    AppendOnlyFile aof = appendOnly;
+    if (aof == null || !aof.isStalledAtLimit()) {
+      return true;
+    }
+    if (!jobs.reserve(PersistenceJobs.Kind.END)) {
+      return false;
+    }
+    try {
+      IOException failure = aof.failure();
+      if (failure != null && aof.isStalledAtLimit()) {
+        LOG.warn(
+            "The append-only file in {} lacks {} bytes of the master's writes: {}. This replica"
+                + " goes on in memory, and rewrites the file when the disk works; free disk space",
+            locks.directory(),
+            aof.pending(),
+            failure.getMessage());
+        aof.stopUntilNewBase(failure);
+      }
+      return true;
+    } finally {
+      jobs.release();
+    }
+  }
+
   /** Whether the append-only file is being written. */
   public boolean isAppending() {
     AppendOnlyFile aof = appendOnly;

@@ -1,6 +1,7 @@
 package io.miniredis.server.persistence;
 
 import io.miniredis.backport.Threads;
+import io.miniredis.server.config.FileErrors;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,38 +22,78 @@ public final class SyncFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SyncFile.class);
 
   final FileChannel channel;
+  private final Path directory;
   private final AtomicInteger users = new AtomicInteger(1);
 
-  private SyncFile(FileChannel channel) {
+  /** A temporary file cannot be created or written. The message has the directory and the cause. */
+  public static final class StorageException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    StorageException(Path directory, @Nullable String cause) {
+      super("cannot write a temporary file in " + directory + ": " + cause);
+    }
+  }
+
+  private SyncFile(FileChannel channel, Path directory) {
     this.channel = channel;
+    this.directory = directory;
   }
 
   /** Creates an empty file in a directory; in the system's temporary one if that fails. */
-  static SyncFile create(@Nullable Path directory) throws IOException {
-    if (directory != null) {
+  static SyncFile create(Path directory) throws StorageException {
+    try {
+      return createIn(directory);
+    } catch (IOException first) {
       try {
-        return open(Files.createTempFile(directory, "temp-sync-", ".rdb"));
-      } catch (IOException e) {
-        LOG.debug("Cannot create a temporary file in {}", directory, e);
+        return createIn(systemDirectory());
+      } catch (IOException second) {
+        throw new StorageException(directory, FileErrors.reason(first));
       }
     }
-    return open(Files.createTempFile("mini-redis-sync-", ".rdb"));
   }
 
-  private static SyncFile open(Path file) throws IOException {
+  static Path systemDirectory() {
+    return Path.of(System.getProperty("java.io.tmpdir"));
+  }
+
+  private static SyncFile createIn(Path directory) throws IOException {
     return new SyncFile(
         FileChannel.open(
-            file,
+            Files.createTempFile(directory, "temp-sync-", ".rdb"),
             StandardOpenOption.READ,
             StandardOpenOption.WRITE,
-            StandardOpenOption.DELETE_ON_CLOSE));
+            StandardOpenOption.DELETE_ON_CLOSE),
+        directory);
+  }
+
+  /**
+   * Checks that so many bytes fit, so that a file which is bound to fail does not fill the disk.
+   */
+  public void requireRoom(long bytes) throws StorageException {
+    long usable = directory.toFile().getUsableSpace();
+    if (usable < bytes && directory.toFile().getTotalSpace() > 0) { // else the size is unknown
+      throw noRoom(directory, usable, bytes);
+    }
+  }
+
+  static StorageException noRoom(Path directory, long usable, long needed) {
+    return new StorageException(
+        directory, "No space left on device: " + usable + " of " + needed + " bytes are free");
   }
 
   /** Appends all remaining bytes. */
-  public void write(ByteBuffer bytes) throws IOException {
-    while (bytes.hasRemaining()) {
-      channel.write(bytes);
+  public void write(ByteBuffer bytes) throws StorageException {
+    try {
+      while (bytes.hasRemaining()) {
+        channel.write(bytes);
+      }
+    } catch (IOException e) {
+      throw failure(e);
     }
+  }
+
+  StorageException failure(IOException cause) {
+    return new StorageException(directory, FileErrors.reason(cause));
   }
 
   /** Reads at least one byte from a position before the end. Several threads may read at once. */

@@ -3,6 +3,7 @@ package io.miniredis.server.persistence;
 import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.keyspace.SnapshotGivenUpException;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.rdb.Crc64;
 import io.miniredis.server.persistence.rdb.RdbOpcodes;
@@ -11,7 +12,9 @@ import io.miniredis.server.persistence.rdb.RdbWriter;
 import io.miniredis.server.value.bytes.Slice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
@@ -60,8 +63,26 @@ public final class SyncSnapshots {
   }
 
   /** Creates an empty temporary file. */
-  public SyncFile newFile() throws IOException {
-    return SyncFile.create(persistence.directoryIfAny());
+  public SyncFile newFile() throws SyncFile.StorageException {
+    return SyncFile.create(directory());
+  }
+
+  private Path directory() {
+    return Objects.requireNonNullElseGet(persistence.directoryIfAny(), SyncFile::systemDirectory);
+  }
+
+  /** The free bytes for temporary files; 0 if they are unknown. */
+  public long usableBytes() {
+    return directory().toFile().getUsableSpace();
+  }
+
+  /** Checks that a snapshot of the data would leave room for the other files. */
+  public void requireRoomForSnapshot() throws SyncFile.StorageException {
+    long usable = usableBytes();
+    long needed = 2 * engine.memory().used();
+    if (usable < needed) {
+      throw SyncFile.noRoom(directory(), usable, needed);
+    }
   }
 
   /**
@@ -69,24 +90,25 @@ public final class SyncSnapshots {
    *
    * @param abort ends the wait, or lets the snapshot fail
    */
-  public void write(SyncFile file, CompletableFuture<?> abort, Moment moment) throws IOException {
+  public void write(WritableByteChannel out, CompletableFuture<?> abort, Moment moment)
+      throws IOException {
     if (!jobs.await(PersistenceJobs.Kind.SYNC, abort)) {
       throw new IOException("it was cancelled");
     }
     try {
-      writeReserved(file, moment);
+      writeReserved(out, moment);
     } finally {
       jobs.release();
     }
   }
 
-  private void writeReserved(SyncFile file, Moment moment) throws IOException {
+  private void writeReserved(WritableByteChannel out, Moment moment) throws IOException {
     AtomicInteger database = new AtomicInteger();
     try (SnapshotFile snapshot =
         SnapshotFile.begin(engine, functions, false, () -> database.set(moment.reached()))) {
       jobs.cancelBy(snapshot::cancel);
       snapshot.streamDatabase(database.get());
-      snapshot.write(new ChannelAppender(file.channel));
+      snapshot.write(new ChannelAppender(out));
     }
   }
 
@@ -150,13 +172,15 @@ public final class SyncSnapshots {
     return true;
   }
 
-  private void keep(SyncFile old) throws DataException {
+  private void keep(SyncFile old) throws IOException {
     try {
-      writeReserved(old, () -> 0);
+      writeReserved(old.channel, () -> 0);
       jobs.cancelBy(() -> {}); // the job must not keep the snapshot in the heap
-    } catch (IOException e) {
+    } catch (SnapshotGivenUpException e) {
       throw new DataException(
           NAME, "the old data cannot be kept during its load: " + FileErrors.describe(e));
+    } catch (IOException e) {
+      throw old.failure(e);
     }
   }
 

@@ -5,7 +5,6 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
-import io.miniredis.server.persistence.SyncFile;
 import io.miniredis.server.persistence.SyncSnapshots;
 import java.io.IOException;
 import java.util.List;
@@ -53,7 +52,7 @@ final class FullSync {
       if (running.compareAndSet(false, true)) {
         Threads.startDaemon("mini-redis-sync", this::run);
       }
-    } else if (in(ReplicaFeed.State.SNAPSHOT_RUNS).isEmpty()) {
+    } else if (feeds.get().stream().noneMatch(ReplicaFeed::needsRunningSnapshot)) {
       abort.complete(true);
     }
   }
@@ -64,7 +63,7 @@ final class FullSync {
 
   private void run() {
     try {
-      while (waitsForMoreReplicas()) {
+      while (waitsForMoreReplicas() || backsOff()) {
         LockSupport.parkNanos(POLL_NANOS);
       }
       abort = new CompletableFuture<>();
@@ -88,30 +87,41 @@ final class FullSync {
             < TimeUnit.SECONDS.toNanos(config.integer(Settings.REPL_DISKLESS_SYNC_DELAY));
   }
 
+  /** Whether all replicas that wait have failed too often to get a snapshot now. */
+  private boolean backsOff() {
+    List<ReplicaFeed> waiting = in(ReplicaFeed.State.WAITS_FOR_SNAPSHOT);
+    return !waiting.isEmpty() && waiting.stream().noneMatch(ReplicaFeed::isDue);
+  }
+
   private void synchronize() {
     AtomicBoolean begun = new AtomicBoolean();
-    try (SyncFile file = snapshots.newFile()) {
-      LOG.info("Starting BGSAVE for SYNC with target: disk");
+    SnapshotTransfer transfer =
+        new SnapshotTransfer(engine.snapshotLimiter(), () -> in(ReplicaFeed.State.SNAPSHOT_RUNS));
+    try (transfer) {
+      transfer.open(
+          snapshots,
+          in(ReplicaFeed.State.WAITS_FOR_SNAPSHOT).stream()
+              .anyMatch(feed -> !feed.options.takesEndMark));
       snapshots.write(
-          file,
+          transfer,
           abort,
           () -> {
             begun.set(true);
             return moment();
           });
-      in(ReplicaFeed.State.SNAPSHOT_RUNS).forEach(feed -> feed.send(file.share()));
+      transfer.complete();
     } catch (IOException | RuntimeException | OutOfMemoryError e) {
-      if (abort.isDone()) {
+      if (abort.isDone() || (begun.get() && transfer.replicas().isEmpty())) {
         LOG.info("The snapshot for replicas was cancelled, since none is left");
       } else {
         LOG.warn(
             "SYNC failed. The snapshot for replicas could not be written: {}",
             FileErrors.describe(e));
         if (!begun.get()) {
-          in(ReplicaFeed.State.WAITS_FOR_SNAPSHOT).forEach(ReplicaFeed::close);
+          in(ReplicaFeed.State.WAITS_FOR_SNAPSHOT).forEach(ReplicaFeed::closeAsFailed);
         }
       }
-      in(ReplicaFeed.State.SNAPSHOT_RUNS).forEach(ReplicaFeed::close);
+      transfer.replicas().forEach(ReplicaFeed::closeAsFailed);
     }
   }
 

@@ -86,7 +86,8 @@ final class MasterConnection implements AutoCloseable {
   /** Authenticates, and announces this replica with the port that it listens on. */
   void greet(int ownPort) throws IOException {
     String pong = call("PING");
-    if (!pong.startsWith("+") && !pong.matches("-(NOAUTH|NOPERM|ERR operation not permitted).*")) {
+    if (!pong.startsWith("+")
+        && !pong.matches("-(NOAUTH|NOPERM|MISCONF|ERR operation not permitted).*")) {
       throw unexpected("PING", pong);
     }
     authenticate();
@@ -193,6 +194,9 @@ final class MasterConnection implements AutoCloseable {
     LOG.info(
         "MASTER <-> REPLICA sync: receiving {} from master to disk",
         hasLength ? snapshotSize + " bytes" : "streamed RDB");
+    if (snapshotSize <= maxBytes) {
+      file.requireRoom(snapshotSize);
+    }
     long reportedNanos = System.nanoTime();
     while (!(hasLength ? copyCounted(file) : copyUntil(mark, file))) {
       if (Math.max(snapshotSize, snapshotReceived) > maxBytes) {
@@ -230,11 +234,7 @@ final class MasterConnection implements AutoCloseable {
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // only the link's thread writes
   private void copy(SyncFile file, int length) throws IOException {
-    try {
-      file.write(input.slice(input.position(), length));
-    } catch (IOException e) { // a full disk must not cost the master a snapshot every second
-      throw new UnusableDataException("its snapshot cannot be stored here: " + e.getMessage());
-    }
+    file.write(input.slice(input.position(), length));
     input.position(input.position() + length);
     snapshotReceived += length;
   }

@@ -41,6 +41,7 @@ public final class MasterLink {
   private static final long MAX_RETRY_MILLIS = 300_000;
   private static final long WAIT_MILLIS = 5;
   private static final long JOIN_MILLIS = 2000;
+  private static final long MORE_ROOM = 1 << 20;
 
   /** The steps of a link. ROLE has their names. */
   private enum State {
@@ -234,6 +235,18 @@ public final class MasterLink {
     }
   }
 
+  private void pauseUntilDiskHasMoreRoom(long maxMillis) {
+    long least = Long.MAX_VALUE;
+    for (long waited = 0; waited < maxMillis && !stopped; waited += RETRY_MILLIS) {
+      pause(RETRY_MILLIS); // first, as the temporary files are deleted in the background
+      long usable = data.usableBytes();
+      least = Math.min(least, usable);
+      if (usable - least > Math.max(MORE_ROOM, least / 2)) {
+        return;
+      }
+    }
+  }
+
   /** Runs one connection to its end, and returns the milliseconds until the next. */
   private long runAttempt() {
     Attempt current = new Attempt();
@@ -243,6 +256,11 @@ public final class MasterLink {
         connect(current);
       }
       return down(current, "the connection was closed by this replica", false);
+    } catch (SyncFile.StorageException e) {
+      String reason =
+          "its snapshot cannot be stored here (" + e.getMessage() + "); free disk space";
+      pauseUntilDiskHasMoreRoom(down(current, reason, true));
+      return 0;
     } catch (UnusableDataException e) {
       return down(current, String.valueOf(e.getMessage()), true);
     } catch (IOException e) {
@@ -394,7 +412,8 @@ public final class MasterLink {
         acknowledgements.update(offset, false);
         if (isHeld()
             || engine.changeLog().isOverloaded()
-            || engine.snapshotLimiter().holdsWrites()) {
+            || engine.snapshotLimiter().holdsWrites()
+            || !persistence.limitAppendOnlyBacklog()) {
           pause(WAIT_MILLIS);
           master.expectStream();
           continue;

@@ -47,6 +47,11 @@ final class ReplicaData {
     return snapshots.newFile();
   }
 
+  /** The free bytes for {@link #newFile}; 0 if they are unknown. */
+  long usableBytes() {
+    return snapshots.usableBytes();
+  }
+
   /** The database that the stream has selected. All shards are locked. */
   int streamDatabase() {
     return replay.database();

@@ -13,6 +13,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,8 @@ import org.slf4j.LoggerFactory;
 final class ReplicaFeed implements OutputSource {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaFeed.class);
   private static final int PIECE = 64 * 1024;
+  private static final int MAX_QUEUED = 16 * PIECE;
+  private static final byte[] END_OF_SNAPSHOT = {};
 
   /** The steps of a feed, with their names in INFO. */
   enum State {
@@ -49,13 +52,19 @@ final class ReplicaFeed implements OutputSource {
   private final ServerStats stats;
   private final Consumer<ReplicaFeed> onChange;
   private final String host;
+  private final String name;
   private final Queue<byte[]> lines = new ConcurrentLinkedQueue<>();
   private final AtomicReference<@Nullable SyncFile> snapshot = new AtomicReference<>();
+  private final AtomicLong queuedBytes = new AtomicLong(); // of `lines`
+  private final SyncBackoff backoff;
+  private final int delaySeconds;
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile Runnable wake = () -> {};
   private volatile State state = State.WAITS_FOR_SNAPSHOT;
   private volatile Backlog.@Nullable Cursor cursor;
   private volatile boolean owesNewline;
+  private volatile boolean isDiskless;
+  private volatile boolean isUnconfirmed; // from the moment of its snapshot until it has the data
   private volatile long acknowledged = -1;
   private volatile long fsynced = -1;
   private volatile long contactNanos = createdNanos;
@@ -71,13 +80,20 @@ final class ReplicaFeed implements OutputSource {
    * @param onChange runs when the feed has come online, and when it is closed
    */
   ReplicaFeed(
-      Session session, boolean knowsPsync, ServerStats stats, Consumer<ReplicaFeed> onChange) {
+      Session session,
+      boolean knowsPsync,
+      ServerStats stats,
+      SyncBackoff backoff,
+      Consumer<ReplicaFeed> onChange) {
     this.session = session;
     this.options = session.replicaOptions();
     this.knowsPsync = knowsPsync;
     this.stats = stats;
     this.onChange = onChange;
+    this.backoff = backoff;
     host = hostOf(session);
+    name = nameOf(session);
+    delaySeconds = backoff.delaySeconds(name, createdNanos);
   }
 
   private static String hostOf(Session session) {
@@ -95,7 +111,7 @@ final class ReplicaFeed implements OutputSource {
 
   @Override
   public String toString() {
-    return nameOf(session);
+    return name;
   }
 
   /** Takes the output of the connection over. */
@@ -117,11 +133,27 @@ final class ReplicaFeed implements OutputSource {
     return state == State.ONLINE && !options.snapshotOnly && !isClosed();
   }
 
+  /** The seconds that its snapshot is delayed by, since earlier ones have failed. */
+  int delaySeconds() {
+    return delaySeconds;
+  }
+
+  /** Whether that delay has passed. */
+  boolean isDue() {
+    return System.nanoTime() - createdNanos >= TimeUnit.SECONDS.toNanos(delaySeconds);
+  }
+
+  /** Whether the snapshot that is being written may be its own. */
+  boolean needsRunningSnapshot() {
+    State now = state;
+    return now == State.SNAPSHOT_RUNS || (now == State.SENDS_SNAPSHOT && isDiskless);
+  }
+
   // ---- the steps
 
   /** Continues the stream without a snapshot. */
   void resume(String id, Backlog.Cursor from) {
-    lines.add(line(options.takesNewId ? "+CONTINUE " + id : "+CONTINUE"));
+    queue(line(options.takesNewId ? "+CONTINUE " + id : "+CONTINUE"));
     cursor = from;
     state = State.ONLINE;
   }
@@ -129,9 +161,10 @@ final class ReplicaFeed implements OutputSource {
   /** Notes the moment of its snapshot, which is the end of the backlog. */
   void snapshotBegan(Backlog backlog) {
     if (knowsPsync) {
-      lines.add(line("+FULLRESYNC " + backlog.id() + " " + backlog.offset()));
+      queue(line("+FULLRESYNC " + backlog.id() + " " + backlog.offset()));
     }
     cursor = options.snapshotOnly ? null : backlog.cursorAt(backlog.offset());
+    isUnconfirmed = options.wantsKeys;
     state = State.SNAPSHOT_RUNS;
     wake();
   }
@@ -149,9 +182,40 @@ final class ReplicaFeed implements OutputSource {
 
   /** Sends a short snapshot from the heap. */
   void send(byte[] rdb) {
-    lines.add(line("$" + rdb.length));
-    lines.add(rdb);
+    queue(line("$" + rdb.length));
+    queue(rdb);
     state = State.ONLINE;
+  }
+
+  /** Begins a snapshot whose bytes follow by {@link #enqueue}, and end with a mark. */
+  void beginDiskless(String mark) {
+    isDiskless = true;
+    contactNanos = System.nanoTime();
+    state = State.SENDS_SNAPSHOT; // first: no newline may follow the header
+    enqueue(line("$EOF:" + mark));
+  }
+
+  /** Sends bytes of a diskless snapshot, which other feeds may share. */
+  void enqueue(byte[] bytes) {
+    if (!isClosed()) {
+      queue(bytes);
+      wake();
+    }
+  }
+
+  /** Whether a diskless snapshot must wait until the replica has read more. */
+  boolean isSaturated() {
+    return queuedBytes.get() >= MAX_QUEUED && !isClosed();
+  }
+
+  void endDiskless(String mark) {
+    enqueue(RespConnection.ascii(mark));
+    enqueue(END_OF_SNAPSHOT);
+  }
+
+  private void queue(byte[] bytes) {
+    queuedBytes.addAndGet(bytes.length);
+    lines.add(bytes);
   }
 
   private static byte[] line(String text) {
@@ -182,6 +246,16 @@ final class ReplicaFeed implements OutputSource {
   public @Nullable ByteBuffer next() throws IOException {
     State now = state; // before the lines, which precede the next state's bytes
     byte[] line = lines.poll();
+    if (line == END_OF_SNAPSHOT) {
+      snapshotIsSent();
+      return next();
+    }
+    if (line != null) {
+      queuedBytes.addAndGet(-line.length);
+      if (isDiskless) {
+        contactNanos = System.nanoTime();
+      }
+    }
     ByteBuffer bytes = line != null ? ByteBuffer.wrap(line) : next(now);
     if (bytes == null || isClosed()) { // after the read: the bytes may be the reason
       return null;
@@ -201,6 +275,9 @@ final class ReplicaFeed implements OutputSource {
     }
     if (options.snapshotOnly && !session.closing()) {
       session.dismiss();
+    }
+    if (isDiskless && acknowledged < 0) {
+      return null; // a Redis finds the mark only at the end of what it has read
     }
     Backlog.Cursor from = cursor;
     return from == null ? null : from.next();
@@ -223,11 +300,23 @@ final class ReplicaFeed implements OutputSource {
     if (snapshotSent == snapshotSize) {
       piece = null;
       releaseSnapshot();
-      state = State.ONLINE;
-      LOG.info("Synchronization with replica {} succeeded", this);
-      onChange.accept(this);
+      snapshotIsSent();
     }
     return buffer.flip();
+  }
+
+  private void snapshotIsSent() {
+    state = State.ONLINE;
+    if (!knowsPsync || options.snapshotOnly) {
+      confirm(); // it acknowledges nothing
+    }
+    LOG.info("Synchronization with replica {} succeeded", this);
+    onChange.accept(this);
+  }
+
+  private void confirm() {
+    isUnconfirmed = false;
+    backoff.succeeded(name);
   }
 
   private void releaseSnapshot() {
@@ -256,6 +345,10 @@ final class ReplicaFeed implements OutputSource {
     acknowledged = Math.max(acknowledged, applied);
     fsynced = onDisk;
     contactNanos = System.nanoTime();
+    if (isUnconfirmed) {
+      confirm();
+      wake(); // the stream follows a diskless snapshot from here on
+    }
   }
 
   /** The offset that the replica has applied; -1 before its first acknowledgement. */
@@ -312,9 +405,22 @@ final class ReplicaFeed implements OutputSource {
     return true;
   }
 
+  /** As {@link #close}, for a cause that a new full synchronization may meet again. */
+  boolean closeAsFailed() {
+    if (!isClosed()) {
+      backoff.failed(name, System.nanoTime()); // before the replica can ask again
+    }
+    return close();
+  }
+
+  /** As {@link #close}, for a replica that has left, is silent, or lags too far. */
+  boolean drop() {
+    return isUnconfirmed ? closeAsFailed() : close();
+  }
+
   @Override
   public void ended() {
-    if (close() && !options.snapshotOnly) {
+    if (drop() && !options.snapshotOnly) {
       LOG.info("Connection with replica {} lost.", this);
     }
     releaseSnapshot();

@@ -56,6 +56,7 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
   private final ChangeLog changeLog;
   private final SyncSnapshots snapshots;
   private final FullSync fullSync;
+  private final SyncBackoff backoff = new SyncBackoff();
   private final AtomicReference<List<ReplicaFeed>> feeds = new AtomicReference<>(List.of());
   private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
   private volatile boolean follows; // changes with all shards locked
@@ -210,7 +211,7 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
     if (!options.snapshotOnly && !options.holdsQueues) {
       refuseIfDataIsBeyondRedis(session);
     }
-    ReplicaFeed feed = new ReplicaFeed(session, id != null, engine.stats(), this::changed);
+    ReplicaFeed feed = new ReplicaFeed(session, id != null, engine.stats(), backoff, this::changed);
     feed.start();
     LOG.info("Replica {} asks for synchronization", feed);
     if (!options.snapshotOnly && !engine.conditions().has(ServerConditions.REPLICA)) {
@@ -248,6 +249,12 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
       changeLog.forceSelect(); // redis-cli --replica reads the stream from here on
       feed.snapshotBegan(backlog);
       feed.send(snapshots.withoutKeys(options.wantsFunctions));
+    } else if (feed.delaySeconds() > 0) {
+      LOG.warn(
+          "The last full synchronizations of replica {} have failed, so the next one waits {} s;"
+              + " see its log for the cause",
+          feed,
+          feed.delaySeconds());
     }
   }
 
@@ -469,7 +476,7 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
     boolean keepsAlive = now - newlineNanos >= NANOS_PER_SECOND;
     newlineNanos = keepsAlive ? now : newlineNanos;
     for (ReplicaFeed feed : feeds.get()) {
-      if (feed.hasTimedOut(config.integer(Settings.REPL_TIMEOUT)) && feed.close()) {
+      if (feed.hasTimedOut(config.integer(Settings.REPL_TIMEOUT)) && feed.drop()) {
         LOG.warn(
             "Disconnecting timedout replica ({}): {}",
             feed.state() == ReplicaFeed.State.ONLINE ? "streaming sync" : "full sync",
@@ -510,7 +517,7 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
           engine
               .outputBufferLimiter()
               .exceedsLimit(feed.session, beyondBacklog, engine.clock().millis());
-      if ((lacksRoom || exceeds) && feed.close()) {
+      if ((lacksRoom || exceeds) && feed.drop()) {
         engine.stats().outputLimitReached.increment();
         if (exceeds) {
           OutputBufferLimiter.logClosing(feed.session, unsent);

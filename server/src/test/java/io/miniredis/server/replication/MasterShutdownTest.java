@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -134,6 +135,7 @@ class MasterShutdownTest extends ReplicationTestBase {
   }
 
   @Test
+  @Tag("slow")
   void itEndsAtTheTimeout() {
     MiniRedis master = server("shutdown-timeout 1");
     laggingReplicaOf(master);
@@ -156,6 +158,7 @@ class MasterShutdownTest extends ReplicationTestBase {
 
   /** A supervisor may kill it before the timeout. */
   @Test
+  @Tag("slow")
   void aLongWaitSavesTheDataMeanwhile(@TempDir Path dir) {
     MiniRedis master = server(PATIENT, "dir " + dir, "save 3600 1");
     laggingReplicaOf(master);

@@ -73,6 +73,7 @@ final class ReplConf implements Command {
     } else if (call.argIs(at, "IP-ADDRESS")) {
       options.host = host(value);
     } else if (call.argIs(at, "CAPA")) {
+      options.takesEndMark |= value.is("EOF");
       options.takesNewId |= value.is("PSYNC2");
       options.holdsQueues |= value.is(Replication.QUEUES.toUpperCase(Locale.ROOT));
     } else if (call.argIs(at, "RDB-ONLY")) {

@@ -87,7 +87,10 @@ public interface ReplicationSettings {
   Setting<Integer> MIN_REPLICAS_MAX_LAG =
       REPLICATION.count("min-replicas-max-lag", 10).alias("min-slaves-max-lag").with(EFFECTIVE);
 
-  /** Apply repl-diskless-sync-delay; a snapshot for replicas always passes a temporary file. */
+  /**
+   * Apply repl-diskless-sync-delay; a snapshot for replicas passes a temporary file if the disk has
+   * room.
+   */
   Setting<Boolean> REPL_DISKLESS_SYNC =
       REPLICATION.bool("repl-diskless-sync", true).with(EFFECTIVE);
 

@@ -11,6 +11,9 @@ public final class ReplicaOptions {
   /** Whether it takes a new replication id with a partial resynchronization. */
   public boolean takesNewId;
 
+  /** Whether it takes a snapshot that ends with a mark, in place of a length before it. */
+  public boolean takesEndMark;
+
   /** Whether it can hold queues, as only this server can. */
   public boolean holdsQueues;
 

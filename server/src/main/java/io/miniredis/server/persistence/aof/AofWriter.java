@@ -329,6 +329,11 @@ final class AofWriter implements ChangeLog.Follower {
     return (late || appended - written > maxPending) && failure() == null;
   }
 
+  /** Whether writes would have to wait, but for a disk that fails. */
+  boolean isStalledAtLimit() {
+    return failure() != null && pending() > maxPending;
+  }
+
   /** How often commands had to wait for a slow fsync. */
   long timesLate() {
     return timesLate;

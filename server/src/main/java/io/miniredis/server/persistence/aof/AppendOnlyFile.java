@@ -479,6 +479,12 @@ public final class AppendOnlyFile {
     return current == null ? 0 : current.pending();
   }
 
+  /** Whether the disk fails, and the unwritten changes have reached their share of the heap. */
+  public boolean isStalledAtLimit() {
+    AofWriter current = writer;
+    return current != null && current.isStalledAtLimit();
+  }
+
   /** Whether an fsync is running. */
   public boolean isForcing() {
     AofWriter current = writer;
