@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * but on everything else: two servers that print the same hold the same, be they ours or Redis's.
  * Unordered elements are added by exclusive or; ordered ones are mixed, so that every step depends
  * on the one before.
+ *
+ * <p>Keys and elements that have expired count until they are removed, as in Redis. So the digest
+ * does not depend on the clock, and a replica agrees with its master while writes are paused.
  */
 final class DatasetDigest {
   private static final int STRING = 0;
@@ -53,6 +56,9 @@ final class DatasetDigest {
 
   private static final byte[] EMPTY_INDEX = ascii("(null)");
   private static final long LONG_GAP = 1 << 24;
+
+  /** A time at which nothing has expired. */
+  private static final long EPOCH = 0;
 
   private final MessageDigest sha1;
   private final long now;
@@ -77,7 +83,7 @@ final class DatasetDigest {
         all.mix(number(db));
         databases.forEachValue(
             db,
-            now,
+            EPOCH,
             (key, expiry, value, text) -> {
               Sum one = new Sum();
               one.mix(key);
@@ -148,7 +154,7 @@ final class DatasetDigest {
 
   private void addSet(Sum sum, SetValue set) {
     sum.mix(number(SET));
-    for (int p = set.next(SetValue.NONE, now); p != SetValue.NONE; p = set.next(p, now)) {
+    for (int p = set.next(SetValue.NONE, EPOCH); p != SetValue.NONE; p = set.next(p, EPOCH)) {
       sum.add(set.member(p, a));
       if (set.expiry(p) != SetValue.NO_EXPIRY) {
         sum.add(Slice.of(MEMBER_EXPIRES));
@@ -169,7 +175,7 @@ final class DatasetDigest {
 
   private void addHash(Sum sum, HashValue hash) {
     sum.mix(number(HASH));
-    for (int p = hash.next(HashValue.NONE, now); p != HashValue.NONE; p = hash.next(p, now)) {
+    for (int p = hash.next(HashValue.NONE, EPOCH); p != HashValue.NONE; p = hash.next(p, EPOCH)) {
       Sum element = new Sum();
       element.mix(hash.field(p, a));
       element.mix(hash.value(p, b));

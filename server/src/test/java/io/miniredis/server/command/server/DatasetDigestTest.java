@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.TestClient;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -57,6 +58,23 @@ class DatasetDigestTest {
     client.pipeline("HSET h3 a 1 b 2", "HEXPIRE h3 100 FIELDS 1 a");
     assertThat(client.send("DEBUG", "DIGEST-VALUE", "h3"))
         .isEqualTo("[+c07db73128914a41e685572f9d83e5ec946f598d]");
+  }
+
+  @Test
+  void coversWhatHasExpiredUntilItIsRemoved() {
+    TestClient client = server.client();
+    client.pipeline(
+        "DEBUG SET-ACTIVE-EXPIRE 0",
+        "SET k 1 PX 300",
+        "HSET h a 1 b 2",
+        "HPEXPIRE h 300 FIELDS 1 a");
+    String digest = client.send("DEBUG", "DIGEST");
+
+    server.advance(Duration.ofSeconds(1));
+
+    assertThat(client.send("DEBUG", "DIGEST")).isEqualTo(digest);
+    assertThat(client.send("GET", "k")).isEqualTo(client.send("GET", "absent"));
+    assertThat(client.send("DEBUG", "DIGEST")).isNotEqualTo(digest);
   }
 
   @Test
