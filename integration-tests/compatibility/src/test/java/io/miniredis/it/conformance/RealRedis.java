@@ -16,7 +16,7 @@ import java.util.List;
  * A real redis-server as a child process, with its own directory and without persistence. {@code
  * -Dconformance.redis=FILE} names the program; by default it is {@code redis-server} on the PATH.
  */
-final class RealRedis implements TestServer {
+public final class RealRedis implements TestServer {
   /** The version that our replies are compared with. */
   static final String REFERENCE = "8.8";
 
@@ -39,7 +39,7 @@ final class RealRedis implements TestServer {
   }
 
   /** Returns the program. Skips the test if it is missing, or not of the reference version. */
-  static Path program() {
+  public static Path program() {
     String chosen = System.getProperty("conformance.redis", "");
     if (!chosen.isEmpty() && !Files.isExecutable(Path.of(chosen))) {
       throw new IllegalArgumentException("-Dconformance.redis names no program: " + chosen);
