@@ -48,6 +48,7 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * A running server, embedded in this JVM. Its threads are daemons; {@link #close} ends them and
@@ -70,6 +71,11 @@ public final class MiniRedis implements AutoCloseable {
 
   private MiniRedis(Builder builder, @Nullable EmbeddedCluster cluster) {
     Config config = builder.config();
+    if (builder.ownConfig) { // the standalone program logs them with their lines
+      config
+          .embeddedWarnings()
+          .forEach(line -> LoggerFactory.getLogger(MiniRedis.class).warn(line));
+    }
     boolean isMember = cluster != null || ClusterBootstrap.isWanted(config);
     if (isMember && !config.get(Settings.REPLICAOF).isEmpty()) {
       throw new ConfigException(

@@ -7,6 +7,7 @@ import io.miniredis.server.config.type.SettingType;
 import io.miniredis.server.settings.ConfigException;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -94,6 +95,20 @@ public final class Config {
         : new File(get(Settings.DIR).toFile(), name).getPath();
   }
 
+  /** The local address for a connection to another server; null if the system chooses it. */
+  public @Nullable InetSocketAddress sourceAddress() {
+    String address = get(Settings.BIND_SOURCE_ADDR);
+    return address.isEmpty() ? null : new InetSocketAddress(address, 0);
+  }
+
+  /**
+   * Returns user data for a text that may be logged, or a placeholder if {@code
+   * hide-user-data-from-log} is on.
+   */
+  public String loggable(Object userData) {
+    return isOn(Settings.HIDE_USER_DATA_FROM_LOG) ? "*redacted*" : userData.toString();
+  }
+
   /** The value of a numeric setting, without boxing. */
   public long number(Setting<? extends Number> setting) {
     return values.number(setting);
@@ -158,6 +173,21 @@ public final class Config {
   /** Warnings of {@link #load} to log at the start, about settings without effect. */
   public List<String> warnings() {
     return warnings;
+  }
+
+  /** Warnings about the settings whose values have no effect in an embedded server. */
+  public List<String> embeddedWarnings() {
+    List<String> lines = new ArrayList<>();
+    for (Setting<?> setting : Settings.all()) {
+      if (values.withoutEffect(setting)) {
+        lines.add(setting + " " + setting.warning());
+      } else if (setting.has(Setting.Trait.STANDALONE) && !values.isDefault(setting)) {
+        lines.add(
+            setting
+                + " has no effect in an embedded server: the host owns the process and the log");
+      }
+    }
+    return lines;
   }
 
   /**

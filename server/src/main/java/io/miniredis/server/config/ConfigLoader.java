@@ -41,7 +41,7 @@ final class ConfigLoader {
     given.forEach(
         (setting, directive) -> {
           if (values.withoutEffect(setting)) {
-            lines.add(warning(directive, "is accepted but has no effect: " + setting.reason()));
+            lines.add(warning(directive, setting.warning()));
           }
         });
     return lines;

@@ -47,7 +47,7 @@ final class ConfigUpdate {
     }
     return settings.stream()
         .filter(next::withoutEffect)
-        .map(setting -> setting.name() + " is accepted but has no effect: " + setting.reason())
+        .map(setting -> setting.name() + " " + setting.warning())
         .toList();
   }
 

@@ -2,6 +2,7 @@ package io.miniredis.server.engine;
 
 import io.miniredis.protocol.CommandDecoder;
 import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.server.config.Config;
 import io.miniredis.server.engine.blocking.WatchedKeys;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.client.Transaction;
@@ -23,6 +24,7 @@ final class CommandRefusals {
   private static final String ABORTED = "EXECABORT Transaction discarded because of: ";
 
   private final EventLoopState loop;
+  private final Config config;
   private final ErrorStats errors;
   private final WatchedKeys watchedKeys;
   private final MemoryBudget budget;
@@ -32,11 +34,13 @@ final class CommandRefusals {
 
   CommandRefusals(
       EventLoopState loop,
+      Config config,
       ErrorStats errors,
       WatchedKeys watchedKeys,
       MemoryBudget budget,
       Function<Slice, String> hints) {
     this.loop = loop;
+    this.config = config;
     this.errors = errors;
     this.watchedKeys = watchedKeys;
     this.budget = budget;
@@ -101,7 +105,9 @@ final class CommandRefusals {
     reply.rewind(mark);
     CommandSpec last = session.lastCommand();
     if (text.startsWith("-")) {
-      LOG.warn("== CRITICAL == This master is sending an error to its replica: {}", text);
+      LOG.warn(
+          "== CRITICAL == This master is sending an error to its replica: {}",
+          config.loggable(text));
     }
     LOG.warn(
         "Replica generated a reply to command '{}', disconnecting it: id={}",

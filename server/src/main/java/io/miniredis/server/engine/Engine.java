@@ -119,7 +119,8 @@ public final class Engine {
   private final Randomness randomness;
   private final HotKeys hotKeys;
   private final ServerStats stats = new ServerStats();
-  private final ErrorStats errors = new ErrorStats(stats.lazyFreed);
+  private final ErrorStats errors =
+      new ErrorStats(stats.lazyFreed, codes -> config().loggable(codes));
   private final UnblockedStats unblockedStats;
   private final SnapshotProgress snapshotProgress = new SnapshotProgress();
   private final DebugSwitches debugSwitches = new DebugSwitches();
@@ -292,7 +293,7 @@ public final class Engine {
     loop.reentry.runQueued = runner::runQueued;
     loop.reentry.serveAndUnlock = blocked::serveAndUnlock;
     CommandRefusals refusals =
-        new CommandRefusals(loop, errors, watchedKeys, memory, Extensions::hintFor);
+        new CommandRefusals(loop, config, errors, watchedKeys, memory, Extensions::hintFor);
     return new CommandDispatcher(
         callParts,
         loop,

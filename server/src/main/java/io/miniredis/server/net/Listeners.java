@@ -164,7 +164,8 @@ final class Listeners {
   private void openUnixSocket() throws IOException {
     String path = config.path(Settings.UNIXSOCKET);
     if (!path.isEmpty()) {
-      unix.listen(path, config.integer(Settings.UNIXSOCKETPERM));
+      unix.listen(
+          path, config.integer(Settings.UNIXSOCKETPERM), config.get(Settings.UNIXSOCKETGROUP));
     }
   }
 

@@ -194,6 +194,7 @@ public final class NetworkServer implements AutoCloseable {
       downtimeDetector.check();
       engine.serverCron().tick();
       cronSlices.start();
+      tls.reloadIfDue(engine.clock().nanos());
     } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
       LOG.error("A periodic server task failed", e);
     } finally {

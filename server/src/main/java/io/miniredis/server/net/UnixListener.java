@@ -8,12 +8,14 @@ import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
@@ -27,9 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class UnixListener {
   private static final int MAX_BYTES = 107; // of a path, on Linux
 
-  /** In the order of the bits of {@code chmod}, from the lowest. */
   private final ServerBootstrap bootstrap;
-
   private final Function<String, SocketAddress> address;
   private @Nullable Channel socket;
 
@@ -47,9 +47,10 @@ final class UnixListener {
    * Listens on a path.
    *
    * @param permissions the mode as for {@code chmod}; 0 for the system's default
+   * @param group the name or number of the file's group; empty for the system's default
    * @throws IOException if it fails, with the reason
    */
-  void listen(String name, int permissions) throws IOException {
+  void listen(String name, int permissions, String group) throws IOException {
     String refusal = "cannot listen on unixsocket " + name + ": ";
     try {
       Path path = Path.of(name);
@@ -60,6 +61,9 @@ final class UnixListener {
         throw new IOException(String.valueOf(cause.getMessage()), cause);
       }
       socket = bound.channel();
+      if (!group.isEmpty()) { // first, so that the mode never applies to another group
+        setGroup(path, group);
+      }
       if (permissions != 0) {
         Files.setPosixFilePermissions(path, permissions(permissions));
       }
@@ -67,6 +71,24 @@ final class UnixListener {
       close();
       throw new IOException(
           refusal + (e instanceof IOException ? FileErrors.reason(e) : e.getMessage()), e);
+    }
+  }
+
+  private static void setGroup(Path path, String group) throws IOException {
+    try {
+      var principal =
+          path.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName(group);
+      Files.setAttribute(path, "posix:group", principal);
+    } catch (UserPrincipalNotFoundException e) {
+      throw new IOException("the unixsocketgroup " + group + " does not exist: create it first", e);
+    } catch (FileSystemException e) {
+      throw new IOException(
+          "cannot give it the unixsocketgroup "
+              + group
+              + " ("
+              + e.getReason()
+              + "): add the server's user to that group",
+          e);
     }
   }
 

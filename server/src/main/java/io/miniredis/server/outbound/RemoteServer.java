@@ -1,6 +1,7 @@
 package io.miniredis.server.outbound;
 
 import io.miniredis.server.config.Config;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,5 +11,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param auth the words of the command AUTH; empty to send none
  * @param tls the settings for TLS; null for plain TCP
+ * @param source the local address to connect from; null for any
  */
-public record RemoteServer(String host, int port, List<ByteBuffer> auth, @Nullable Config tls) {}
+public record RemoteServer(
+    String host,
+    int port,
+    List<ByteBuffer> auth,
+    @Nullable Config tls,
+    @Nullable InetSocketAddress source) {}

@@ -8,6 +8,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
@@ -16,6 +17,7 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +60,7 @@ public final class RespConnection implements AutoCloseable {
     }
     TlsContext tls = server.tls() == null ? null : TlsContext.of(server.tls());
     try {
+      bind(server.source());
       tcp.connect(address, Math.max(MIN_SEND_MILLIS, this.timeoutMillis));
       tcp.setTcpNoDelay(true);
       tcp.setSoTimeout(this.timeoutMillis);
@@ -67,6 +70,19 @@ public final class RespConnection implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       close();
       throw e;
+    }
+  }
+
+  private void bind(@Nullable InetSocketAddress source) throws IOException {
+    if (source == null) {
+      return;
+    }
+    try {
+      tcp.bind(source);
+    } catch (BindException e) {
+      throw new IOException(
+          "cannot connect from bind-source-addr " + source.getHostString() + ": " + e.getMessage(),
+          e);
     }
   }
 

@@ -228,7 +228,7 @@ final class RdbLoader implements RdbVisitor {
     Value stored = keepsText ? StringValue.owning(text.array()) : value;
     uncheckedBytes += key.length() + (stored == null ? text.length() : stored.bytes());
     if (!keys.add(database, key, stored, text, expiry, idleSeconds, frequency)) {
-      throw in.corrupt("the key " + KeyFormatter.of(key) + " is in the file twice");
+      throw in.corrupt("the key " + describe(key) + " is in the file twice");
     }
     loaded++;
     delay.sleep(loaded);
@@ -255,7 +255,14 @@ final class RdbLoader implements RdbVisitor {
   @Override
   public void emptyKey(Slice key) {
     if (empty++ < EMPTY_KEYS_LOGGED) {
-      LOG.warn("Loading RDB, skipping empty key: {}", KeyFormatter.unquoted(key));
+      LOG.warn(
+          "Loading RDB, skipping empty key: {}",
+          engine.config().loggable(KeyFormatter.unquoted(key)));
     }
+  }
+
+  @Override
+  public String describe(Slice key) {
+    return engine.config().loggable(KeyFormatter.of(key));
   }
 }

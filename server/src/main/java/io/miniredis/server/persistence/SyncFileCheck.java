@@ -6,6 +6,7 @@ import io.miniredis.server.engine.keyspace.Flattener;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.LoadLimit;
+import io.miniredis.server.persistence.rdb.KeyFormatter;
 import io.miniredis.server.persistence.rdb.RdbException;
 import io.miniredis.server.persistence.rdb.RdbInput;
 import io.miniredis.server.persistence.rdb.RdbReader;
@@ -125,5 +126,10 @@ final class SyncFileCheck implements RdbVisitor {
 
   private long least(Value value) {
     return Flattener.flatten(value, elements) ? elements.length() : value.bytes();
+  }
+
+  @Override
+  public String describe(Slice key) {
+    return engine.config().loggable(KeyFormatter.of(key));
   }
 }

@@ -69,7 +69,7 @@ final class MasterConnection implements AutoCloseable {
       connection =
           new RespConnection(
               socket,
-              new RemoteServer(host, port, List.of(), tls),
+              new RemoteServer(host, port, List.of(), tls, config.sourceAddress()),
               TimeUnit.SECONDS.toMillis(config.integer(Settings.REPL_TIMEOUT)));
     } catch (TlsException e) {
       throw new IOException(e.getMessage(), e);

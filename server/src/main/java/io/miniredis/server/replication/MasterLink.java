@@ -407,7 +407,8 @@ public final class MasterLink {
     StreamDelay.Arrivals arrivals = delay.new Arrivals();
     long offset = backlog.offset();
     master.expectStream();
-    try (MasterStream stream = new MasterStream(engine.commands(), engine.memory())) {
+    try (MasterStream stream =
+        new MasterStream(engine.commands(), engine.config(), engine.memory())) {
       while (!current.closed.isDone()) {
         acknowledgements.update(offset, false);
         if (isHeld()

@@ -2,6 +2,7 @@ package io.miniredis.server.replication;
 
 import io.miniredis.protocol.CommandDecoder;
 import io.miniredis.protocol.ProtocolException;
+import io.miniredis.server.config.Config;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.Extensions;
 import io.miniredis.server.engine.changelog.Effects;
@@ -23,6 +24,7 @@ final class MasterStream implements AutoCloseable {
   private static final int SMALL = Effects.KEPT;
 
   private final CommandTable commands;
+  private final Config config;
   private final HeapLease lease;
   private final CommandDecoder decoder = new CommandDecoder();
   private final Slice word = new Slice();
@@ -34,7 +36,8 @@ final class MasterStream implements AutoCloseable {
   private boolean inTransaction;
   private boolean asksForAcknowledgement;
 
-  MasterStream(CommandTable commands, MemoryBudget memory) {
+  MasterStream(CommandTable commands, Config config, MemoryBudget memory) {
+    this.config = config;
     this.commands = commands;
     lease = new HeapLease(memory);
     decoder.limits(Integer.MAX_VALUE, Effects.MAX_BYTES, true);
@@ -93,7 +96,8 @@ final class MasterStream implements AutoCloseable {
     if (first != '*' && first != '\n' && first != '\r') {
       String text =
           new String(buffer, scanned, Math.min(20, limit - scanned), StandardCharsets.ISO_8859_1);
-      throw new UnusableDataException(MasterConnection.quoted(text) + " in place of a command");
+      throw new UnusableDataException(
+          config.loggable(MasterConnection.quoted(text)) + " in place of a command");
     }
     if (!decoder.decode(buffer, scanned, limit)) {
       return false;

@@ -283,18 +283,18 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
         return String.format(
             Locale.ROOT,
             "the key %s in database %d is a set with expiring members, which Redis 8.8 cannot hold",
-            KeyFormatter.of(Slice.of(key)),
+            config.loggable(KeyFormatter.of(Slice.of(key))),
             database);
       }
     }
     return null;
   }
 
-  private static String cannotHold(int database, byte[] key) {
+  private String cannotHold(int database, byte[] key) {
     return String.format(
         Locale.ROOT,
         "the key %s in database %d is a queue, which only a Mini-Redis replica can hold",
-        KeyFormatter.of(Slice.of(key)),
+        config.loggable(KeyFormatter.of(Slice.of(key))),
         database);
   }
 

@@ -1,17 +1,21 @@
 package io.miniredis.server.tls;
 
+import io.miniredis.backport.Threads;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.settings.ConfigException;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The current {@link TlsContext} of a server. CONFIG SET of a TLS setting reads all files again,
- * for new connections; if that fails, the old context stays.
+ * for new connections; if that fails, the old context stays. {@code tls-auto-reload-interval} does
+ * the same when a file has changed.
  */
 public final class TlsContextHolder {
   private static final Logger LOG = LoggerFactory.getLogger(TlsContextHolder.class);
@@ -39,8 +43,14 @@ public final class TlsContextHolder {
           Settings.TLS_SESSION_CACHE_SIZE,
           Settings.TLS_SESSION_CACHE_TIMEOUT);
 
+  /** A context, and the digest of its files from just before they were read. */
+  private record Loaded(TlsContext context, long digest) {}
+
   private final Config config;
-  private volatile @Nullable TlsContext context;
+  private final AtomicReference<@Nullable Loaded> loaded = new AtomicReference<>();
+  private volatile boolean reloading;
+  private @Nullable Long checkedNanos; // for the caller of reloadIfDue
+  private String lastFailure = ""; // for the reload
   private volatile boolean needed; // the server listens for TLS
 
   /** Creates a holder for a server that does not listen for TLS yet. */
@@ -56,8 +66,8 @@ public final class TlsContextHolder {
    * @throws TlsException if the settings are insufficient or invalid
    */
   public void prepare() throws TlsException {
-    if (context == null) {
-      context = TlsContext.of(config);
+    if (loaded.get() == null) {
+      loaded.set(load());
     }
     needed = true;
   }
@@ -74,14 +84,57 @@ public final class TlsContextHolder {
 
   private void changed() {
     if (!isUsed()) {
-      context = null; // other settings may follow, so the files may be incomplete
+      loaded.set(null); // other settings may follow, so the files may be incomplete
       return;
     }
     try {
-      context = TlsContext.of(config);
+      loaded.set(load());
     } catch (TlsException e) {
       LOG.warn(e.getMessage());
       throw new ConfigException(REFUSAL);
+    }
+  }
+
+  private Loaded load() throws TlsException {
+    long digest = TlsFileDigest.of(config);
+    return new Loaded(TlsContext.of(config), digest);
+  }
+
+  /**
+   * Starts a check of the files if {@code tls-auto-reload-interval} has passed. It does not block.
+   * One thread calls it periodically.
+   */
+  public void reloadIfDue(long nanos) {
+    int seconds = config.integer(Settings.TLS_AUTO_RELOAD_INTERVAL);
+    if (seconds == 0 || reloading || loaded.get() == null) {
+      return;
+    }
+    if (checkedNanos == null || nanos - checkedNanos >= TimeUnit.SECONDS.toNanos(seconds)) {
+      checkedNanos = nanos;
+      reloading = true;
+      Threads.daemons("mini-redis-tls-reload").newThread(this::reloadIfChanged).start();
+    }
+  }
+
+  private void reloadIfChanged() {
+    try {
+      Loaded old = loaded.get();
+      // a CONFIG SET in the meantime wins
+      if (old != null
+          && old.digest != TlsFileDigest.of(config)
+          && loaded.compareAndSet(old, load())) {
+        LOG.info("Reloaded the TLS certificates, since their files have changed");
+      }
+      lastFailure = "";
+    } catch (TlsException e) {
+      String failure = String.valueOf(e.getMessage());
+      if (!failure.equals(lastFailure)) {
+        LOG.warn(
+            "The changed TLS files are invalid, so the old certificates stay in use: {}", failure);
+      }
+      lastFailure = failure;
+    } finally {
+      reloading = false;
     }
   }
 
@@ -95,11 +148,12 @@ public final class TlsContextHolder {
   /** Ends accepting connections. The settings need not be valid any more. */
   public void release() {
     needed = false;
-    context = null;
+    loaded.set(null);
   }
 
   /** The context for new connections; null if none are accepted. */
   public @Nullable TlsContext context() {
-    return context;
+    Loaded current = loaded.get();
+    return current == null ? null : current.context;
   }
 }

@@ -7,18 +7,22 @@ import io.miniredis.server.testing.TestCertificates;
 import io.miniredis.server.testing.TestCertificates.Issued;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.testing.TestServer;
+import io.miniredis.testkit.Await;
 import io.miniredis.testkit.FreePorts;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
@@ -234,6 +238,40 @@ class TlsReloadTest {
     ended.set(true);
     for (CompletableFuture<Void> client : clients) {
       client.get();
+    }
+  }
+
+  @Test
+  void changedFilesAreReloadedAtTheIntervalOnceTheyAreValid() throws IOException {
+    TestClient old = server.client(authority.clientContext());
+    Files.copy(second.cert(), first.cert(), StandardCopyOption.REPLACE_EXISTING);
+
+    assertThat(old.send("CONFIG", "SET", "tls-auto-reload-interval", "3600")).isEqualTo("+OK");
+    List<String> warnings = new ArrayList<>();
+    afterHours("the old key is reported", () -> warnings.addAll(TestLogs.takeWarnings()));
+    assertThat(warnings).singleElement().asString().contains("it is not the key of the");
+    assertThat(nameOfServer()).contains("CN=first");
+
+    Path next = Files.copy(second.key(), directory.resolve("next"));
+    Files.move(next, first.key(), StandardCopyOption.ATOMIC_MOVE);
+    afterHours("the new certificate is in use", () -> isServerNamed("CN=second"));
+    assertThat(old.send("PING")).isEqualTo("+PONG");
+  }
+
+  private void afterHours(String description, BooleanSupplier condition) {
+    Await.until(
+        description,
+        () -> {
+          server.advance(Duration.ofHours(1));
+          return condition.getAsBoolean();
+        });
+  }
+
+  private boolean isServerNamed(String name) {
+    try {
+      return nameOfServer().contains(name);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 }

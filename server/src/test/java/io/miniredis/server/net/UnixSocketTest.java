@@ -2,7 +2,9 @@ package io.miniredis.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.sun.security.auth.module.UnixSystem;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.UnixClient;
@@ -14,6 +16,9 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -134,5 +139,28 @@ class UnixSocketTest {
         .isInstanceOf(UncheckedIOException.class)
         .cause()
         .hasMessage("cannot listen on unixsocket " + path() + ": " + why);
+  }
+
+  @Test
+  @Tag("external")
+  void theSocketGetsItsGroup() throws IOException {
+    UnixSystem user = new UnixSystem();
+    long usual = (Integer) Files.getAttribute(directory, "unix:gid");
+    OptionalLong group =
+        (user.getUid() == 0 ? LongStream.of(1, 2) : LongStream.of(user.getGroups()))
+            .filter(id -> id != usual)
+            .findAny();
+    assumeTrue(group.isPresent(), "this user has only one group");
+    try (TestServer server = server("unixsocketgroup " + group.getAsLong(), "unixsocketperm 660")) {
+      assertThat(server.port()).isPositive();
+      assertThat(Files.getAttribute(path(), "unix:gid")).isEqualTo((int) group.getAsLong());
+    }
+  }
+
+  @Test
+  void anUnknownGroupStopsTheStart() {
+    assertThatThrownBy(() -> server("unixsocketgroup no-such-group"))
+        .hasMessageContaining("the unixsocketgroup no-such-group does not exist");
+    assertThat(path()).doesNotExist();
   }
 }

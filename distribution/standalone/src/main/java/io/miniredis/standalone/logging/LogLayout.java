@@ -2,9 +2,11 @@ package io.miniredis.standalone.logging;
 
 import io.miniredis.server.config.type.LogFormat;
 import io.miniredis.server.config.type.LogLevel;
+import java.io.IOException;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -22,10 +24,22 @@ final class LogLayout {
 
   private final long pid;
   private final ZoneId zone;
+  private volatile String timestampFormat = "legacy";
+  private volatile boolean hidesUserData;
 
   LogLayout(long pid, ZoneId zone) {
     this.pid = pid;
     this.zone = zone;
+  }
+
+  /** Applies {@code log-timestamp-format}. */
+  void timestampFormat(String format) {
+    timestampFormat = format;
+  }
+
+  /** Applies {@code hide-user-data-from-log}: an unexpected exception may quote any data. */
+  void hideUserData(boolean hides) {
+    hidesUserData = hides;
   }
 
   /** Appends an event as a line with its line feed. */
@@ -38,16 +52,26 @@ final class LogLayout {
     out.append('\n');
   }
 
-  private void text(StringBuilder out, LogEvent event) {
+  private void legacyTime(StringBuilder out, LogEvent event) {
     LocalDateTime time = LocalDateTime.ofInstant(Instant.ofEpochMilli(event.millis()), zone);
     int month = (time.getMonthValue() - 1) * 3;
-    out.append(pid).append(":M ");
     digits(out, time.getDayOfMonth(), 2);
     out.append(' ').append(MONTHS, month, month + 3).append(' ').append(time.getYear());
     digits(out.append(' '), time.getHour(), 2);
     digits(out.append(':'), time.getMinute(), 2);
     digits(out.append(':'), time.getSecond(), 2);
     digits(out.append('.'), time.getNano() / 1_000_000, 3);
+  }
+
+  private void text(StringBuilder out, LogEvent event) {
+    out.append(pid).append(":M ");
+    switch (timestampFormat) {
+      case "milliseconds" -> out.append(event.millis());
+      case "iso8601" ->
+          DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSxxx", Locale.ROOT)
+              .formatTo(Instant.ofEpochMilli(event.millis()).atZone(zone), out);
+      default -> legacyTime(out, event);
+    }
     out.append(' ').append(sign(event.level())).append(' ');
     escaped(out, event.message(), false);
     if (event.cause() != null) {
@@ -91,11 +115,12 @@ final class LogLayout {
   }
 
   /** Formats an exception and its causes with their innermost frames. */
-  private static String stack(Throwable thrown) {
+  private String stack(Throwable thrown) {
     StringBuilder out = new StringBuilder();
     Throwable at = thrown;
     for (int depth = 0; at != null && depth < 8; depth++) {
-      out.append(depth == 0 ? "" : " | caused by ").append(at);
+      boolean hidden = hidesUserData && !(at instanceof IOException);
+      out.append(depth == 0 ? "" : " | caused by ").append(hidden ? at.getClass().getName() : at);
       StackTraceElement[] frames = at.getStackTrace();
       for (int i = 0; i < frames.length && i < MAX_FRAMES; i++) {
         out.append(" < ").append(frames[i]);

@@ -18,10 +18,10 @@ import org.slf4j.Logger;
  */
 public final class ServerLoggerFactory implements LossyLog, ILoggerFactory {
   private final ConcurrentHashMap<String, Logger> loggers = new ConcurrentHashMap<>();
+  private final LogLayout layout =
+      new LogLayout(ProcessHandle.current().pid(), ZoneId.systemDefault());
   private final AsyncLogWriter writer =
-      new AsyncLogWriter(
-          new LogSink.Stream(new FileOutputStream(FileDescriptor.out)),
-          new LogLayout(ProcessHandle.current().pid(), ZoneId.systemDefault()));
+      new AsyncLogWriter(new LogSink.Stream(new FileOutputStream(FileDescriptor.out)), layout);
   private final Clock clock = Clock.system();
   private volatile LogLevel level = LogLevel.NOTICE;
 
@@ -33,8 +33,7 @@ public final class ServerLoggerFactory implements LossyLog, ILoggerFactory {
   }
 
   /**
-   * Applies the settings {@code loglevel}, {@code logfile} and {@code log-format}, and follows
-   * changes of the first and last.
+   * Applies the settings of the log, and follows their changes.
    *
    * @throws io.miniredis.server.settings.ConfigException if the file cannot be written
    */
@@ -44,6 +43,8 @@ public final class ServerLoggerFactory implements LossyLog, ILoggerFactory {
       writer.output(LogSink.File.open(file));
     }
     config.follow(Settings.LOG_FORMAT, writer::format);
+    config.follow(Settings.LOG_TIMESTAMP_FORMAT, layout::timestampFormat);
+    config.follow(Settings.HIDE_USER_DATA_FROM_LOG, layout::hideUserData);
     config.follow(Settings.LOGLEVEL, to -> level = to);
   }
 

@@ -6,6 +6,7 @@ import io.miniredis.server.config.type.LogFormat;
 import io.miniredis.server.config.type.LogLevel;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -66,5 +67,30 @@ class LogLayoutTest {
     assertThat(line(LogFormat.TEXT, LogLevel.NOTICE, "x".repeat(100_000), null))
         .hasSizeLessThan(5000)
         .endsWith("xxx...\n");
+  }
+
+  @Test
+  void theTimeHasTheFormatOfTheSetting() {
+    LogLayout layout = new LogLayout(42, ZoneOffset.ofHours(2));
+    StringBuilder out = new StringBuilder();
+    for (String format : List.of("iso8601", "milliseconds")) {
+      layout.timestampFormat(format);
+      layout.append(
+          out, new LogEvent(MILLIS, LogLevel.NOTICE, "X", "main", "x", null), LogFormat.TEXT);
+    }
+    assertThat(out)
+        .hasToString("42:M 2026-03-05T06:06:07.089+02:00 * x\n42:M " + MILLIS + " * x\n");
+  }
+
+  @Test
+  void theMessageOfAnUnexpectedExceptionIsUserData() {
+    LogLayout layout = new LogLayout(42, ZoneOffset.UTC);
+    layout.hideUserData(true);
+    Throwable cause = new NumberFormatException("alice");
+    for (LogFormat format : LogFormat.values()) {
+      StringBuilder out = new StringBuilder();
+      layout.append(out, new LogEvent(MILLIS, LogLevel.WARNING, "X", "main", "x", cause), format);
+      assertThat(out).contains("NumberFormatException < ").doesNotContain("alice");
+    }
   }
 }

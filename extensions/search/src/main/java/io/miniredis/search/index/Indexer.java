@@ -94,7 +94,12 @@ final class Indexer {
             Math.min(MAX_BUFFER_BYTES, engine.memory().workingRoom() / 8));
     Maintenance maintenance =
         new Maintenance(
-            executor, this::account, this::fail, bufferBytes, engine.memory().workingRoom() / 2);
+            executor,
+            this::account,
+            this::fail,
+            bufferBytes,
+            engine.memory().workingRoom() / 2,
+            engine.config()::loggable);
     contents = new IndexContents(maintenance, lastId);
     builder = maintenance.task(this::buildInBackground);
     account();
@@ -259,7 +264,7 @@ final class Indexer {
     if (isComplete()) {
       return;
     }
-    LOG.info("Index {}: building in the background", index.name());
+    LOG.info("Index {}: building in the background", loggedName());
     long start = engine.clock().nanos();
     long logged = start;
     while (!builds.isEmpty() || !completeIfLinked()) {
@@ -270,13 +275,13 @@ final class Indexer {
       }
       if (engine.clock().nanos() - logged >= LOG_NANOS) {
         logged = engine.clock().nanos();
-        LOG.info("Index {}: {} % built", index.name(), (int) (100 * progress()));
+        LOG.info("Index {}: {} % built", loggedName(), (int) (100 * progress()));
       }
     }
     if (!closed) {
       long millis = TimeUnit.NANOSECONDS.toMillis(engine.clock().nanos() - start);
       LOG.info(
-          "Index {}: built in {} ms, with {} documents", index.name(), millis, contents.size());
+          "Index {}: built in {} ms, with {} documents", loggedName(), millis, contents.size());
     }
   }
 
@@ -438,5 +443,9 @@ final class Indexer {
     }
     workingMemory.add(working - leased);
     leased = working;
+  }
+
+  private String loggedName() {
+    return engine.config().loggable(index.name());
   }
 }

@@ -2,6 +2,7 @@ package io.miniredis.search.index;
 
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * The background of the contents of one index.
@@ -11,16 +12,19 @@ import java.util.function.Consumer;
  * @param maxBufferBytes the size of the write buffer at which writes wait for a flush
  * @param maxDeletedBytes the size of the deleted vectors in a graph at which writes help to unlink
  *     them
+ * @param loggable prepares the name of the index or of a field for the log
  */
 record Maintenance(
     Executor executor,
     Runnable afterWork,
     Consumer<Throwable> onFailure,
     long maxBufferBytes,
-    long maxDeletedBytes) {
+    long maxDeletedBytes,
+    UnaryOperator<String> loggable) {
   /** For contents that hold one document for a moment. */
   static final Maintenance NONE =
-      new Maintenance(task -> {}, () -> {}, failure -> {}, Long.MAX_VALUE, Long.MAX_VALUE);
+      new Maintenance(
+          task -> {}, () -> {}, failure -> {}, Long.MAX_VALUE, Long.MAX_VALUE, name -> name);
 
   SerialTask task(Runnable work) {
     return new SerialTask(

@@ -20,6 +20,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,6 +56,7 @@ final class VectorGraph {
   private final long maxDeletedBytes;
   private final AtomicLong deletedBytes = new AtomicLong();
   private final LongSupplier oldestView;
+  private final UnaryOperator<String> loggable;
   private final SerialTask linker;
   private final Lock changing = new ReentrantLock(true);
   private final ReadWriteLock lock = new ReentrantReadWriteLock(true);
@@ -98,6 +100,7 @@ final class VectorGraph {
   VectorGraph(Field field, Maintenance maintenance, LongSupplier oldestView) {
     this.field = field;
     this.oldestView = oldestView;
+    loggable = maintenance.loggable();
     maxDeletedBytes = maintenance.maxDeletedBytes();
     linker = maintenance.task(this::applyBacklog);
     index = hasLinks() ? newHnsw() : VectorIndex.flat(newStore(field.vector()));
@@ -341,14 +344,14 @@ final class VectorGraph {
       restored = file.restore(byHash, graph);
       LOG.info(
           "Index {}: restored the graph of {} with {} vectors",
-          file.indexName(),
-          field.name(),
+          loggable.apply(file.indexName()),
+          loggable.apply(field.name()),
           restored.size());
     } catch (IOException e) {
       LOG.warn(
           "Index {}: the saved graph of {} {}, so it is rebuilt",
-          file.indexName(),
-          field.name(),
+          loggable.apply(file.indexName()),
+          loggable.apply(field.name()),
           e.getMessage());
       saved = null;
       return;

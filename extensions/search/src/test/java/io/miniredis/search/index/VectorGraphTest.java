@@ -29,7 +29,8 @@ class VectorGraphTest {
   private final VectorField vectors =
       new VectorField(
           field,
-          new Maintenance(tasks::add, () -> {}, failure -> {}, Long.MAX_VALUE, MAX_DELETED_BYTES),
+          new Maintenance(
+              tasks::add, () -> {}, failure -> {}, Long.MAX_VALUE, MAX_DELETED_BYTES, name -> name),
           () -> oldestView);
   private final VectorGraph graph = vectors.graph();
   private @Nullable IndexedDocument current;

@@ -60,6 +60,10 @@ final class InfoServer {
     if (shutdownInMillis >= 0) {
       text.put("shutdown_in_milliseconds", shutdownInMillis);
     }
+    String zone = config.get(Settings.AVAILABILITY_ZONE);
+    if (!zone.isEmpty()) {
+      text.put("availability_zone", zone.replaceAll("\\p{Cntrl}", " "));
+    }
     listeners(text, config, port, tlsPort);
   }
 

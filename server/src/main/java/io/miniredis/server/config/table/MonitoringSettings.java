@@ -28,8 +28,9 @@ public interface MonitoringSettings {
   Setting<LogFormat> LOG_FORMAT =
       OBSERVING.oneOf("log-format", LogFormat.TEXT).with(EFFECTIVE, STANDALONE);
 
-  /** Keep keys and values out of the log. */
-  Setting<Boolean> HIDE_USER_DATA_FROM_LOG = OBSERVING.bool("hide-user-data-from-log", false);
+  /** Keep keys, values and the names of clients, users and indexes out of the log. */
+  Setting<Boolean> HIDE_USER_DATA_FROM_LOG =
+      OBSERVING.bool("hide-user-data-from-log", false).with(EFFECTIVE);
 
   /** Log to syslog. */
   Setting<Boolean> SYSLOG_ENABLED =
@@ -158,6 +159,9 @@ public interface MonitoringSettings {
           .row("notify-keyspace-events", SettingTypes.KEYSPACE_EVENTS, KeyspaceEventMask.NONE)
           .with(EFFECTIVE);
 
-  /** Format of times in the log (Valkey). */
-  Setting<String> LOG_TIMESTAMP_FORMAT = OBSERVING.text("log-timestamp-format", "legacy");
+  /** Format of times in a log of the text format (Valkey). */
+  Setting<String> LOG_TIMESTAMP_FORMAT =
+      OBSERVING
+          .choice("log-timestamp-format", "legacy", "legacy", "iso8601", "milliseconds")
+          .with(EFFECTIVE, STANDALONE);
 }

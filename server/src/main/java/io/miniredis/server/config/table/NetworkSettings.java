@@ -31,8 +31,11 @@ public interface NetworkSettings {
   /** Reject other machines while the default user has no password. */
   Setting<Boolean> PROTECTED_MODE = NETWORK.bool("protected-mode", true).with(EFFECTIVE);
 
-  /** Local address of outgoing connections. */
-  Setting<String> BIND_SOURCE_ADDR = NETWORK.text("bind-source-addr", "");
+  /** Local address of connections to a master, to other nodes and for MIGRATE. */
+  Setting<String> BIND_SOURCE_ADDR =
+      NETWORK
+          .text("bind-source-addr", "", "an IP address", SettingValidators::ipAddress)
+          .with(EFFECTIVE);
 
   /** Maximum connections that wait to be accepted. */
   Setting<Integer> TCP_BACKLOG = NETWORK.count("tcp-backlog", 511).with(IMMUTABLE, EFFECTIVE);
@@ -119,6 +122,7 @@ public interface NetworkSettings {
           .count("prefetch-batch-max-size", 16)
           .ignored("pipelines are decoded and prefetched in batches of a fixed size");
 
-  /** Group of the Unix socket (Valkey). */
-  Setting<String> UNIXSOCKETGROUP = NETWORK.text("unixsocketgroup", "");
+  /** Group of the Unix socket, by name or number (Valkey). */
+  Setting<String> UNIXSOCKETGROUP =
+      NETWORK.text("unixsocketgroup", "").with(IMMUTABLE, HIDDEN, EFFECTIVE);
 }

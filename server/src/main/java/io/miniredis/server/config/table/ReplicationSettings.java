@@ -135,8 +135,9 @@ public interface ReplicationSettings {
 
   /** Reaction to the failure of a replicated command. */
   Setting<String> PROPAGATION_ERROR_BEHAVIOR =
-      REPLICATION.choice(
-          "propagation-error-behavior", "ignore", "ignore", "panic", "panic-on-replicas");
+      REPLICATION
+          .choice("propagation-error-behavior", "ignore", "ignore", "panic", "panic-on-replicas")
+          .ignored("a failed command is never skipped: a replica resynchronizes, and a load stops");
 
   /** Send the snapshot to replicas on a second connection (Valkey). */
   Setting<Boolean> DUAL_CHANNEL_REPLICATION_ENABLED =

@@ -189,8 +189,8 @@ public interface ServerSettings {
         List.of("default"));
   }
 
-  /** Zone that the server reports to clients (Valkey). */
-  Setting<String> AVAILABILITY_ZONE = SERVER.text("availability-zone", "");
+  /** Zone that INFO reports, for clients that prefer nearby replicas (Valkey). */
+  Setting<String> AVAILABILITY_ZONE = SERVER.text("availability-zone", "").with(EFFECTIVE);
 
   /** Report the name Redis (Valkey). */
   Setting<Boolean> EXTENDED_REDIS_COMPATIBILITY =

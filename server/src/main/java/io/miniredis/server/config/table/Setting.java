@@ -155,6 +155,11 @@ public final class Setting<T> {
     return !effective() && !silent;
   }
 
+  /** The warning about an ignored value, to follow the name. */
+  public String warning() {
+    return "is accepted but has no effect: " + reason;
+  }
+
   /** Whether values other than the default are refused. */
   public boolean refuses() {
     return refuses;

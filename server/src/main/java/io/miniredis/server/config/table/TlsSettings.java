@@ -57,7 +57,7 @@ public interface TlsSettings {
   /** Use TLS for replication. */
   Setting<Boolean> TLS_REPLICATION = TLS.bool("tls-replication", false).with(EFFECTIVE);
 
-  /** Use TLS between nodes; currently for MIGRATE. */
+  /** Use TLS between nodes, and for MIGRATE; a running node refuses a change. */
   Setting<Boolean> TLS_CLUSTER = TLS.bool("tls-cluster", false).with(EFFECTIVE);
 
   /** Allowed TLS versions; empty is TLSv1.2 and TLSv1.3. */
@@ -90,6 +90,7 @@ public interface TlsSettings {
           .onlyDefault(
               "the JVM would still offer its own groups; set them with the Java option -Djdk.tls.namedGroups instead");
 
-  /** Seconds between reloads of the certificates (Valkey). */
-  Setting<Integer> TLS_AUTO_RELOAD_INTERVAL = TLS.count("tls-auto-reload-interval", 0);
+  /** Seconds between checks for changed certificate and key files; 0 is never (Valkey). */
+  Setting<Integer> TLS_AUTO_RELOAD_INTERVAL =
+      TLS.count("tls-auto-reload-interval", 0).with(EFFECTIVE);
 }

@@ -3,6 +3,7 @@ package io.miniredis.server.config.type;
 import io.miniredis.server.settings.ConfigException;
 import java.io.File;
 import java.math.BigDecimal;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -184,5 +185,18 @@ public final class SettingValidators {
       sorted.remove("default");
     }
     return sorted;
+  }
+
+  /**
+   * An IPv4 or IPv6 address, or nothing. A name is refused, since event loops cannot look it up.
+   */
+  public static String ipAddress(String text) {
+    boolean isLiteral =
+        text.matches("((25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])([.](?!$)|$)){4}")
+            || (text.contains(":") && !new InetSocketAddress("[" + text + "]", 0).isUnresolved());
+    if (!text.isEmpty() && !isLiteral) {
+      throw new ConfigException("argument must be an IP address");
+    }
+    return text;
   }
 }

@@ -246,6 +246,8 @@ public final class CommandReplay {
       return null;
     }
     byte[] bytes = reply.toBytes();
-    return new String(bytes, 1, bytes.length - 3, StandardCharsets.UTF_8);
+    // callers log the error, whose text after the code may quote a key or an argument
+    String[] error = new String(bytes, 1, bytes.length - 3, StandardCharsets.UTF_8).split(" ", 2);
+    return error.length == 1 ? error[0] : error[0] + " " + engine.config().loggable(error[1]);
   }
 }

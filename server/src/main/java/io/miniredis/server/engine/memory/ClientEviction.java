@@ -144,7 +144,12 @@ public final class ClientEviction {
   }
 
   private void close(Session session, Limit exceeded) {
-    LOG.info("Evicting client: {}", new ClientInfoLine(session, clock.millis()));
+    String line = new ClientInfoLine(session, clock.millis()).toString();
+    LOG.info(
+        "Evicting client: {}",
+        config.isOn(Settings.HIDE_USER_DATA_FROM_LOG)
+            ? line.replaceAll(" (name|user)=\\S+", " $1=*redacted*")
+            : line);
     stats.evictedClients.increment();
     if (exceeded == Limit.HEAP) {
       session.clientConnection().lastError(memory.error("the client's buffers are too large"));

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,12 +22,15 @@ public final class ErrorStats {
   private final ConcurrentHashMap<String, LongAdder> counts = new ConcurrentHashMap<>();
   private final LongAdder total = new LongAdder();
   private final LongAdder lazyFreed;
+  private final Function<Object, String> loggable;
   private volatile boolean disabled;
 
   /**
    * @param lazyFreed counts the entries that are left to the garbage collector
+   * @param loggable prepares the codes for the log, since a script may make them of user data
    */
-  public ErrorStats(LongAdder lazyFreed) {
+  public ErrorStats(LongAdder lazyFreed, Function<Object, String> loggable) {
+    this.loggable = loggable;
     this.lazyFreed = lazyFreed;
   }
 
@@ -54,10 +58,11 @@ public final class ErrorStats {
     LOG.warn("Errorstats stopped adding new errors: there are more than {} codes", MAX_CODES);
     LOG.warn(
         "Current errors code list: {}",
-        counts.keySet().stream()
-            .sorted()
-            .map(code -> String.format(Locale.ROOT, "%.32s", code))
-            .toList());
+        loggable.apply(
+            counts.keySet().stream()
+                .sorted()
+                .map(code -> String.format(Locale.ROOT, "%.32s", code))
+                .toList()));
     lazyFreed.add(counts.size());
     counts.clear();
   }

@@ -180,7 +180,7 @@ public final class RdbReader {
 
   private RdbException withKey(RdbException e) {
     return new RdbException(
-        e.offset(), e.getMessage() + " (of the key " + KeyFormatter.of(key) + ")");
+        e.offset(), e.getMessage() + " (of the key " + visitor.describe(key) + ")");
   }
 
   private void forgetAttributes() {

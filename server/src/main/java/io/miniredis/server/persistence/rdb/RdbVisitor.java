@@ -54,6 +54,11 @@ public interface RdbVisitor {
     throw problem;
   }
 
+  /** Names a key in an error message. */
+  default String describe(Slice key) {
+    return KeyFormatter.of(key);
+  }
+
   /** A key with an empty collection, which is invalid and skipped. */
   default void emptyKey(Slice key) throws IOException {}
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 
 class ErrorStatsTest {
-  private final ErrorStats errors = new ErrorStats(new LongAdder());
+  private final ErrorStats errors = new ErrorStats(new LongAdder(), String::valueOf);
 
   @Test
   void countsByCode() {
