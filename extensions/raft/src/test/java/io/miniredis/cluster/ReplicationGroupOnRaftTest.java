@@ -92,6 +92,34 @@ class ReplicationGroupOnRaftTest {
     }
   }
 
+  @Test
+  @Tag("slow")
+  void ifNoReplicaMayBePromotedTheMasterKeepsItsRoleAfterARestart() throws IOException {
+    for (NodeAddress member : members) {
+      running.add(withoutFailover(member));
+    }
+    patiently(
+        "the first member leads", () -> send(running.get(0), "SET", "key", "value").equals("+OK"));
+    assertThat(send(running.get(0), "CONFIG", "SET", "dir", directory.toString()))
+        .contains("the Raft log cannot move");
+
+    running.get(0).close();
+    patiently(
+        "no replica is promoted",
+        () -> send(running.get(1), "SET", "key", "other").startsWith("-MASTERDOWN"));
+
+    running.set(0, withoutFailover(members.get(0)));
+    patiently("it leads again", () -> send(running.get(0), "APPEND", "key", "s").equals(":6"));
+  }
+
+  private MiniRedis withoutFailover(NodeAddress member) throws IOException {
+    return node(member)
+        .port(member.port())
+        .config("enable-protected-configs", "yes")
+        .config("cluster-replica-no-failover", "yes")
+        .build();
+  }
+
   private static boolean servesAfterAuth(SSLContext tls, int port) {
     String large = "x".repeat(300_000);
     try (TestClient client =

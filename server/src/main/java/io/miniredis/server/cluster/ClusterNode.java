@@ -6,6 +6,7 @@ import io.miniredis.server.cluster.gather.RequestRunner;
 import io.miniredis.server.cluster.gather.SharedDefinitions;
 import io.miniredis.server.cluster.gather.StrayKeys;
 import io.miniredis.server.cluster.gossip.Announcement;
+import io.miniredis.server.cluster.gossip.ClientEndpoints;
 import io.miniredis.server.cluster.gossip.ClusterMembership;
 import io.miniredis.server.cluster.gossip.ClusterPubSub;
 import io.miniredis.server.cluster.gossip.ClusterUsers;
@@ -99,6 +100,7 @@ public final class ClusterNode implements ReplicationRole {
   // gossip
   private final ClusterView view;
   private final Heartbeats heartbeats;
+  private final ClientEndpoints endpoints;
   final GroupStateEditor editor;
   private final ClusterMembership membership;
   private final ClusterPubSub pubsub;
@@ -178,10 +180,11 @@ public final class ClusterNode implements ReplicationRole {
 
     view = new ClusterView(self, member, state, gossip);
     heartbeats = new Heartbeats(view, gossip, member, rpc, threads, layout.seeds(), config, clock);
+    endpoints = new ClientEndpoints(self, heartbeats, config);
     editor = new GroupStateEditor(layout, member, state, gossip, heartbeats, keyspace, clock);
     membership = new ClusterMembership(view, member, heartbeats, rpc);
     pubsub = new ClusterPubSub(view, rpc, threads, engine.pubsub(), engine.sessionRegistry());
-    users = new ClusterUsers(view, heartbeats, engine.users(), engine.access(), clock);
+    users = new ClusterUsers(view, heartbeats, engine.users(), engine.access(), config, clock);
     settings = new SharedSettings(view, heartbeats, config, clock);
     metadataFile = new MetadataFile(gossip, services.log());
     metadataCommit =
@@ -206,6 +209,7 @@ public final class ClusterNode implements ReplicationRole {
     router =
         new SlotRouter(
             view,
+            endpoints,
             member,
             readIndex,
             keys,
@@ -275,6 +279,7 @@ public final class ClusterNode implements ReplicationRole {
         provider.open(engine.config(), layout.self(), layout.members());
     ClusterNode node = new ClusterNode(engine, layout, services, persistence, scripting);
     engine.atEnd(node::close);
+    NodeSettings.follow(engine.config(), layout.self(), services.log());
     onBuilt.accept(node);
     engine.joinCluster(node.router, node.coordinator);
     engine.settingReplication().join(node::settingsChanged);
@@ -391,7 +396,7 @@ public final class ClusterNode implements ReplicationRole {
   /** The address that clients know a node by. */
   private Announcement announced(NodeAddress node) {
     Announcement known = hasSlots() ? null : heartbeats.announcement(node);
-    return known != null ? known : new Announcement(node.host(), node.port(), 0, true);
+    return known != null ? known : new Announcement(node.host(), node.port(), 0, true, "", true);
   }
 
   @Override
@@ -411,6 +416,10 @@ public final class ClusterNode implements ReplicationRole {
 
   public Heartbeats heartbeats() {
     return heartbeats;
+  }
+
+  public ClientEndpoints endpoints() {
+    return endpoints;
   }
 
   public LeaderWatch leaderWatch() {
@@ -552,6 +561,21 @@ public final class ClusterNode implements ReplicationRole {
       if (!hasSlots()) { // MOVED redirects the clients of a cluster
         formerLeader.stoppedLeading(handedOver);
       }
+    }
+
+    /**
+     * The settings forbid a promotion, so a master keeps its role, also after a restart. If all
+     * members have them, the first one founds the group.
+     */
+    @Override
+    public boolean mayLead() {
+      if (heartbeats.isPromotable(self()) || failover.isTakingOver()) {
+        return true;
+      }
+      Topology topology = topology();
+      boolean isFounded = !topology.own().id().isEmpty();
+      return topology.lastMaster().equals(self())
+          && (isFounded || member.members().stream().noneMatch(heartbeats::isPromotable));
     }
 
     @Override

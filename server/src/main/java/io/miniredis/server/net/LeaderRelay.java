@@ -47,6 +47,7 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
 
   private final SocketChannel client;
   private final LeaderWatch watch;
+  private final @Nullable InetSocketAddress configuredSource;
   private final ChannelHandler serveHere;
   private final Consumer<String> refuse;
   private final Runnable onEnd;
@@ -58,6 +59,7 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
   private boolean inputEnded;
 
   /**
+   * @param configuredSource {@code bind-source-addr}; null if it is not set
    * @param serveHere takes the connection over if this node becomes the leader
    * @param refuse closes the connection with an error line
    * @param onEnd runs once, when the connection is closed or served here
@@ -65,11 +67,13 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
   LeaderRelay(
       SocketChannel client,
       LeaderWatch watch,
+      @Nullable InetSocketAddress configuredSource,
       ChannelHandler serveHere,
       Consumer<String> refuse,
       Runnable onEnd) {
     this.client = client;
     this.watch = watch;
+    this.configuredSource = configuredSource;
     this.serveHere = serveHere;
     this.refuse = refuse;
     this.onEnd = onEnd;
@@ -183,7 +187,7 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
     return AdmissionControl.isThisMachine(leader)
             && !AdmissionControl.isThisMachine(client.remoteAddress())
         ? new InetSocketAddress(client.localAddress().getAddress(), 0)
-        : null;
+        : configuredSource;
   }
 
   private void retry() {

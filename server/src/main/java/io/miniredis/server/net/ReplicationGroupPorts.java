@@ -107,7 +107,7 @@ final class ReplicationGroupPorts {
     }
     channel.closeFuture().addListener(closed -> connections.decrementAndGet());
     TlsContext context = tls.context();
-    if (context != null && usesTls(joined)) {
+    if (context != null && joined.endpoints().usesTls()) {
       channel.pipeline().addLast(new SslHandler(context.accept()));
     }
     channel.pipeline().addLast(new SentinelConnection(channel, joined.sentinel(), rejections));
@@ -115,7 +115,7 @@ final class ReplicationGroupPorts {
 
   private void acceptForLeader(SocketChannel channel, ClusterNode joined) {
     LeaderWatch watch = joined.leaderWatch();
-    ChannelHandler serveHere = usesTls(joined) ? secure : plain;
+    ChannelHandler serveHere = joined.endpoints().usesTls() ? secure : plain;
     if (watch.self().equals(watch.leader())) {
       channel.pipeline().addLast(serveHere);
     } else if (admit(channel, joined, false)) { // the leader will see this node's address
@@ -125,6 +125,7 @@ final class ReplicationGroupPorts {
               new LeaderRelay(
                   channel,
                   watch,
+                  config.sourceAddress(),
                   serveHere,
                   line -> refuse(channel, joined, line),
                   connections::decrementAndGet));
@@ -152,19 +153,11 @@ final class ReplicationGroupPorts {
   /** With TLS the line is logged, since sending it would need a handshake. */
   private void refuse(Channel channel, ClusterNode joined, String line) {
     engine.stats().connectionsRejected.increment();
-    if (usesTls(joined)) {
+    if (joined.endpoints().usesTls()) {
       rejections.log(channel, line.substring(1));
       channel.close();
     } else {
       AdmissionControl.refuse(channel, line);
     }
-  }
-
-  private boolean usesTls(ClusterNode joined) {
-    int tlsPort = config.integer(Settings.TLS_PORT);
-    return tlsPort != 0
-        && (joined.self().port() == tlsPort
-            || config.integer(Settings.PORT) == 0
-            || config.isOn(Settings.TLS_CLUSTER));
   }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.settings.ConfigException;
 import io.miniredis.server.tls.TlsContext;
 import io.miniredis.server.tls.TlsContextHolder;
 import io.miniredis.server.tls.TlsException;
@@ -34,8 +35,19 @@ final class BusSecurity {
   BusSecurity(Config config) throws IOException {
     String own = config.get(Settings.CLUSTER_SECRET);
     secret = own.isEmpty() ? config.get(Settings.REQUIREPASS) : own;
-    boolean hasTls = config.isOn(Settings.TLS_CLUSTER) || config.integer(Settings.TLS_PORT) != 0;
+    boolean hasTls =
+        config.isOn(Settings.TLS_CLUSTER)
+            || config.isOn(Settings.TLS_REPLICATION)
+            || config.integer(Settings.TLS_PORT) != 0;
     tls = hasTls ? loadTls(config) : null;
+    config.onChange(
+        Settings.TLS_REPLICATION,
+        on -> {
+          if (on && !hasTls) {
+            throw new ConfigException(
+                "the cluster bus has started without TLS: set it in the files, and restart all nodes");
+          }
+        });
   }
 
   private static TlsContextHolder loadTls(Config config) throws IOException {
@@ -51,6 +63,12 @@ final class BusSecurity {
       throw new IOException(e.getMessage(), e);
     }
     return holder;
+  }
+
+  void reloadTlsIfDue(long nanos) {
+    if (tls != null) {
+      tls.reloadIfDue(nanos);
+    }
   }
 
   boolean authenticates() {

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.miniredis.server.cluster.spi.ClusterBus;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.netty.bootstrap.Bootstrap;
@@ -22,6 +23,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
@@ -57,6 +59,7 @@ public final class TcpBus implements ClusterBus {
   final AtomicLong refused = new AtomicLong();
   final NodeAddress self;
   final ChannelGroup channels;
+  private final Config config;
   private final int port;
   private final String bind;
   private final EventLoopGroup loop;
@@ -78,10 +81,29 @@ public final class TcpBus implements ClusterBus {
     this.security = new BusSecurity(config);
     this.self = self;
     this.bind = config.get(Settings.BIND).stream().findFirst().orElse("*").replaceFirst("^-", "");
-    int configuredPort = config.integer(Settings.CLUSTER_PORT);
-    this.port = configuredPort == 0 ? self.busPort() : configuredPort;
+    this.config = config;
+    this.port = listeningPort(config, self);
     this.loop = new MultiThreadIoEventLoopGroup(1, threads("io"), NioIoHandler.newFactory());
     this.channels = new DefaultChannelGroup(loop.next(), true);
+  }
+
+  /** An announced port is the outer one of a NAT, so the inner one has Redis's default. */
+  private static int listeningPort(Config config, NodeAddress self) throws IOException {
+    int configured = config.integer(Settings.CLUSTER_PORT);
+    if (configured != 0 || config.integer(Settings.CLUSTER_ANNOUNCE_BUS_PORT) == 0) {
+      return configured == 0 ? self.busPort() : configured;
+    }
+    int clientPort =
+        config.integer(ClusterLayout.prefersTls(config) ? Settings.TLS_PORT : Settings.PORT);
+    try {
+      return new NodeAddress(self.host(), clientPort).busPort();
+    } catch (IllegalArgumentException e) {
+      throw new IOException(
+          "The port "
+              + clientPort
+              + " is too high for a cluster bus at port + 10000: set cluster-port",
+          e);
+    }
   }
 
   private static DefaultThreadFactory threads(String name) {
@@ -246,18 +268,26 @@ public final class TcpBus implements ClusterBus {
       return;
     }
     security.addKnownHost(address.getAddress());
+    InetSocketAddress source = config.sourceAddress();
     ChannelFuture connecting =
         new Bootstrap()
             .group(loop)
             .channel(NioSocketChannel.class)
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
             .handler(pipeline(channel -> link))
-            .connect(address);
+            .connect(address, source);
     connecting.addListener(
         done -> {
           if (done.isSuccess()) {
             link.connected(connecting.channel());
           } else {
+            if (source != null && done.cause() instanceof BindException) {
+              warnings.warn(
+                  "The cluster bus cannot connect from bind-source-addr "
+                      + source.getHostString()
+                      + ": "
+                      + reason(done.cause()));
+            }
             link.close(reason(done.cause()));
           }
         });
@@ -265,6 +295,7 @@ public final class TcpBus implements ClusterBus {
 
   private void expire() {
     long now = System.nanoTime();
+    security.reloadTlsIfDue(now);
     links.values().forEach(link -> link.expire(now));
     links.values().removeIf(OutboundLink::isSpent);
   }

@@ -46,6 +46,11 @@ final class BusRpcClient implements RpcClient {
     if (request instanceof RequestVoteRequest vote && !member.maySupport(vote)) {
       throw new RemotingException("this node has not caught up");
     }
+    if (request instanceof RequestVoteRequest vote
+        && vote.getPreVote()
+        && !member.mayCampaign.getAsBoolean()) {
+      throw new RemotingException("this node may not be promoted");
+    }
     if (request instanceof TimeoutNowRequest handover
         && !member.lease.surrender(handover.getTerm())) {
       throw new RemotingException("the previous leader's lease may still be valid");

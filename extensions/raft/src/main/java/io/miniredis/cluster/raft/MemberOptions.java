@@ -18,6 +18,7 @@ import io.miniredis.cluster.storage.RaftLogStorage;
 import io.miniredis.server.cluster.spi.GroupLog;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;
+import java.util.function.BooleanSupplier;
 
 /** SOFAJRaft's options for one member, with the storage and transport that replace its own. */
 final class MemberOptions extends NodeOptions implements JRaftServiceFactory {
@@ -27,6 +28,7 @@ final class MemberOptions extends NodeOptions implements JRaftServiceFactory {
   final LeaderLease lease;
   final SnapshotStorage snapshots;
   final UnappliedEntries unapplied = new UnappliedEntries();
+  volatile BooleanSupplier mayCampaign = () -> true;
 
   MemberOptions(
       TcpBus bus,

@@ -44,6 +44,7 @@ final class RaftMember {
   private final MemberOptions options;
   private final Executor workers;
   private final NodeImpl node;
+  private final Candidacy candidacy;
   private final RaftStateMachine machine;
   private final ReadIndexRequest readIndex;
   private final AtomicBoolean announcing = new AtomicBoolean();
@@ -54,8 +55,11 @@ final class RaftMember {
     this.options = options;
     this.workers = workers;
     this.node = new NodeImpl(identity.groupId(), Peers.peer(identity.address()));
+    this.candidacy = new Candidacy(node, server::mayLead, this::lastStored, workers);
+    options.mayCampaign = candidacy::mayCampaign;
     this.machine =
-        new RaftStateMachine(server, node, options, workers, failed, this::announceCommitSoon);
+        new RaftStateMachine(
+            server, node, options, candidacy, workers, failed, this::announceCommitSoon);
     this.readIndex =
         ReadIndexRequest.newBuilder()
             .setGroupId(identity.groupId())
@@ -75,7 +79,7 @@ final class RaftMember {
     if (lastStored().getIndex() == 0) {
       options.bus.endQuarantine();
     }
-    RaftRequestHandler requests = new RaftRequestHandler(node, options, workers);
+    RaftRequestHandler requests = new RaftRequestHandler(node, options, candidacy, workers);
 
     options.bus.onDisconnect(new FastFailover(node, options, requests, workers)::disconnected);
     for (BusService service : List.of(BusService.RAFT, BusService.HEARTBEAT)) {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class RaftRequestHandler {
   private final NodeImpl node;
   private final MemberOptions options;
+  private final Candidacy candidacy;
   private final Executor workers;
   private final ThrottledLog warnings = new ThrottledLog();
 
@@ -35,9 +36,10 @@ final class RaftRequestHandler {
     }
   }
 
-  RaftRequestHandler(NodeImpl node, MemberOptions options, Executor workers) {
+  RaftRequestHandler(NodeImpl node, MemberOptions options, Candidacy candidacy, Executor workers) {
     this.node = node;
     this.options = options;
+    this.candidacy = candidacy;
     this.workers = workers;
   }
 
@@ -69,6 +71,9 @@ final class RaftRequestHandler {
       return node.handleAppendEntriesRequest(request, response);
     } else if (message instanceof TimeoutNowRequest request) {
       checkAddressee(request.getGroupId(), request.getPeerId(), request.getServerId());
+      if (!candidacy.mayLead()) {
+        throw new IOException("this node may not be promoted");
+      }
       if (!request.getServerId().equals(request.getPeerId())) { // not from FastFailover
         options.lease.inherit(request.getTerm());
       }
@@ -98,6 +103,7 @@ final class RaftRequestHandler {
     if (!options.maySupport(request)) {
       throw new IOException("the candidate lacks entries that this node may have acknowledged");
     }
+    candidacy.heard(request);
     return request.getPreVote()
         ? node.handlePreVoteRequest(request)
         : node.handleRequestVoteRequest(request);

@@ -51,6 +51,7 @@ final class RaftStateMachine extends StateMachineAdapter {
   private final StateMachine machine;
   private final NodeImpl node;
   private final MemberOptions options;
+  private final Candidacy candidacy;
   private final Executor workers;
   private final Consumer<IOException> failed;
   private final Runnable onApplied;
@@ -61,12 +62,14 @@ final class RaftStateMachine extends StateMachineAdapter {
       StateMachine machine,
       NodeImpl node,
       MemberOptions options,
+      Candidacy candidacy,
       Executor workers,
       Consumer<IOException> failed,
       Runnable onApplied) {
     this.machine = machine;
     this.node = node;
     this.options = options;
+    this.candidacy = candidacy;
     this.workers = workers;
     this.failed = failed;
     this.onApplied = onApplied;
@@ -213,7 +216,11 @@ final class RaftStateMachine extends StateMachineAdapter {
     options.lease.begin(term); // also without leases: the predecessor's setting may differ
     leaderChanges.incrementAndGet();
     options.bus.endQuarantine();
-    deliver(() -> machine.leads(term));
+    if (candidacy.mayLead()) {
+      deliver(() -> machine.leads(term));
+    } else if (!stopped) {
+      candidacy.passOn();
+    }
   }
 
   @Override

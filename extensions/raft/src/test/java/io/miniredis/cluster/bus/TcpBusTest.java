@@ -49,6 +49,29 @@ class TcpBusTest {
   }
 
   @Test
+  void aNodeConnectsOnlyFromItsSourceAddress() throws IOException {
+    echo(address, new Config());
+    Config config = new Config();
+    config.put(Settings.BIND_SOURCE_ADDR, "192.0.2.1");
+    assertThatThrownBy(() -> ask(config, MESSAGE)).hasCauseInstanceOf(IOException.class);
+    config.put(Settings.BIND_SOURCE_ADDR, address.host());
+    assertThat(ask(config, MESSAGE)).isEqualTo(MESSAGE);
+  }
+
+  @Test
+  void tlsReplicationIsNeverIgnored() throws IOException {
+    Config plain = new Config();
+    echo(address, plain);
+    assertThatThrownBy(() -> plain.put(Settings.TLS_REPLICATION, true))
+        .hasMessageContaining("has started without TLS");
+
+    Config config = new Config();
+    config.put(Settings.TLS_REPLICATION, true);
+    assertThatThrownBy(() -> new BusSecurity(config))
+        .hasMessageContaining("TLS on the cluster bus needs");
+  }
+
+  @Test
   void anotherSecretIsRefused() throws IOException {
     assertRefused(secret("ours"), secret("theirs"));
   }

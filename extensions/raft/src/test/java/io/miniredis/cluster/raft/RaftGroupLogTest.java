@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -114,6 +115,23 @@ class RaftGroupLogTest {
           propose((random.nextInt(4) == 0 ? "snapshot" : "word") + random.nextInt());
           return left.get() < 0;
         });
+  }
+
+  @Test
+  @Tag("slow")
+  void aMemberThatMayNotLeadPassesItsNewerEntriesToOneThatMay() throws IOException {
+    b.mayLead = false;
+    startGroup();
+    makeLeader(a);
+    c.stop();
+    commit(List.of(a, b), "missed");
+    a.stop();
+
+    c.start(group);
+    commit(List.of(b, c), "next");
+
+    assertThat(c.words).containsExactly("missed", "next");
+    assertThat(b.hasLedWithoutPermission).isFalse();
   }
 
   @Test

@@ -36,6 +36,8 @@ final class TestMember implements StateMachine {
   volatile List<String> history;
   volatile List<NodeAddress> members;
   volatile long leaderTerm;
+  volatile boolean mayLead = true;
+  volatile boolean hasLedWithoutPermission;
 
   volatile String failure;
   TcpBus bus;
@@ -137,6 +139,14 @@ final class TestMember implements StateMachine {
   @Override
   public void leads(long term) {
     leaderTerm = term;
+    if (!mayLead) {
+      hasLedWithoutPermission = true;
+    }
+  }
+
+  @Override
+  public boolean mayLead() {
+    return mayLead;
   }
 
   @Override

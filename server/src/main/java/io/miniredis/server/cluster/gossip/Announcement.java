@@ -7,31 +7,48 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 
 /**
- * The addresses of a node for the clients of a group without slots. They differ from its identity
- * behind NAT.
+ * The settings of a node that other nodes need. {@code host} and {@code port} are for the clients
+ * of a group without slots, and differ from its identity behind NAT.
  *
  * @param sentinelPort 0 if the node has none
  * @param listed whether Sentinel reports the node while it is a replica
+ * @param hostname empty if the node has none
+ * @param promotable whether the node may become the master without a command of the operator
  */
-public record Announcement(String host, int port, int sentinelPort, boolean listed) {
+public record Announcement(
+    String host, int port, int sentinelPort, boolean listed, String hostname, boolean promotable) {
   /** The announcement of this node according to its current settings. */
   static Announcement of(NodeAddress self, Config config) {
     String host = config.get(Settings.REPLICA_ANNOUNCE_IP);
     int port = config.integer(Settings.REPLICA_ANNOUNCE_PORT);
     int sentinelPort = config.integer(Settings.SENTINEL_ANNOUNCE_PORT);
+    String hostname = config.get(Settings.CLUSTER_ANNOUNCE_HOSTNAME);
+    if (host.isEmpty() && config.get(Settings.CLUSTER_PREFERRED_ENDPOINT_TYPE).equals("hostname")) {
+      host = hostname;
+    }
     return new Announcement(
         host.isEmpty() ? self.host() : host,
         port == 0 ? self.port() : port,
         sentinelPort == 0 ? config.integer(Settings.SENTINEL_PORT) : sentinelPort,
-        config.isOn(Settings.REPLICA_ANNOUNCED));
+        config.isOn(Settings.REPLICA_ANNOUNCED),
+        hostname,
+        isPromotable(config));
+  }
+
+  /** {@code replica-priority} is a setting for Sentinel, so a cluster ignores it as Redis does. */
+  private static boolean isPromotable(Config config) {
+    return !config.isOn(Settings.CLUSTER_REPLICA_NO_FAILOVER)
+        && (config.isOn(Settings.CLUSTER_ENABLED)
+            || config.integer(Settings.REPLICA_PRIORITY) != 0);
   }
 
   void write(WireWriter out) {
-    out.text(host).number(port).number(sentinelPort).flag(listed);
+    out.text(host).number(port).number(sentinelPort).flag(listed).text(hostname).flag(promotable);
   }
 
   static Announcement read(WireReader in) {
-    return new Announcement(in.text(), (int) in.number(), (int) in.number(), in.flag());
+    return new Announcement(
+        in.text(), (int) in.number(), (int) in.number(), in.flag(), in.text(), in.flag());
   }
 
   /** {@code host:port}. */

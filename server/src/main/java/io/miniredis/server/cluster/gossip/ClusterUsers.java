@@ -5,6 +5,7 @@ import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.ClusterMetadata.Change;
+import io.miniredis.server.config.Config;
 import io.miniredis.server.engine.AccessControl;
 import io.miniredis.server.engine.clock.Clock;
 import java.util.Collection;
@@ -27,15 +28,22 @@ public final class ClusterUsers {
   private final Heartbeats heartbeats;
   private final Users users;
   private final AccessControl access;
+  private final Config config;
   private final Clock clock;
   private final Map<String, Change> applied = new HashMap<>();
 
   public ClusterUsers(
-      ClusterView view, Heartbeats heartbeats, Users users, AccessControl access, Clock clock) {
+      ClusterView view,
+      Heartbeats heartbeats,
+      Users users,
+      AccessControl access,
+      Config config,
+      Clock clock) {
     this.view = view;
     this.heartbeats = heartbeats;
     this.users = users;
     this.access = access;
+    this.config = config;
     this.clock = clock;
   }
 
@@ -84,7 +92,10 @@ public final class ClusterUsers {
     try {
       access.endForbiddenSubscribers(users.change(name, rules));
     } catch (AclRuleException e) {
-      LOG.error("The rules of the user {} are invalid on this node: {}", name, e.getMessage());
+      LOG.error(
+          "The rules of the user {} are invalid on this node: {}",
+          config.loggable(name),
+          config.loggable(String.valueOf(e.getMessage())));
     }
   }
 }

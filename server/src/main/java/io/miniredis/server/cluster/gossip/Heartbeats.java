@@ -105,7 +105,14 @@ public final class Heartbeats {
   /** The connected replica with the highest offset, as the successor of a leader. */
   public Optional<NodeAddress> mostCurrentReplica() {
     return connectedReplicas().stream()
+        .filter(this::isPromotable)
         .max(Comparator.comparingLong(replica -> link(replica).offset()));
+  }
+
+  /** Whether a node may become the master automatically, which is assumed until it has answered. */
+  public boolean isPromotable(NodeAddress node) {
+    Announcement announced = announcement(node);
+    return announced == null || announced.promotable();
   }
 
   /** The addresses that a node gives to clients; null until it has answered a heartbeat. */

@@ -4,6 +4,7 @@ import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.server.engine.spec.CommandError;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +19,7 @@ public final class Failover {
   private final GroupMember member;
   private final ClusterRpc rpc;
   private final BusyScript busy;
+  private final AtomicInteger takeovers = new AtomicInteger();
 
   public Failover(NodeAddress self, GroupMember member, ClusterRpc rpc, BusyScript busy) {
     this.self = self;
@@ -37,10 +39,20 @@ public final class Failover {
       throw CommandError.of(
           "CLUSTERDOWN There is no master; electing one needs a majority of the members");
     }
-    rpc.call(leader, ClusterRpc.Request.FAILOVER, out -> out.text(self));
-    if (!member.awaitServing()) {
-      throw CommandError.of("ERR This node has not been elected");
+    takeovers.incrementAndGet();
+    try {
+      rpc.call(leader, ClusterRpc.Request.FAILOVER, out -> out.text(self));
+      if (!member.awaitServing()) {
+        throw CommandError.of("ERR This node has not been elected");
+      }
+    } finally {
+      takeovers.decrementAndGet();
     }
+  }
+
+  /** Whether {@link #takeOver} is running. It does not wait. */
+  public boolean isTakingOver() {
+    return takeovers.get() > 0;
   }
 
   /** Makes a replica the master in place of this node. Reports failures as {@link CommandError}. */

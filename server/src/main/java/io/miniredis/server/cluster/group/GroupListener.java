@@ -17,6 +17,9 @@ public interface GroupListener {
    */
   void stoppedLeading(boolean handedOver);
 
+  /** Whether this node may become the leader now. The listener must not block. */
+  boolean mayLead();
+
   /** This node is about to follow a leader. All shards are locked. */
   void beforeFollowing();
 

@@ -347,6 +347,11 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   }
 
   @Override
+  public boolean mayLead() {
+    return members.size() == 1 || listener.mayLead();
+  }
+
+  @Override
   public void leads(long nextTerm) {
     changeRole(nextTerm, null);
   }

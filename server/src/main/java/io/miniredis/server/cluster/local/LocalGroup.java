@@ -111,7 +111,12 @@ final class LocalGroup {
     connected().forEach(this::catchUp);
     List<Member> candidates = connected().size() < quorum ? List.of() : connected();
     if (leader == null || !candidates.contains(leader)) {
-      leader = candidates.isEmpty() ? null : candidates.get(0);
+      boolean isNew = entries.end() == 0;
+      leader =
+          candidates.stream()
+              .filter(member -> isNew || member.machine.mayLead())
+              .findFirst()
+              .orElse(null);
       term++;
     }
     for (Member member : members) {
@@ -120,7 +125,9 @@ final class LocalGroup {
         member.machine.leaderLost();
       }
     }
-    candidates.stream().filter(member -> member.knownTerm == 0).forEach(this::announceLeader);
+    if (leader != null) {
+      candidates.stream().filter(member -> member.knownTerm == 0).forEach(this::announceLeader);
+    }
   }
 
   private void announceLeader(Member member) {
@@ -265,6 +272,11 @@ final class LocalGroup {
             elect();
           },
           thread);
+    }
+
+    @Override
+    public void candidacyChanged() {
+      thread.execute(LocalGroup.this::elect);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.miniredis.server.cluster.slots;
 
 import static java.util.Objects.requireNonNull;
 
+import io.miniredis.server.cluster.gossip.ClientEndpoints;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReadIndex;
@@ -37,6 +38,7 @@ public final class SlotRouter implements ClusterRouting {
   private static final long MAX_START_MILLIS = 30_000;
 
   private final ClusterView view;
+  private final ClientEndpoints endpoints;
   private final GroupMember member;
   private final ReadIndex readIndex;
   private final SlotKeys keys;
@@ -59,6 +61,7 @@ public final class SlotRouter implements ClusterRouting {
    */
   public SlotRouter(
       ClusterView view,
+      ClientEndpoints endpoints,
       GroupMember member,
       ReadIndex readIndex,
       SlotKeys keys,
@@ -68,6 +71,7 @@ public final class SlotRouter implements ClusterRouting {
       Supplier<ClusterGate> gates,
       Runnable onChange) {
     this.view = view;
+    this.endpoints = endpoints;
     this.member = member;
     this.readIndex = readIndex;
     this.keys = keys;
@@ -225,8 +229,8 @@ public final class SlotRouter implements ClusterRouting {
         && !lacksCoverage(topology);
   }
 
-  private static String moved(int slot, NodeAddress to) {
-    return "MOVED " + slot + " " + to.endpoint();
+  private String moved(int slot, NodeAddress to) {
+    return "MOVED " + slot + " " + endpoints.endpoint(to);
   }
 
   @Override
@@ -237,7 +241,7 @@ public final class SlotRouter implements ClusterRouting {
       return null;
     }
     GroupInfo target = view.topology().group(id);
-    return target == null ? DOWN : "ASK " + slot + " " + target.leader().endpoint();
+    return target == null ? DOWN : "ASK " + slot + " " + endpoints.endpoint(target.leader());
   }
 
   @Override

@@ -40,6 +40,11 @@ public interface GroupLog extends AutoCloseable {
   /** Begins to hand leadership to another member; fails if that cannot begin. For the leader. */
   CompletableFuture<Void> transferLeadership(NodeAddress member);
 
+  /**
+   * Notes that {@link StateMachine#mayLead} may have changed, for a log without an election timer.
+   */
+  default void candidacyChanged() {}
+
   /** Replaces the members; completes when the change is committed. For the leader. */
   CompletableFuture<Void> changeMembers(List<NodeAddress> members);
 

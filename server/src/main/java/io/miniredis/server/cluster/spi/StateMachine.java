@@ -21,6 +21,14 @@ public interface StateMachine {
    */
   void leads(long term);
 
+  /**
+   * Whether this member may become the leader now. If not, it still votes, and the log does not
+   * call {@link #leads}. Any thread; it must not block.
+   */
+  default boolean mayLead() {
+    return true;
+  }
+
   /** Another member leads. */
   void follows(NodeAddress leader, long term);
 

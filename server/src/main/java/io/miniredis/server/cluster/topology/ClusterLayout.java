@@ -79,7 +79,9 @@ public record ClusterLayout(
             .toList();
     List<NodeAddress> join = addresses(config.get(Settings.CLUSTER_JOIN));
     String announced = config.get(Settings.CLUSTER_ANNOUNCE_IP);
-    int announcedPort = config.integer(Settings.CLUSTER_ANNOUNCE_PORT);
+    int tlsPort = prefersTls(config) ? config.integer(Settings.CLUSTER_ANNOUNCE_TLS_PORT) : 0;
+    int announcedPort = tlsPort == 0 ? config.integer(Settings.CLUSTER_ANNOUNCE_PORT) : tlsPort;
+    int busPort = config.integer(Settings.CLUSTER_ANNOUNCE_BUS_PORT);
     List<Integer> own = announcedPort == 0 ? ports : List.of(announcedPort);
     if (own.isEmpty()) {
       throw new ConfigException("a node needs a port or a tls-port");
@@ -90,17 +92,19 @@ public record ClusterLayout(
             "cluster-join and several shards in cluster-nodes need cluster-enabled"
                 + " yes; separate the members of a replication group with commas");
       }
-      return withoutSlots(findSelf(groups.get(0), announced, own), groups.get(0), initialData);
+      return withoutSlots(
+          findSelf(groups.get(0), announced, own, busPort), groups.get(0), initialData);
     }
     if (groups.isEmpty()) {
       NodeAddress self =
           alone(
               announced.isEmpty() ? host : announced,
               own.get(0),
-              config.integer(Settings.CLUSTER_PORT));
+              busPort == 0 ? config.integer(Settings.CLUSTER_PORT) : busPort);
       return new ClusterLayout(self, List.of(self), SlotSet.EMPTY, 0, join, List.of(), null, true);
     }
-    NodeAddress self = findSelf(groups.stream().flatMap(List::stream).toList(), announced, own);
+    NodeAddress self =
+        findSelf(groups.stream().flatMap(List::stream).toList(), announced, own, busPort);
     ClusterLayout layout = founding(self, groups, initialData);
     if (!join.isEmpty()) {
       return new ClusterLayout(self, layout.members, SlotSet.EMPTY, 0, join, List.of(), null, true);
@@ -109,6 +113,12 @@ public record ClusterLayout(
         groups.stream().filter(group -> !group.contains(self)).toList();
     return new ClusterLayout(
         self, layout.members, layout.slots, layout.epoch, layout.seeds, others, initialData, true);
+  }
+
+  /** Whether a node is known by its TLS port, unless {@code cluster-nodes} names its other one. */
+  public static boolean prefersTls(Config config) {
+    return config.integer(Settings.TLS_PORT) != 0
+        && (config.isOn(Settings.TLS_CLUSTER) || config.integer(Settings.PORT) == 0);
   }
 
   /** A free port may leave no room for the default bus port. */
@@ -129,7 +139,7 @@ public record ClusterLayout(
   }
 
   private static NodeAddress findSelf(
-      List<NodeAddress> nodes, String announced, List<Integer> ports) {
+      List<NodeAddress> nodes, String announced, List<Integer> ports, int busPort) {
     if (nodes.stream().map(NodeAddress::endpoint).distinct().count() < nodes.size()) {
       throw new ConfigException("cluster-nodes names a node twice");
     }
@@ -147,7 +157,20 @@ public record ClusterLayout(
               + matches.size()
               + " times; cluster-announce-ip selects its host");
     }
-    return matches.get(0);
+    NodeAddress self = matches.get(0);
+    if (busPort != 0 && busPort != self.busPort()) {
+      throw new ConfigException(
+          "cluster-announce-bus-port is "
+              + busPort
+              + ", but cluster-nodes names this node as "
+              + self
+              + ": write "
+              + self.endpoint()
+              + "@"
+              + busPort
+              + " there, on all nodes");
+    }
+    return self;
   }
 
   /**

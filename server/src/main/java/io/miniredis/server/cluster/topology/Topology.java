@@ -22,6 +22,7 @@ public final class Topology {
   private final @Nullable NodeAddress leader;
   private final Set<NodeAddress> failed;
   private final GroupInfo own;
+  private final NodeAddress lastMaster;
   private final List<GroupInfo> groups = new ArrayList<>();
   private final List<NodeAddress> nodes;
   private final SlotSet assigned;
@@ -41,6 +42,7 @@ public final class Topology {
     this.leader = leader;
     this.failed = failed;
     GroupInfo known = self.equals(leader) ? state.group : committedGroup(self, state, metadata);
+    lastMaster = known.leader();
     NodeAddress master = leader == null ? known.leader() : leader;
     GroupInfo mine =
         known.withMembers(
@@ -107,6 +109,11 @@ public final class Topology {
   /** The group of this node. */
   public GroupInfo own() {
     return own;
+  }
+
+  /** The last member that has served as the master; the first member before the founding. */
+  public NodeAddress lastMaster() {
+    return lastMaster;
   }
 
   /** All groups in the order of their slots. No two have a slot in common. */

@@ -103,8 +103,7 @@ public final class ClusterCommands {
             command(
                 ClusterChanges.CLUSTER_SETSLOT, onNode(ClusterChanges::setSlot, server.cluster())),
             command(
-                TopologyReplies.CLUSTER_SHARDS,
-                onNode(new TopologyReplies(engine.serverControl())::shards, server.cluster())),
+                TopologyReplies.CLUSTER_SHARDS, onNode(TopologyReplies::shards, server.cluster())),
             command(
                 TopologyReplies.CLUSTER_SLAVES,
                 onNode(TopologyReplies::replicas, server.cluster())),

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.gossip.ClientEndpoints;
 import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.GroupInfo;
@@ -11,7 +12,6 @@ import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.cluster.topology.Topology;
 import io.miniredis.server.command.shared.ReplyMap;
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.engine.ServerControl;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -26,11 +26,7 @@ import java.util.stream.Stream;
 
 /** The subcommands that describe nodes and their slots. */
 final class TopologyReplies {
-  private final ServerControl serverControl;
-
-  TopologyReplies(ServerControl serverControl) {
-    this.serverControl = serverControl;
-  }
+  private TopologyReplies() {}
 
   static final CommandSpec CLUSTER_MYID =
       ClusterCommands.subcommand("CLUSTER MYID", 2, "")
@@ -159,11 +155,14 @@ final class TopologyReplies {
     boolean myself = member.equals(node.self());
     boolean master = member.equals(group.leader());
     Heartbeats.Link link = node.heartbeats().link(member);
-    StringJoiner line = new StringJoiner(" ").add(member.id()).add(member.toString());
+    String hostname = node.endpoints().hostname(member);
+    StringJoiner line = new StringJoiner(" ").add(member.id());
+    line.add(member + (hostname.isEmpty() ? "" : "," + hostname));
     line.add(
         (myself ? "myself," : "")
             + (master ? "master" : "slave")
-            + (topology.hasFailed(member) ? ",fail" : ""));
+            + (topology.hasFailed(member) ? ",fail" : "")
+            + (node.heartbeats().isPromotable(member) ? "" : ",nofailover"));
     line.add(master ? "-" : group.leader().id())
         .add("0 " + link.answeredMillis() + " " + group.epoch());
     line.add(link.connected() ? "connected" : "disconnected");
@@ -208,14 +207,30 @@ final class TopologyReplies {
           reply.array(2L + members.size());
           reply.integer(range.first());
           reply.integer(range.last());
-          for (NodeAddress member : members) {
-            reply.array(4);
-            reply.bulk(member.host());
-            reply.integer(member.port());
-            reply.bulk(member.id());
-            reply.map(0);
-          }
+          members.forEach(member -> slotOwner(reply, node.endpoints(), member));
         });
+  }
+
+  /** The map at the end has the addresses other than the preferred one. */
+  private static void slotOwner(ReplyWriter reply, ClientEndpoints endpoints, NodeAddress member) {
+    String host = endpoints.host(member);
+    String hostname = endpoints.hostname(member);
+    reply.array(4);
+    if (host.isEmpty()) {
+      reply.nil();
+    } else {
+      reply.bulk(host);
+    }
+    reply.integer(member.port());
+    reply.bulk(member.id());
+    ReplyMap others = new ReplyMap(reply);
+    if (!host.equals(member.host())) {
+      others.put("ip", member.host());
+    }
+    if (!hostname.isEmpty() && !host.equals(hostname)) {
+      others.put("hostname", hostname);
+    }
+    others.end();
   }
 
   static final CommandSpec CLUSTER_SHARDS =
@@ -224,7 +239,7 @@ final class TopologyReplies {
           .tips("nondeterministic_output")
           .docs("7.0.0", "O(N) for N nodes", "Lists the shards with their nodes and slots.");
 
-  void shards(Call call, ClusterNode node) {
+  static void shards(Call call, ClusterNode node) {
     Topology topology = node.topology();
     ReplyWriter reply = call.reply();
     reply.array(topology.groups().size());
@@ -242,12 +257,16 @@ final class TopologyReplies {
     }
   }
 
-  private void describe(Call call, ClusterNode node, GroupInfo group, NodeAddress member) {
+  private static void describe(Call call, ClusterNode node, GroupInfo group, NodeAddress member) {
     ReplyMap map = new ReplyMap(call.reply());
     map.put("id", member.id());
-    map.put(serverControl.tlsPort() == node.self().port() ? "tls-port" : "port", member.port());
+    map.put(node.endpoints().usesTls() ? "tls-port" : "port", member.port());
     map.put("ip", member.host());
-    map.put("endpoint", member.host());
+    map.put("endpoint", node.endpoints().host(member));
+    String hostname = node.endpoints().hostname(member);
+    if (!hostname.isEmpty()) {
+      map.put("hostname", hostname);
+    }
     map.put("role", member.equals(group.leader()) ? "master" : "replica");
     map.put("replication-offset", node.heartbeats().link(member).offset());
     map.put("health", node.topology().hasFailed(member) ? "fail" : "online");

@@ -55,9 +55,12 @@ interface ClusterSettings {
           .alias("cluster-slave-validity-factor")
           .ignored("only a replica with all acknowledged writes can be elected");
 
-  /** Never start a failover as a replica. */
+  /** Never become the master automatically; CLUSTER FAILOVER still promotes this node. */
   Setting<Boolean> CLUSTER_REPLICA_NO_FAILOVER =
-      CLUSTER.bool("cluster-replica-no-failover", false).alias("cluster-slave-no-failover");
+      CLUSTER
+          .bool("cluster-replica-no-failover", false)
+          .alias("cluster-slave-no-failover")
+          .with(EFFECTIVE);
 
   /** Replicas that a master keeps when one migrates to another master. */
   Setting<Integer> CLUSTER_MIGRATION_BARRIER =
@@ -87,24 +90,29 @@ interface ClusterSettings {
   Setting<Long> CLUSTER_LINK_SENDBUF_LIMIT =
       CLUSTER.memory("cluster-link-sendbuf-limit", 0, 0).ignored("each link has a fixed limit");
 
-  /** Host of this node in cluster-nodes; read at the start. */
+  /** Host of this node in cluster-nodes; a running node refuses a change. */
   Setting<String> CLUSTER_ANNOUNCE_IP = CLUSTER.text("cluster-announce-ip", "").with(EFFECTIVE);
 
-  /** Port of this node in cluster-nodes, read at the start; 0 is port. */
+  /** Port of this node in cluster-nodes; 0 is port. A running node refuses a change. */
   Setting<Integer> CLUSTER_ANNOUNCE_PORT =
       CLUSTER.integer("cluster-announce-port", 0, 0, 65535).with(EFFECTIVE);
 
-  /** TLS port announced to other nodes; 0 is tls-port. */
+  /** Replaces cluster-announce-port if the node has tls-cluster, or only a tls-port. */
   Setting<Integer> CLUSTER_ANNOUNCE_TLS_PORT =
-      CLUSTER.integer("cluster-announce-tls-port", 0, 0, 65535);
+      CLUSTER.integer("cluster-announce-tls-port", 0, 0, 65535).with(EFFECTIVE);
 
-  /** Cluster bus port announced to other nodes; 0 is cluster-port. */
+  /**
+   * Port at which other nodes reach the cluster bus; 0 is cluster-port. A running node refuses a
+   * change.
+   */
   Setting<Integer> CLUSTER_ANNOUNCE_BUS_PORT =
-      CLUSTER.integer("cluster-announce-bus-port", 0, 0, 65535);
+      CLUSTER.integer("cluster-announce-bus-port", 0, 0, 65535).with(EFFECTIVE);
 
-  /** Host name announced to other nodes and clients. */
+  /** Host name of this node in CLUSTER NODES, SLOTS and SHARDS. */
   Setting<String> CLUSTER_ANNOUNCE_HOSTNAME =
-      CLUSTER.text("cluster-announce-hostname", "", "a host name", SettingValidators::hostname);
+      CLUSTER
+          .text("cluster-announce-hostname", "", "a host name", SettingValidators::hostname)
+          .with(EFFECTIVE);
 
   /** Name of this node in logs. */
   Setting<String> CLUSTER_ANNOUNCE_HUMAN_NODENAME =
@@ -114,7 +122,9 @@ interface ClusterSettings {
 
   /** Type of the addresses in CLUSTER SLOTS and redirections. */
   Setting<String> CLUSTER_PREFERRED_ENDPOINT_TYPE =
-      CLUSTER.choice("cluster-preferred-endpoint-type", "ip", "ip", "hostname", "unknown-endpoint");
+      CLUSTER
+          .choice("cluster-preferred-endpoint-type", "ip", "ip", "hostname", "unknown-endpoint")
+          .with(EFFECTIVE);
 
   /** Share of commands to check for use in a cluster, in percent. */
   Setting<Integer> CLUSTER_COMPATIBILITY_SAMPLE_RATIO =

@@ -70,4 +70,25 @@ class ClusterLayoutTest {
         List.of(new NodeAddress("192.0.2.7", 1), new NodeAddress("fd00::7", 1));
     assertThat(ClusterLayout.awaitLocal(nodes, host -> false, () -> fail("it waits"))).isEmpty();
   }
+
+  @Test
+  void theAnnouncedPortsAreTheAddressOfANode() {
+    Config config = new Config();
+    config.put(Settings.CLUSTER_ENABLED, true);
+    config.put(Settings.CLUSTER_ANNOUNCE_PORT, 1);
+    config.put(Settings.CLUSTER_ANNOUNCE_TLS_PORT, 2);
+    config.put(Settings.CLUSTER_ANNOUNCE_BUS_PORT, 3);
+    config.put(Settings.TLS_PORT, 7001);
+    assertThat(ClusterLayout.of(config, "here", List.of(7000), null).self())
+        .hasToString("here:1@3");
+
+    config.put(Settings.TLS_CLUSTER, true);
+    assertThat(ClusterLayout.of(config, "here", List.of(7001), null).self())
+        .hasToString("here:2@3");
+
+    config.put(Settings.CLUSTER_NODES, List.of("127.0.0.1:2"));
+    assertThatThrownBy(() -> ClusterLayout.of(config, "here", List.of(7001), null))
+        .hasMessageContaining(
+            "cluster-announce-bus-port is 3, but cluster-nodes names this node as 127.0.0.1:2@10002");
+  }
 }
