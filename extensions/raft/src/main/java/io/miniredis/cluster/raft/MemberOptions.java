@@ -10,13 +10,12 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
-import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroup;
 import io.miniredis.cluster.bus.TcpBus;
 import io.miniredis.cluster.storage.MemberFile;
 import io.miniredis.cluster.storage.RaftLogStorage;
+import io.miniredis.cluster.storage.RaftSnapshotStorage;
 import io.miniredis.server.cluster.spi.GroupLog;
-import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 
@@ -26,7 +25,7 @@ final class MemberOptions extends NodeOptions implements JRaftServiceFactory {
   final MemberFile file;
   final RaftLogStorage log;
   final LeaderLease lease;
-  final SnapshotStorage snapshots;
+  final RaftSnapshotStorage snapshots;
   final UnappliedEntries unapplied = new UnappliedEntries();
   volatile BooleanSupplier mayCampaign = () -> true;
 
@@ -35,20 +34,19 @@ final class MemberOptions extends NodeOptions implements JRaftServiceFactory {
       MemberFile file,
       RaftLogStorage log,
       LeaderLease lease,
-      Path snapshotDirectory,
+      RaftSnapshotStorage snapshots,
       int electionMillis) {
     this.bus = bus;
     this.file = file;
     this.log = log;
     this.lease = lease;
-    setSnapshotUri(snapshotDirectory.toString());
-    this.snapshots = new LocalSnapshotStorage(getSnapshotUri(), "", getRaftOptions());
+    this.snapshots = snapshots;
+    setSnapshotUri(snapshots.directory().toString());
     setServiceFactory(this);
     setInitialConf(Peers.configuration(file.identity().initialMembers()));
     setElectionTimeoutMs(electionMillis);
     setSnapshotIntervalSecs(0);
     setRpcInstallSnapshotTimeout(Integer.MAX_VALUE); // a lost connection ends it
-    getRaftOptions().setSyncMeta(true); // for the file list of a snapshot
     getRaftOptions().setMaxElectionDelayMs(electionMillis / 4);
     getRaftOptions().setMaxReplicatorInflightMsgs(8);
     getRaftOptions().setMaxByteCountPerRpc(GroupLog.MAX_ENTRY_BYTES);

@@ -5,9 +5,11 @@ import com.alipay.sofa.jraft.Status;
 import io.miniredis.cluster.bus.BusService;
 import io.miniredis.cluster.bus.TcpBus;
 import io.miniredis.cluster.bus.ThrottledLog;
+import io.miniredis.cluster.storage.Checksums;
 import io.miniredis.cluster.storage.MemberFile;
 import io.miniredis.cluster.storage.MemberIdentity;
 import io.miniredis.cluster.storage.RaftLogStorage;
+import io.miniredis.cluster.storage.RaftSnapshotStorage;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.spi.StateMachine;
@@ -115,29 +117,25 @@ public final class RaftGroupLog implements GroupLog {
               + ", but this is "
               + self);
     }
-    if (!disk.exists(logDirectory)) {
+    if (RaftLogStorage.isLost(disk, logDirectory)) {
       throw missing(logDirectory);
     }
     return file;
   }
 
   private void createDirectories() throws IOException {
-    for (Path part : List.of(logDirectory, snapshotDirectory)) {
-      if (!disk.list(part).isEmpty()) {
-        throw missing(memberFile);
-      }
-      disk.makeDirectory(part);
+    if (RaftLogStorage.hasEntries(disk, logDirectory) || !disk.list(snapshotDirectory).isEmpty()) {
+      throw missing(memberFile);
     }
+    disk.makeDirectory(logDirectory);
+    disk.makeDirectory(snapshotDirectory);
+    RaftLogStorage.create(disk, logDirectory);
     disk.forceDirectory(directory);
     disk.forceDirectory(config.get(Settings.DIR));
   }
 
-  private IOException missing(Path part) {
-    return new IOException(
-        part
-            + " is missing. Delete "
-            + directory
-            + ": the node then resynchronizes from the leader");
+  private static IOException missing(Path part) {
+    return new IOException(part + " is missing. " + Checksums.RESYNCHRONIZE);
   }
 
   private void enterGroup(StateMachine machine) {
@@ -207,13 +205,17 @@ public final class RaftGroupLog implements GroupLog {
             file,
             new RaftLogStorage(disk, logDirectory, this::fail),
             lease,
-            snapshotDirectory,
+            new RaftSnapshotStorage(disk, snapshotDirectory, this::fail),
             config.integer(Settings.CLUSTER_ELECTION_TIMEOUT));
     RaftMember starting = new RaftMember(options, machine, workers, this::fail);
     member = starting;
     if (!starting.start()) {
       throw new IOException(
-          failure.getNow("The log and the snapshot in " + directory + " are inconsistent"));
+          failure.getNow(
+              "The log and the snapshot in "
+                  + directory
+                  + " are inconsistent. "
+                  + Checksums.RESYNCHRONIZE));
     }
     List<NodeAddress> members = starting.status().members();
     if (!members.isEmpty() && !Set.copyOf(members).equals(Set.copyOf(configured))) {
@@ -285,9 +287,18 @@ public final class RaftGroupLog implements GroupLog {
 
   @Override
   public byte @Nullable [] readMetadata() throws IOException {
-    return disk.exists(memberFile) && Files.exists(metadataFile)
-        ? Files.readAllBytes(metadataFile)
-        : null;
+    if (!disk.exists(memberFile) || !Files.exists(metadataFile)) {
+      return null;
+    }
+    readMemberFile(); // it tells the files of another version from damaged ones
+    byte[] contents = Checksums.verify(Checksums.read(metadataFile));
+    if (contents == null) {
+      throw Checksums.damaged(
+          metadataFile,
+          "Delete this file, since the Raft log has a copy. Until the node has caught up, it then"
+              + " knows only the users of its configuration");
+    }
+    return contents;
   }
 
   @Override
@@ -300,7 +311,7 @@ public final class RaftGroupLog implements GroupLog {
     if (member == null) {
       return false;
     }
-    AtomicFileWriter.replace(metadataFile, bytes);
+    AtomicFileWriter.replace(metadataFile, Checksums.sign(bytes));
     return true;
   }
 

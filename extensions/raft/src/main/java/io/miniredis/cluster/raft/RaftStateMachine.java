@@ -158,6 +158,7 @@ final class RaftStateMachine extends StateMachineAdapter {
         if (snapshot == null) {
           return 0;
         }
+        options.snapshots.verify(Path.of(snapshot.getPath())); // it may have lain there for months
         try (FileChannel in = FileChannel.open(Path.of(snapshot.getPath(), SNAPSHOT_FILE))) {
           reader.snapshot(in);
         }
@@ -182,8 +183,9 @@ final class RaftStateMachine extends StateMachineAdapter {
                 StandardOpenOption.WRITE)) {
       source.writeTo(out);
       out.force(true);
-      writer.addFile(SNAPSHOT_FILE);
-      return Status.OK();
+      return writer.addFile(SNAPSHOT_FILE)
+          ? Status.OK()
+          : new Status(RaftError.ECANCELED, "not saved");
     } catch (IOException | RuntimeException e) {
       LOG.warn(
           "Could not save a snapshot, so the Raft log is not compacted: {}",

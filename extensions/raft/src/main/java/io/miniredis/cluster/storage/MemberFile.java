@@ -9,17 +9,17 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A member's identity, term and vote: a text file that is replaced atomically. */
+/** A member's identity, term and vote: a text file with a checksum, replaced atomically. */
 public final class MemberFile implements RaftMetaStorage {
-  private static final String FORMAT = "1";
+  private static final String FORMAT = "2";
 
   private final Disk disk;
   private final Path file;
@@ -39,11 +39,19 @@ public final class MemberFile implements RaftMetaStorage {
   /** Reads an existing file; {@code failed} gets the errors of later writes. */
   public static MemberFile read(Disk disk, Path file, Consumer<IOException> failed)
       throws IOException {
-    try (var in = Files.newBufferedReader(file)) {
+    byte[] bytes = Checksums.read(file);
+    byte[] contents = Checksums.verify(bytes);
+    if (contents == null && new String(bytes, UTF_8).startsWith("format 1\n")) {
+      throw otherVersion(file);
+    }
+    if (contents == null) {
+      throw Checksums.damaged(file, Checksums.RESYNCHRONIZE);
+    }
+    try {
       Properties fields = new Properties();
-      fields.load(in);
+      fields.load(new StringReader(new String(contents, UTF_8)));
       if (!field(fields, "format").equals(FORMAT)) {
-        throw new IllegalArgumentException("unknown format");
+        throw otherVersion(file);
       }
       MemberFile member = new MemberFile(disk, file, identity(fields), failed);
       member.term = Long.parseLong(field(fields, "term"));
@@ -52,8 +60,16 @@ public final class MemberFile implements RaftMetaStorage {
       }
       return member;
     } catch (IllegalArgumentException e) {
-      throw new IOException(file + " is damaged, or of a newer version: " + e.getMessage(), e);
+      throw new IOException(
+          file + " is damaged: " + e.getMessage() + ". " + Checksums.RESYNCHRONIZE, e);
     }
+  }
+
+  private static IOException otherVersion(Path file) {
+    return new IOException(
+        file
+            + " was written by another version of Mini-Redis, whose Raft files this one cannot"
+            + " read. Run that version, take a backup with SAVE, and restore it into a new group");
   }
 
   private static MemberIdentity identity(Properties fields) {
@@ -98,7 +114,7 @@ public final class MemberFile implements RaftMetaStorage {
     Path next = file.resolveSibling(file.getFileName() + ".tmp");
     try (Disk.Appender out = disk.append(next)) {
       out.truncate(0);
-      out.write(ByteBuffer.wrap(text().getBytes(UTF_8)));
+      out.write(ByteBuffer.wrap(Checksums.sign(text().getBytes(UTF_8))));
       out.force();
     }
     disk.rename(next, file);

@@ -43,6 +43,21 @@ public final class RaftLogStorage implements LogStorage {
     this.failed = failed;
   }
 
+  /** Prepares the directory of a new member's log. */
+  public static void create(Disk disk, Path directory) throws IOException {
+    SegmentedLog.create(disk, directory);
+  }
+
+  /** Whether a directory has files with entries. */
+  public static boolean hasEntries(Disk disk, Path directory) throws IOException {
+    return !Segment.list(disk, directory).isEmpty();
+  }
+
+  /** Whether the files of a member's log have been deleted. */
+  public static boolean isLost(Disk disk, Path directory) throws IOException {
+    return SegmentedLog.isLost(disk, directory);
+  }
+
   @Override
   public boolean init(LogStorageOptions options) {
     return attempt(() -> log.open(bytes -> loadMembers(bytes, options.getConfigurationManager())));

@@ -16,16 +16,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * One file of the log, named after the index of its first record.
  *
- * <p>A record has four ints before its payload: length, offset of its batch, CRC32C of the payload,
- * and CRC32C of these three with the record's place. A batch is synced before the next is written.
- * So an invalid record is a torn write if no later batch follows it, and damage otherwise.
+ * <p>A record has four ints before its payload: the length with its bits inverted, the length of
+ * the file that was synced when it was written, CRC32C of the payload, and CRC32C of these three
+ * with the record's place. After the fsync of a batch comes a <i>sync mark</i>: an empty record,
+ * which the next fsync covers.
+ *
+ * <p>An invalid record is a torn write only if a power cut explains it: no later record or mark
+ * shows that it had been synced, and it is cut off or has a run of zeros, which a sector leaves
+ * that was never written. Anything else, such as a flipped bit, is damage. So that one bit cannot
+ * look like such a run, a header neither begins nor ends with zeros.
  */
 final class Segment {
+  static final byte[] SYNC_MARK = {};
+
   private static final int MAX_READ = 256 << 10;
   private static final int HEADER_BYTES = 16;
-  private static final int BATCH_AT = 4;
+  private static final int SYNCED_AT = 4;
   private static final int PAYLOAD_CRC_AT = 8;
   private static final int HEADER_CRC_AT = 12;
+  private static final int NONZERO_END = 3;
+  private static final int MIN_HOLE_BYTES = HEADER_BYTES;
 
   final Path file;
   final long firstIndex;
@@ -50,27 +60,57 @@ final class Segment {
     return firstIndex + count;
   }
 
-  /** The bytes of the valid records. */
+  /** The bytes of the valid records and sync marks. */
   int size() {
     return offsets[count];
   }
 
-  /** Reads all records up to the end of the file, or to a torn write. */
-  void load(SeekableByteChannel in, Consumer<byte[]> payloads) throws IOException {
+  /**
+   * Reads all records up to the end of the file, or to a torn write.
+   *
+   * @return the bytes from a torn write on; empty if there is none
+   */
+  ByteBuffer load(SeekableByteChannel in, Consumer<byte[]> payloads) throws IOException {
     ByteBuffer bytes = readFully(in, 0, Math.toIntExact(in.size()));
     while (isHeader(bytes, size())) {
       byte[] payload = payload(bytes, size());
       if (payload == null) {
         break;
       }
-      payloads.accept(payload);
+      if (payload.length > 0) {
+        payloads.accept(payload);
+      }
       add(payload);
     }
-    for (int at = size(); at < bytes.limit(); at++) {
-      if (isHeader(bytes, at) && bytes.getInt(at + BATCH_AT) > size()) {
-        throw damagedAt(size());
+    if (size() < bytes.limit() && (wasSynced(bytes, size()) || !isTorn(bytes, size()))) {
+      throw damagedAt(size());
+    }
+    return bytes.position(size());
+  }
+
+  private boolean wasSynced(ByteBuffer file, int record) {
+    for (int at = record; at < file.limit(); at++) {
+      if (isHeader(file, at) && file.getInt(at + SYNCED_AT) > record) {
+        return true;
       }
     }
+    return false;
+  }
+
+  /** Whether an invalid record is cut off, or overlaps zeros that a lost sector explains. */
+  private boolean isTorn(ByteBuffer file, int record) {
+    long end = (long) record + HEADER_BYTES + (isHeader(file, record) ? length(file, record) : 0);
+    if (end > file.limit() || file.get(record) == 0) {
+      return true;
+    }
+    int zeros = 0;
+    for (int at = record; at < file.limit() && at - zeros < end; at++) {
+      zeros = file.get(at) == 0 ? zeros + 1 : 0;
+      if (zeros == MIN_HOLE_BYTES || (zeros > 0 && at == file.limit() - 1)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   byte[] read(SeekableByteChannel in, long index) throws IOException {
@@ -82,20 +122,33 @@ final class Segment {
     return payload;
   }
 
-  /** Encodes a batch for the end of the file. */
+  /** Encodes a batch for the end of the file, which is empty or ends with a sync mark. */
   ByteBuffer encode(List<byte[]> payloads) {
+    return encode(payloads, Math.max(0, size() - HEADER_BYTES));
+  }
+
+  /** Encodes a sync mark for the end of the file. */
+  ByteBuffer encodeSyncMark() {
+    return encode(List.of(SYNC_MARK), size());
+  }
+
+  private ByteBuffer encode(List<byte[]> payloads, int syncedBytes) {
     ByteBuffer batch =
         ByteBuffer.allocate(payloads.stream().mapToInt(p -> HEADER_BYTES + p.length).sum());
     for (byte[] payload : payloads) {
       int at = batch.position();
-      batch.putInt(payload.length).putInt(size()).putInt(crc(ByteBuffer.wrap(payload)));
+      batch.putInt(~payload.length).putInt(syncedBytes).putInt(crc(ByteBuffer.wrap(payload)));
       batch.putInt(headerCrc(batch, at, size() + at)).put(payload);
     }
     return batch.flip();
   }
 
-  /** Counts a record that is in the file. */
+  /** Counts a record or a sync mark that is in the file. */
   void add(byte[] payload) {
+    if (payload.length == 0) {
+      offsets[count] += HEADER_BYTES;
+      return;
+    }
     if (count + 1 == offsets.length) {
       offsets = Arrays.copyOf(offsets, 2 * offsets.length);
     }
@@ -109,17 +162,22 @@ final class Segment {
 
   private boolean isHeader(ByteBuffer file, int at) {
     return file.limit() - at >= HEADER_BYTES
-        && file.getInt(at) > 0
+        && length(file, at) >= 0
         && file.getInt(at + HEADER_CRC_AT) == headerCrc(file, at, at);
   }
 
   private int headerCrc(ByteBuffer bytes, int at, int fileOffset) {
-    return crc(bytes.slice(at, HEADER_CRC_AT)) ^ Long.hashCode(31 * firstIndex + fileOffset);
+    int place = Long.hashCode(31 * firstIndex + fileOffset);
+    return Integer.rotateLeft(crc(bytes.slice(at, HEADER_CRC_AT)) ^ place, 2) | NONZERO_END;
+  }
+
+  private static int length(ByteBuffer bytes, int record) {
+    return ~bytes.getInt(record);
   }
 
   private static byte @Nullable [] payload(ByteBuffer bytes, int at) {
-    int length = bytes.getInt(at);
-    if (length <= 0 || length > bytes.limit() - at - HEADER_BYTES) {
+    int length = length(bytes, at);
+    if (length < 0 || length > bytes.limit() - at - HEADER_BYTES) {
       return null;
     }
     byte[] payload = new byte[length];
@@ -151,6 +209,7 @@ final class Segment {
             + offset
             + " of "
             + file
-            + ". Delete this node's raft directory: the node then resynchronizes from the leader");
+            + ". "
+            + Checksums.RESYNCHRONIZE);
   }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.miniredis.server.persistence.disk.Disk;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,6 +13,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Numbered records in a row of files. Each change is durable when its method returns, and a power
@@ -19,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * the fsync of an append.
  */
 final class SegmentedLog implements Closeable {
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentedLog.class);
+  private static final String EMPTY = "empty"; // a file that exists while there is no segment
+
   private final Disk disk;
   private final Path directory;
   private final int segmentBytes;
@@ -33,18 +39,59 @@ final class SegmentedLog implements Closeable {
     this.segmentBytes = segmentBytes;
   }
 
-  /** Reads and checks all records, and cuts off a torn write. */
+  /** Prepares the directory of a new log, so that it is not {@linkplain #isLost lost}. */
+  static void create(Disk disk, Path directory) throws IOException {
+    disk.append(directory.resolve(EMPTY)).close();
+    disk.forceDirectory(directory);
+  }
+
+  /** Whether somebody has deleted the files of a log. */
+  static boolean isLost(Disk disk, Path directory) throws IOException {
+    return Segment.list(disk, directory).isEmpty() && !disk.exists(directory.resolve(EMPTY));
+  }
+
+  /** Reads and checks all records. A torn write at the end moves into a file of its own. */
   synchronized void open(Consumer<byte[]> records) throws IOException {
+    ByteBuffer torn = ByteBuffer.allocate(0);
     for (Segment segment : Segment.list(disk, directory)) {
-      if (!segments.isEmpty() && tail().nextIndex() != segment.firstIndex) {
+      if (!segments.isEmpty()
+          && (torn.hasRemaining() || tail().nextIndex() != segment.firstIndex)) {
         throw tail().damagedAt(tail().size());
       }
       try (SeekableByteChannel in = disk.read(segment.file)) {
-        segment.load(in, records);
+        torn = segment.load(in, records);
       }
       segments.put(segment.firstIndex, segment);
     }
+    if (torn.hasRemaining()) {
+      keepAside(torn);
+    }
     appendTo(segments.isEmpty() ? new Segment(directory, 1) : tail());
+    disk.delete(directory.resolve(EMPTY));
+  }
+
+  private void keepAside(ByteBuffer torn) throws IOException {
+    int bytes = torn.remaining();
+    int number = 1;
+    while (disk.exists(aside(number))) {
+      number++;
+    }
+    try (Disk.Appender out = disk.append(aside(number))) {
+      out.write(torn);
+      out.force();
+    }
+    disk.forceDirectory(directory);
+    LOG.warn(
+        "The Raft log ends with an incomplete write, as after a power cut: {} is truncated at byte"
+            + " {}. The {} bytes after it are kept in {}, which may be deleted",
+        tail().file,
+        tail().size(),
+        bytes,
+        aside(number));
+  }
+
+  private Path aside(int number) {
+    return directory.resolve(tail().file.getFileName() + ".torn-" + number);
   }
 
   synchronized long firstIndex() {
@@ -73,6 +120,7 @@ final class SegmentedLog implements Closeable {
   /** Appends records, none of them empty, with one fsync. */
   void append(List<byte[]> records) throws IOException {
     if (tail().size() >= segmentBytes) {
+      requireNonNull(appender).force(); // only the last file may have a torn sync mark
       appendTo(new Segment(directory, tail().nextIndex()));
     }
     Disk.Appender out = requireNonNull(appender);
@@ -80,6 +128,15 @@ final class SegmentedLog implements Closeable {
     out.force();
     synchronized (this) {
       records.forEach(tail()::add);
+    }
+    markSynced();
+  }
+
+  /** Records that all bytes so far are synced, before anybody relies on them. */
+  private void markSynced() throws IOException {
+    requireNonNull(appender).write(tail().encodeSyncMark());
+    synchronized (this) {
+      tail().add(Segment.SYNC_MARK);
     }
   }
 
@@ -105,10 +162,12 @@ final class SegmentedLog implements Closeable {
   /** Deletes all records. */
   synchronized void reset(long nextIndex) throws IOException {
     close();
+    create(disk, directory);
     while (!segments.isEmpty()) {
       delete(tail());
     }
     appendTo(new Segment(directory, nextIndex));
+    disk.delete(directory.resolve(EMPTY));
   }
 
   private synchronized Segment head() {
@@ -128,6 +187,9 @@ final class SegmentedLog implements Closeable {
     disk.forceDirectory(directory);
     synchronized (this) {
       segments.put(segment.firstIndex, segment);
+    }
+    if (segment.size() > 0) {
+      markSynced();
     }
   }
 

@@ -1,4 +1,4 @@
-/** The files of a Raft member: its log, identity, term and vote. */
+/** The files of a Raft member: its log, snapshots, identity, term and vote. */
 @NullMarked
 package io.miniredis.cluster.storage;
 

@@ -16,10 +16,12 @@ import io.miniredis.cluster.bus.TcpBus;
 import io.miniredis.cluster.storage.MemberFile;
 import io.miniredis.cluster.storage.MemberIdentity;
 import io.miniredis.cluster.storage.RaftLogStorage;
+import io.miniredis.cluster.storage.RaftSnapshotStorage;
 import io.miniredis.cluster.testing.Addresses;
 import io.miniredis.cluster.testing.VolatileDisk;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
+import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,7 +55,7 @@ class BusRpcClientTest {
             new MemberFile(new VolatileDisk(), directory.resolve("member"), identity, error -> {}),
             new RaftLogStorage(new VolatileDisk(), directory, error -> {}),
             lease,
-            directory,
+            new RaftSnapshotStorage(Disk.real(), directory, error -> {}),
             ELECTION_MILLIS));
   }
 

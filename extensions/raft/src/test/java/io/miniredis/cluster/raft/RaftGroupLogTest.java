@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import io.miniredis.cluster.bus.BusService;
 import io.miniredis.cluster.storage.MemberFile;
 import io.miniredis.cluster.storage.MemberIdentity;
+import io.miniredis.cluster.storage.RaftLogStorage;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.testkit.Directories;
 import java.io.IOException;
@@ -152,8 +153,29 @@ class RaftGroupLogTest {
   }
 
   @Test
+  void aMemberRefusesASnapshotThatWasDamagedOnTheLeader() throws IOException {
+    startGroup();
+    snapshot(1);
+    snapshot(2);
+    empty(a);
+    for (TestMember member : List.of(b, c)) {
+      try (Stream<Path> files = Files.walk(member.files)) {
+        for (Path state : files.filter(file -> file.endsWith("state")).toList()) {
+          Files.writeString(state, "snapshot1 snapshot3");
+        }
+      }
+    }
+
+    a.start(group);
+
+    until("the failure is reported", () -> a.failure != null);
+    assertThat(a.failure).contains("The snapshot that the leader has sent is damaged");
+    assertThat(a.words).isEmpty();
+  }
+
+  @Test
   void anEmptiedMemberVotesOnlyForALogThatHasItsLostEntries() throws IOException {
-    Files.createDirectories(a.files.resolve("log"));
+    RaftLogStorage.create(a.disk, Files.createDirectories(a.files.resolve("log")));
     var identity =
         new MemberIdentity(a.address, "g", TestMember.addresses(group), new LogId(50, 3));
     new MemberFile(a.disk, a.files.resolve("member"), identity, error -> {}).setTerm(3);
@@ -259,7 +281,9 @@ class RaftGroupLogTest {
     Files.write(
         a.files.resolve("log/0000000000000000001.log"), new byte[8], StandardOpenOption.WRITE);
     assertStartFails(a, "The Raft log is damaged");
-    Files.writeString(a.files.resolve("member"), "format 1");
+    Files.writeString(a.files.resolve("member"), "format 1\nterm 3\n");
+    assertStartFails(a, "member was written by another version");
+    Files.writeString(a.files.resolve("member"), "format 2");
     assertStartFails(a, "member is damaged");
     Files.delete(a.files.resolve("member"));
     assertStartFails(a, "member is missing");

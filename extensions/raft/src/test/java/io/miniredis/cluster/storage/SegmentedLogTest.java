@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.cluster.testing.VolatileDisk;
+import io.miniredis.server.persistence.disk.ByteBufferChannel;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.testkit.Directories;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -17,9 +20,12 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SegmentedLogTest {
   private static final int SEGMENT_BYTES = 200;
+  private static final int SYNCED_BYTES = 56; // of one record of `filled`, with its sync mark
   private static final long SEED = 21;
 
   @TempDir Path directory;
@@ -31,6 +37,7 @@ class SegmentedLogTest {
   @Test
   void aPowerCutAtAnyMomentKeepsSyncedRecordsAndRevivesNoDroppedOne() throws IOException {
     VolatileDisk disk = new VolatileDisk();
+    SegmentedLog.create(disk, directory);
     disk.beforeEachOperation(() -> cutPower(disk));
     try (SegmentedLog log = open(disk, directory)) {
       for (int step = 0; step < 200; step++) {
@@ -72,6 +79,7 @@ class SegmentedLogTest {
   private Void cutPower(VolatileDisk disk) throws IOException {
     Path image = Files.createDirectory(images.resolve("image"));
     disk.image(image, random);
+    assertThat(SegmentedLog.isLost(Disk.real(), image)).isFalse();
     try (SegmentedLog log = open(new VolatileDisk(), image)) {
       assertThat(contents(log)).as("seed " + SEED).containsAllEntriesOf(required);
       assertThat(allowed).as("seed " + SEED).containsAllEntriesOf(contents(log));
@@ -94,17 +102,73 @@ class SegmentedLogTest {
   }
 
   @Test
-  void damageBeforeTheLastBatchIsNotTakenForATornWrite() throws IOException {
+  void noFlippedBitIsTakenForATornWrite() throws IOException {
     filled(3).close();
-    Path file = new Segment(directory, 1).file;
-    byte[] intact = Files.readAllBytes(file);
-    for (int at = 0; at < intact.length * 2 / 3; at++) {
-      byte[] damaged = intact.clone();
-      damaged[at] ^= 0x40;
-      Files.write(file, damaged);
-      assertThatThrownBy(() -> open(Disk.real(), directory)).hasMessageContaining("is damaged");
-      assertThat(file).hasBinaryContent(damaged);
+    assertEachFlipIsDamage(Files.readAllBytes(firstFile()));
+  }
+
+  @Test
+  void aFlippedBitInTheLastBatchIsDamageAlsoIfAPowerCutHasTakenItsSyncMark() throws IOException {
+    assertEachFlipIsDamage(withUnsyncedBatch());
+  }
+
+  @Test
+  void aHoleInTheLastBatchIsDamageOnceThatBatchWasSynced() throws IOException {
+    withUnsyncedBatch();
+    byte[] damaged = Files.readAllBytes(firstFile());
+    Arrays.fill(damaged, SYNCED_BYTES + 20, SYNCED_BYTES + 60, (byte) 0);
+    Files.write(firstFile(), damaged);
+    assertThatThrownBy(() -> open(Disk.real(), directory))
+        .hasMessageContainingAll("is damaged", firstFile().toString());
+    assertThat(firstFile()).hasBinaryContent(damaged);
+  }
+
+  /** The unsynced batch has two records of 116 bytes. */
+  @ParameterizedTest
+  @CsvSource({
+    "cut off in a header, 5, 0, 0, 1",
+    "cut off in a payload, 200, 0, 0, 2",
+    "only zeros, 232, 0, 232, 1",
+    "zeros at the end, 232, 229, 232, 2",
+    "zeros after the end, 532, 232, 532, 3",
+    "a hole at the beginning, 232, 0, 2, 1",
+    "a hole before a valid record, 232, 40, 72, 1"
+  })
+  void aTornWriteIsKeptAside(String state, int length, int zerosFrom, int zerosTo, int lastIndex)
+      throws IOException {
+    byte[] torn = Arrays.copyOf(withUnsyncedBatch(), SYNCED_BYTES + length);
+    Arrays.fill(torn, SYNCED_BYTES + zerosFrom, SYNCED_BYTES + zerosTo, (byte) 0);
+    byte[] tail = Arrays.copyOfRange(torn, SYNCED_BYTES + 116 * (lastIndex - 1), torn.length);
+
+    for (int incident = 1; incident <= 2; incident++) {
+      Files.write(firstFile(), torn);
+      try (SegmentedLog log = open(new VolatileDisk(), directory)) {
+        assertThat(log.lastIndex()).as(state).isEqualTo(lastIndex);
+      }
+      assertThat(Path.of(firstFile() + ".torn-" + incident)).hasBinaryContent(tail);
     }
+  }
+
+  /** Writes two batches, and returns the file as it was before the fsync of the second. */
+  private byte[] withUnsyncedBatch() throws IOException {
+    try (SegmentedLog log = filled(1)) {
+      log.append(List.of("x".repeat(100).getBytes(UTF_8), "y".repeat(100).getBytes(UTF_8)));
+    }
+    return Arrays.copyOf(Files.readAllBytes(firstFile()), SYNCED_BYTES + 2 * 116);
+  }
+
+  private void assertEachFlipIsDamage(byte[] intact) {
+    for (int bit = 0; bit < 8 * intact.length; bit++) {
+      byte[] damaged = intact.clone();
+      damaged[bit / 8] ^= (byte) (1 << bit % 8);
+      var in = new ByteBufferChannel(ByteBuffer.wrap(damaged));
+      assertThatThrownBy(() -> new Segment(directory, 1).load(in, bytes -> {}), "bit " + bit)
+          .hasMessageContaining("is damaged");
+    }
+  }
+
+  private Path firstFile() {
+    return new Segment(directory, 1).file;
   }
 
   @Test
@@ -118,7 +182,7 @@ class SegmentedLogTest {
   private SegmentedLog filled(int records) throws IOException {
     SegmentedLog log = open(new VolatileDisk(), directory);
     for (int i = 0; i < records; i++) {
-      log.append(List.of(new byte[40]));
+      log.append(List.of(new byte[24]));
     }
     return log;
   }

@@ -1,0 +1,79 @@
+package io.miniredis.cluster.storage;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.miniredis.server.config.FileErrors;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checksums of a member's files. A small file ends with a line that has the CRC32C of all bytes
+ * before it: {@code checksum 1a2b3c4d}.
+ */
+public final class Checksums {
+  /** The remedy for a file that the member cannot do without. */
+  public static final String RESYNCHRONIZE =
+      "Move this node's raft directory away and start it again: it then copies the data from the"
+          + " other members. If no other member has the data, see docs/recovery.md first";
+
+  private static final int TRAILER_BYTES = trailer(new byte[0]).length;
+
+  private Checksums() {}
+
+  /** The contents with their checksum line. */
+  public static byte[] sign(byte[] contents) {
+    return ByteBuffer.allocate(contents.length + TRAILER_BYTES)
+        .put(contents)
+        .put(trailer(contents))
+        .array();
+  }
+
+  /** The contents of a signed file; null if its checksum is wrong or missing. */
+  public static byte @Nullable [] verify(byte[] signed) {
+    byte[] contents = Arrays.copyOf(signed, Math.max(0, signed.length - TRAILER_BYTES));
+    return Arrays.equals(signed, sign(contents)) ? contents : null;
+  }
+
+  /** The error for a file that {@link #verify} has refused. */
+  public static IOException damaged(Path file, String remedy) {
+    return new IOException(file + " is damaged: its checksum does not match. " + remedy);
+  }
+
+  static byte[] trailer(byte[] contents) {
+    CRC32C crc = new CRC32C();
+    crc.update(contents);
+    return ("checksum " + hex(crc) + "\n").getBytes(US_ASCII);
+  }
+
+  /** Reads a small file. */
+  public static byte[] read(Path file) throws IOException {
+    try {
+      return Files.readAllBytes(file);
+    } catch (IOException e) {
+      throw FileErrors.at(file, e);
+    }
+  }
+
+  /** The checksum of a file of any size, in hexadecimal. An interrupt does not make it fail. */
+  static String of(Path file) throws IOException {
+    CRC32C crc = new CRC32C();
+    try (InputStream in = new FileInputStream(file.toFile())) {
+      new CheckedInputStream(in, crc).transferTo(OutputStream.nullOutputStream());
+    }
+    return hex(crc);
+  }
+
+  private static String hex(CRC32C crc) {
+    return HexFormat.of().toHexDigits((int) crc.getValue());
+  }
+}

@@ -1,0 +1,281 @@
+package io.miniredis.cluster.storage;
+
+import static com.alipay.sofa.jraft.storage.snapshot.Snapshot.JRAFT_SNAPSHOT_META_FILE;
+import static com.alipay.sofa.jraft.storage.snapshot.Snapshot.JRAFT_SNAPSHOT_PREFIX;
+
+import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotReader;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
+import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.protobuf.Message;
+import io.miniredis.server.config.FileErrors;
+import io.miniredis.server.persistence.disk.Disk;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * SOFAJRaft's snapshots, with checksums and with the directory fsyncs of a {@link Disk}, which also
+ * work on file systems that lack them. A snapshot is a directory {@code snapshot_INDEX}. Its meta
+ * file has the checksum of each other file, which also travels to a member that copies the
+ * snapshot, and ends with a checksum of its own.
+ *
+ * <p>The library copies snapshots only between its own classes, so this extends them. It replaces
+ * the steps that publish and delete a snapshot.
+ */
+public final class RaftSnapshotStorage extends LocalSnapshotStorage {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftSnapshotStorage.class);
+
+  private final Disk disk;
+  private final Path directory;
+  private final Path temporary;
+  private final Consumer<IOException> failed;
+  private final RaftOptions options = new RaftOptions();
+  private final List<Long> beingRead = new ArrayList<>(); // an index for each open reader
+  private long newest; // 0 if there is no snapshot
+  private boolean broken;
+  private volatile @Nullable Endpoint address;
+
+  /** Creates the storage; {@code failed} gets each error that the member cannot survive. */
+  public RaftSnapshotStorage(Disk disk, Path directory, Consumer<IOException> failed) {
+    super(directory.toString(), "", new RaftOptions());
+    this.disk = disk;
+    this.directory = directory;
+    this.failed = failed;
+    temporary = directory.resolve("temp");
+    options.setSyncMeta(false); // the writer syncs the file with its checksum
+  }
+
+  public Path directory() {
+    return directory;
+  }
+
+  /** Checks the newest snapshot, and only then deletes the others. */
+  @Override
+  public synchronized boolean init(@Nullable Void none) {
+    try {
+      disk.makeDirectory(directory);
+      disk.forceDirectory(directory.resolveSibling(""));
+      List<Long> indexes =
+          disk.list(directory).stream()
+              .filter(name -> name.matches(JRAFT_SNAPSHOT_PREFIX + "[1-9]\\d{0,17}"))
+              .map(name -> Long.valueOf(name.substring(JRAFT_SNAPSHOT_PREFIX.length())))
+              .sorted()
+              .toList();
+      if (!indexes.isEmpty()) {
+        newest = indexes.get(indexes.size() - 1);
+        verify(path(newest));
+        disk.forceDirectory(directory); // a killed process may have left its name in the cache
+      }
+      indexes.forEach(this::deleteIfUnused);
+      delete(temporary);
+      return true;
+    } catch (IOException e) {
+      fail(e);
+      return false;
+    }
+  }
+
+  /** Checks all files of a snapshot; the one-line message of a failure names the file. */
+  public void verify(Path snapshot) throws IOException {
+    Path metaFile = existing(snapshot.resolve(JRAFT_SNAPSHOT_META_FILE));
+    LocalSnapshotMetaTable meta = new LocalSnapshotMetaTable(options);
+    if (Checksums.verify(Checksums.read(metaFile)) == null
+        || !meta.loadFromFile(metaFile.toString())) {
+      throw Checksums.damaged(metaFile, Checksums.RESYNCHRONIZE);
+    }
+    for (String name : meta.listFiles()) {
+      Path file = existing(snapshot.resolve(name));
+      if (!Checksums.of(file).equals(meta.getFileMeta(name).getChecksum())) {
+        throw Checksums.damaged(file, Checksums.RESYNCHRONIZE);
+      }
+    }
+  }
+
+  private Path existing(Path file) throws IOException {
+    if (!disk.exists(file)) {
+      throw new IOException(file + " is missing. " + Checksums.RESYNCHRONIZE);
+    }
+    return file;
+  }
+
+  @Override
+  public void setServerAddr(Endpoint own) {
+    address = own;
+  }
+
+  @Override
+  public synchronized long getLastSnapshotIndex() {
+    return newest;
+  }
+
+  @Override
+  public @Nullable SnapshotWriter create(boolean fromEmpty) {
+    try {
+      delete(temporary);
+      Files.createDirectories(temporary); // durable under its final name
+      return new Writer();
+    } catch (IOException e) {
+      fail(e);
+      return null;
+    }
+  }
+
+  /**
+   * After a failure there is none: the library would take the old one for the one that it copied.
+   */
+  @Override
+  public synchronized @Nullable SnapshotReader open() {
+    if (newest == 0 || broken) {
+      return null;
+    }
+    Reader reader = new Reader(newest);
+    if (!reader.init(null)) {
+      fail(new IOException(path(newest) + " cannot be read. " + Checksums.RESYNCHRONIZE));
+      return null;
+    }
+    beingRead.add(newest);
+    return reader;
+  }
+
+  private final class Reader extends LocalSnapshotReader {
+    private final long index;
+
+    Reader(long index) {
+      super(RaftSnapshotStorage.this, null, address, options, path(index).toString());
+      this.index = index;
+    }
+
+    @Override
+    public void close() throws IOException {
+      super.close(); // deletes nothing, since the library has counted no reference
+      synchronized (RaftSnapshotStorage.this) {
+        beingRead.remove(Long.valueOf(index));
+      }
+      deleteIfUnused(index);
+    }
+  }
+
+  private final class Writer extends LocalSnapshotWriter {
+    private boolean closed;
+
+    Writer() {
+      super(temporary.toString(), RaftSnapshotStorage.this, options);
+    }
+
+    /**
+     * Adds a file that is complete and synced.
+     *
+     * @param received the meta of a file that was copied from the leader; null for an own one
+     */
+    @Override
+    public boolean addFile(String name, @Nullable Message received) {
+      try {
+        String checksum = Checksums.of(temporary.resolve(name));
+        if (received instanceof LocalFileMeta meta && !meta.getChecksum().equals(checksum)) {
+          throw new IOException(
+              "The snapshot that the leader has sent is damaged. Restart the leader, which then"
+                  + " checks its files, and start this node again");
+        }
+        return super.addFile(name, LocalFileMeta.newBuilder().setChecksum(checksum).build());
+      } catch (IOException e) {
+        fail(e);
+        return false;
+      }
+    }
+
+    /** Only a whole snapshot is of use, so {@link #close} writes the meta file. */
+    @Override
+    public boolean sync() {
+      return true;
+    }
+
+    @Override
+    public void close(boolean keepDataOnError) throws IOException {
+      if (closed) {
+        return;
+      }
+      closed = true;
+      try {
+        if (isOk() && !listFiles().isEmpty() && getSnapshotIndex() > getLastSnapshotIndex()) {
+          writeMeta();
+          publish(getSnapshotIndex());
+        } else {
+          delete(temporary);
+        }
+      } catch (IOException e) {
+        if (!Thread.currentThread().isInterrupted()) { // which cancels a copy
+          fail(e);
+        }
+        throw e;
+      }
+    }
+
+    private void writeMeta() throws IOException {
+      super.sync();
+      Path file = temporary.resolve(JRAFT_SNAPSHOT_META_FILE);
+      byte[] trailer = Checksums.trailer(Checksums.read(file)); // the library ignores it
+      try (FileOutputStream out = new FileOutputStream(file.toFile(), /* append= */ true)) {
+        out.write(trailer);
+        out.getChannel().force(true);
+      }
+      disk.forceDirectory(temporary);
+    }
+  }
+
+  private void publish(long index) throws IOException {
+    delete(path(index)); // of a cancelled copy
+    Files.move(temporary, path(index), StandardCopyOption.ATOMIC_MOVE);
+    disk.forceDirectory(directory);
+    long previous;
+    synchronized (this) {
+      previous = newest;
+      newest = index;
+    }
+    deleteIfUnused(previous);
+  }
+
+  private void deleteIfUnused(long index) {
+    synchronized (this) {
+      if (index == newest || beingRead.contains(index)) {
+        return;
+      }
+    }
+    try {
+      delete(path(index));
+    } catch (IOException e) {
+      LOG.warn("Cannot delete the old snapshot {}: {}", path(index), FileErrors.describe(e));
+    }
+  }
+
+  private void delete(Path snapshot) throws IOException {
+    for (String name : disk.list(snapshot)) {
+      Files.deleteIfExists(snapshot.resolve(name));
+    }
+    Files.deleteIfExists(snapshot);
+  }
+
+  private Path path(long index) {
+    return directory.resolve(JRAFT_SNAPSHOT_PREFIX + index);
+  }
+
+  private void fail(IOException e) {
+    synchronized (this) {
+      broken = true;
+    }
+    failed.accept(e);
+  }
+}
