@@ -333,8 +333,8 @@ public final class MiniRedis implements AutoCloseable {
    * Captures the server's state, for {@link #restore} or {@link #setBaseline}. Commands wait
    * meanwhile, for a time in proportion to the data.
    *
-   * @throws IllegalStateException if the server is not running, is a node of a cluster, or is busy
-   *     with a script
+   * @throws IllegalStateException if the server is not running, is a node of a cluster, is busy
+   *     with a script, or is a replica that may not serve reads
    */
   public ServerSnapshot snapshot() {
     requireSingle("snapshot()");
@@ -344,6 +344,11 @@ public final class MiniRedis implements AutoCloseable {
   ServerState captureNode(boolean withData) {
     requireRunning();
     network.awaitQuiescence();
+    String refusal = withData ? engine.readGate().refusal() : null;
+    if (refusal != null) {
+      throw new IllegalStateException(
+          "a server that may not serve reads has no snapshot: " + refusal);
+    }
     return ServerState.of(engine, withData, parts.scripting());
   }
 

@@ -296,6 +296,9 @@ final class ShutdownSequence {
 
   private Outcome drainAndEnd(Attempt attempt) {
     ended = true;
+    if (persistence.savesAtEnd() && !persistence.admitFinalSave()) {
+      persistence.disableSaveAtEnd();
+    }
     if (engine.busy().isRunning() && !persistence.savesAtEnd() && !persistence.isAppending()) {
       return attempt.end(true, true); // in memory only: killing the script damages nothing
     }
@@ -318,6 +321,11 @@ final class ShutdownSequence {
     if (!saves(options)) {
       persistence.disableSaveAtEnd();
       return drainAndEnd(attempt);
+    }
+    if (!persistence.admitFinalSave()) {
+      persistence.disableSaveAtEnd();
+      Outcome outcome = drainAndEnd(attempt);
+      return options.contains("save") && !options.contains("force") ? Outcome.DATA_LOST : outcome;
     }
     boolean quiet = shutdownDrain.script(attempt.scriptTimeoutMillis());
     FinalSaveResult saved =

@@ -352,7 +352,7 @@ public final class ClusterGate {
 
   private void addKeys(CommandSpec spec, Arguments args) {
     onlyChannels &= spec.is(CommandFlag.PUBSUB);
-    usesData |= spec.runsScripts || spec.is(CommandFlag.READONLY) || spec.showsData;
+    usesData |= spec.usesData(args);
     privileged |= spec.is(CommandFlag.ADMIN) || spec.is(CommandFlag.PUBSUB);
     if (spec.singleKey > 0) {
       addKey(args, spec.singleKey);

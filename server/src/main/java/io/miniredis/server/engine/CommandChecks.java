@@ -134,7 +134,7 @@ public final class CommandChecks {
     if (redirection != null) {
       return redirection;
     }
-    if (loading.isOn() && !spec.is(CommandFlag.LOADING)) {
+    if (loading.isOn() && !spec.is(CommandFlag.LOADING, call)) {
       return LoadingState.REPLY;
     }
     if (busy.isOn() && !spec.is(CommandFlag.ALLOW_BUSY)) {
@@ -162,7 +162,7 @@ public final class CommandChecks {
       return noWrites;
     }
     String noReads = writeRefusal.lineForReads();
-    if (noReads != null && !allowsStaleData(session, spec)) {
+    if (noReads != null && !allowsStaleData(session, spec, call)) {
       return noReads;
     }
     if (session.subscriptions() != null && session.isListening() && !spec.allowedToListeners()) {
@@ -178,8 +178,8 @@ public final class CommandChecks {
   }
 
   /** The link may have gone down since the commands of a transaction were queued. */
-  private static boolean allowsStaleData(Session session, CommandSpec spec) {
-    return spec.is(CommandFlag.STALE)
+  private static boolean allowsStaleData(Session session, CommandSpec spec, Call call) {
+    return spec.is(CommandFlag.STALE, call)
         && (spec.locks() != CommandSpec.Locks.TRANSACTION
             || !session.isInTransaction()
             || session.transaction().allAre(CommandFlag.STALE));
@@ -267,14 +267,14 @@ public final class CommandChecks {
    * Repeats the checks of a replica under the command's locks: since {@link #refusal}, the server
    * may have become one, or have begun to load. Returns the error line, or null.
    */
-  @Nullable String refusalOnReplica(CommandSpec spec) {
+  @Nullable String refusalOnReplica(CommandSpec spec, Call call) {
     if (!writeRefusal.followsMaster()) {
       return null;
     }
     if (spec.writes) {
       return WriteRefusal.READ_ONLY;
     }
-    return loading.isOn() && !spec.is(CommandFlag.LOADING) ? LoadingState.REPLY : null;
+    return loading.isOn() && !spec.is(CommandFlag.LOADING, call) ? LoadingState.REPLY : null;
   }
 
   /** Holds back a write that lacks memory, until the next tick. */

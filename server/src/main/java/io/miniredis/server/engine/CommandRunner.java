@@ -125,7 +125,7 @@ public final class CommandRunner {
         ServerConditions.HOT_KEYS | ServerConditions.RAFT_LOG | ServerConditions.REPLICA)) {
       return runAndPropagate(call, row, reply, mark);
     }
-    String refusal = checks.refusalOnReplica(row.spec);
+    String refusal = checks.refusalOnReplica(row.spec, call);
     if (refusal != null) {
       refuse(row, reply, refusal);
       return Outcome.DONE;

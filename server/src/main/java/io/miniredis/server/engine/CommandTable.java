@@ -79,7 +79,7 @@ public final class CommandTable {
 
     /** The flags of this call, as bits. */
     int flags(Call call) {
-      int bits = spec.flagBits;
+      int bits = spec.flagBits(call);
       if (spec.runsScripts) {
         for (CommandFlag flag : CommandFlag.THOSE_OF_SCRIPTS) {
           bits = is(flag, call) ? bits | flag.bit() : bits & ~flag.bit();

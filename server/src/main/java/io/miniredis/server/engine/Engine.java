@@ -100,6 +100,7 @@ public final class Engine {
   private final ChangeLog changeLog = new ChangeLog();
   private final Durability durability = new Durability(pausedCommands::release);
   private final WriteRefusal writeRefusal;
+  private final ReadGate readGate;
   private final ServerRole role;
   private @Nullable Snapshot<?> snapshot; // both guarded by the locks of all shards
   private volatile @Nullable ClusterRouting cluster;
@@ -168,6 +169,7 @@ public final class Engine {
     this.randomness = new Randomness(config);
     this.hotKeys = new HotKeys(clock, conditions);
     this.writeRefusal = new WriteRefusal(config, conditions);
+    this.readGate = new ReadGate(loading, writeRefusal, this::cluster);
     this.live = CachedSettings.follow(config, limits);
     this.unblockedStats = new UnblockedStats(CommandTable.MAX_ROWS, live);
     KeyChanges keyChanges =
@@ -515,6 +517,11 @@ public final class Engine {
   /** Whether write commands are refused, and with which error. */
   public WriteRefusal writeRefusal() {
     return writeRefusal;
+  }
+
+  /** Whether the data may be saved, sent or counted outside a command. */
+  public ReadGate readGate() {
+    return readGate;
   }
 
   /** Switches the server between master and replica. */

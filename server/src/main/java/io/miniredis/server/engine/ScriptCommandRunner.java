@@ -7,6 +7,7 @@ import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.journal.JournalRecorder;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.stats.ErrorStats;
 import io.miniredis.server.value.HeapSize;
@@ -140,6 +141,11 @@ final class ScriptCommandRunner implements ScriptCommands {
 
   private CommandTable.Row row() {
     return Objects.requireNonNull(found);
+  }
+
+  @Override
+  public boolean is(CommandFlag flag) {
+    return row().spec().is(flag, call);
   }
 
   @Override

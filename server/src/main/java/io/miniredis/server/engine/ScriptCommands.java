@@ -3,6 +3,7 @@ package io.miniredis.server.engine;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.acl.Denial;
 import io.miniredis.server.engine.client.Session;
+import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,9 @@ public interface ScriptCommands {
 
   /** Looks up the command or subcommand that the arguments name; null if there is none. */
   @Nullable CommandSpec find();
+
+  /** Whether the command that was found has a flag, with these arguments. */
+  boolean is(CommandFlag flag);
 
   /** The ACL denial of the command that was found, or null. A denial is logged. */
   @Nullable Denial denial(Session session);

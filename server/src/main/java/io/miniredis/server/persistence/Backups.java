@@ -143,7 +143,7 @@ public final class Backups {
   private Storage reserve() {
     Storage to = storage;
     if (to == null) {
-      throw CommandError.of("ERR this server keeps its data in memory only");
+      throw Persistence.noAppendOnlyFile(engine, "BACKUP");
     }
     if (busy.compareAndSet(false, true)) {
       if (!status().isRunning()) {

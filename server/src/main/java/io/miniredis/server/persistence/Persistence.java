@@ -4,6 +4,7 @@ import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.SavePoint;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.ReadGate;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
 import io.miniredis.server.persistence.disk.Disk;
@@ -26,6 +27,8 @@ public final class Persistence {
   private static final Logger LOG = LoggerFactory.getLogger(Persistence.class);
   private static final String NO_PLACE =
       "this server keeps its data in memory only, and no 'dir' says where to save it";
+  private static final String NO_COMMIT = "no majority has confirmed this leader";
+  private static final long CONFIRMATION_SECONDS = 5;
 
   private final Engine engine;
   private final Disk disk;
@@ -123,9 +126,28 @@ public final class Persistence {
   }
 
   private void saveIfScheduled() {
-    if (jobs.nextScheduled() == PersistenceJobs.Kind.SAVE || isTimeToRetrySaving()) {
+    if ((jobs.nextScheduled() == PersistenceJobs.Kind.SAVE || isTimeToRetrySaving()) && mayRead()) {
       saveInBackground(false);
     }
+  }
+
+  /** A snapshot that is due waits until the server may serve reads again. */
+  private boolean mayRead() {
+    return engine.readGate().refusal() == null;
+  }
+
+  /** The error for a command that writes append-only files, on a server that can have none. */
+  public CommandError noAppendOnlyFile(String command) {
+    return noAppendOnlyFile(engine, command);
+  }
+
+  static CommandError noAppendOnlyFile(Engine engine, String command) {
+    return CommandError.of(
+        engine.cluster() == null
+            ? "ERR this server keeps its data in memory only"
+            : "ERR "
+                + command
+                + " is not supported on a node of a cluster or a replication group, which keeps its data in the Raft log. For a backup, use SAVE, BGSAVE or redis-cli --rdb");
   }
 
   /**
@@ -247,6 +269,10 @@ public final class Persistence {
       return;
     }
     if (on) {
+      String refusal = aof.isOn() ? null : engine.writeRefusal().lineForReads();
+      if (refusal != null) { // its first base would replace the old files
+        throw new ConfigException("this replica may not serve reads (" + refusal + ")");
+      }
       LOG.info("AOF was enabled: the AOF background was scheduled");
       jobs.unschedule(PersistenceJobs.Kind.END);
       if (!jobs.start(PersistenceJobs.Kind.REWRITE, this::rewriteNow)) {
@@ -481,13 +507,13 @@ public final class Persistence {
     PersistenceJobs.Kind wanted = jobs.nextScheduled();
     if (wanted == PersistenceJobs.Kind.END || (aof.isOn() && !aof.isWanted())) {
       jobs.start(PersistenceJobs.Kind.END, this::endAppending);
-    } else if (wanted == PersistenceJobs.Kind.SAVE) {
+    } else if (wanted == PersistenceJobs.Kind.SAVE && mayRead()) {
       saveInBackground(false);
     } else if (wanted == PersistenceJobs.Kind.REWRITE
         || isTimeToRewrite(aof)
         || isTimeToRetryRewriting()) {
       rewriteInBackground();
-    } else if (isTimeToRetrySaving() || isTimeToSave()) {
+    } else if (mayRead() && (isTimeToRetrySaving() || isTimeToSave())) {
       saveInBackground(false);
     }
   }
@@ -548,6 +574,31 @@ public final class Persistence {
   /** Whether the server saves when it ends, unless SHUTDOWN has an option for it. */
   public boolean savesAtEnd() {
     return savesAtEnd && !engine.config().get(Settings.SAVE).isEmpty();
+  }
+
+  /**
+   * Decides whether the final snapshot may be written. It may not if the server may not serve
+   * reads, which is logged. In a group this waits for a few seconds.
+   */
+  public boolean admitFinalSave() {
+    ReadGate gate = engine.readGate();
+    String refusal = gate.awaitCurrent();
+    if (refusal == null) {
+      refusal =
+          gate.confirm()
+              .completeOnTimeout(NO_COMMIT, CONFIRMATION_SECONDS, TimeUnit.SECONDS)
+              .join();
+    }
+    if (refusal == null) {
+      refusal = engine.writeRefusal().lineForReads();
+    }
+    if (refusal != null) {
+      LOG.warn(
+          "Exiting without a final snapshot, so {} is unchanged: this server may not serve reads ({})",
+          file(),
+          refusal);
+    }
+    return refusal == null;
   }
 
   /** Disables the final save: the caller has saved already, or must not. */

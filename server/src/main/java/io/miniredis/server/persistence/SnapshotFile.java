@@ -1,8 +1,11 @@
 package io.miniredis.server.persistence;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.Extension;
+import io.miniredis.server.engine.ReadGate;
 import io.miniredis.server.engine.keyspace.Dataset;
 import io.miniredis.server.engine.keyspace.Snapshot;
 import io.miniredis.server.engine.keyspace.SnapshotProgress;
@@ -23,6 +26,8 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -113,6 +118,38 @@ final class SnapshotFile implements AppendOnlyFile.Base {
   static SnapshotFile begin(
       Engine engine, FunctionStore functionStore, boolean isBase, Runnable moment) {
     return new SnapshotFile(engine, functionStore, isBase, moment);
+  }
+
+  /**
+   * Begins a snapshot for an operator or another server, as {@link #begin} does. It has every
+   * acknowledged write, and no write that its group may still discard. In a group this waits for
+   * other nodes, so the caller must not hold locks of shards there.
+   *
+   * @throws SnapshotRefusedException if the server is loading, or is not current in its group
+   */
+  static SnapshotFile beginAsRead(Engine engine, FunctionStore functionStore, Runnable moment)
+      throws SnapshotRefusedException {
+    ReadGate gate = engine.readGate();
+    String refusal = gate.awaitCurrent();
+    if (refusal != null) {
+      throw new SnapshotRefusedException(refusal);
+    }
+    AtomicReference<CompletableFuture<@Nullable String>> confirmation = new AtomicReference<>();
+    SnapshotFile snapshot =
+        begin(
+            engine,
+            functionStore,
+            false,
+            () -> {
+              confirmation.set(gate.confirm());
+              moment.run();
+            });
+    refusal = requireNonNull(confirmation.get()).join();
+    if (refusal != null) {
+      snapshot.close();
+      throw new SnapshotRefusedException(refusal);
+    }
+    return snapshot;
   }
 
   /** The server's number of changes at the snapshot's moment. */

@@ -30,7 +30,7 @@ record SnapshotSaver(
   void save(Path file) throws IOException {
     long begin = System.nanoTime();
     Path fresh = TemporarySnapshots.of(file);
-    try (SnapshotFile snapshot = SnapshotFile.begin(engine, functions, false, () -> {})) {
+    try (SnapshotFile snapshot = SnapshotFile.beginAsRead(engine, functions, () -> {})) {
       jobs.cancelBy(snapshot::cancel);
       DataFiles.refuseDirectory(file);
       locks.lockSnapshot(file);
@@ -45,6 +45,8 @@ record SnapshotSaver(
     } catch (IOException | RuntimeException | Error e) {
       if (jobs.isCancelled()) {
         LOG.info("Saving to {} was cancelled", file);
+      } else if (e instanceof SnapshotRefusedException) {
+        LOG.warn("The data was not saved, and {} is unchanged: {}", file, e.getMessage());
       } else if (!(e instanceof SnapshotGivenUpException)) { // which is logged already
         LOG.error("Write error while saving DB to the disk, {}: {}", file, FileErrors.reason(e));
       }

@@ -105,7 +105,7 @@ public final class SyncSnapshots {
   private void writeReserved(WritableByteChannel out, Moment moment) throws IOException {
     AtomicInteger database = new AtomicInteger();
     try (SnapshotFile snapshot =
-        SnapshotFile.begin(engine, functions, false, () -> database.set(moment.reached()))) {
+        SnapshotFile.beginAsRead(engine, functions, () -> database.set(moment.reached()))) {
       jobs.cancelBy(snapshot::cancel);
       snapshot.streamDatabase(database.get());
       snapshot.write(new ChannelAppender(out));

@@ -178,7 +178,7 @@ final class RedisLibrary {
     if (spec.is(CommandFlag.NOSCRIPT) && !runner.allowsAllCommands) {
       return "ERR This Redis command is not allowed from script";
     }
-    if (!spec.is(CommandFlag.STALE) && runner.isStale()) {
+    if (!calls.is(CommandFlag.STALE) && runner.isStale()) {
       return "ERR Can not execute the command on a stale replica";
     }
     Denial denial = calls.denial(runner.session());

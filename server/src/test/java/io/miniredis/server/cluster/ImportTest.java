@@ -51,7 +51,7 @@ class ImportTest {
         () -> {
           copy.copy(log, replica.member);
           assertThat(leader.member.heapBytes() + replica.member.heapBytes()).isLessThan(1 << 20);
-          return second.client().send("INFO", "keyspace").contains("keys=800");
+          return second.engine().keyCounts().stream().anyMatch(db -> db.keys() == 800);
         });
   }
 

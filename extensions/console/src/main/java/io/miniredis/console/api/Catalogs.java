@@ -19,9 +19,12 @@ final class Catalogs {
    */
   static void queues(UserRequest request, ConsoleServer server) throws IOException {
     ConsolePermissions permissions = request.permissions();
+    List<String> read = List.of("INFO", "keyspace");
     if (!permissions.mayRun(List.of("INFO"))) {
       request.requirePermission("SCAN", "0");
+      read = List.of("SCAN", "0", "COUNT", "1");
     }
+    refuseIfUnavailable(request.client().pipeline(List.of(read)).get(0)); // the list is a read
     String text = request.parameters().text("text");
     List<String> names =
         server.queues(request.parameters().number("database")).stream()
@@ -62,14 +65,19 @@ final class Catalogs {
     List<Object> described = new ArrayList<>();
     for (int i = 0; i < names.size(); i++) {
       RespValue reply = replies.get(i);
-      if (reply.text().matches("(LOADING|MASTERDOWN|CLUSTERDOWN|BUSY) .*")) {
-        reply.orRefuse();
-      } else if (!reply.isError()
+      refuseIfUnavailable(reply);
+      if (!reply.isError()
           && LinkedKeys.hide(request.permissions(), List.of(command), reply)
               instanceof Map<?, ?> info) {
         described.add(Map.of("name", names.get(i), "info", info));
       }
     }
     return described;
+  }
+
+  private static void refuseIfUnavailable(RespValue reply) {
+    if (reply.text().matches("(LOADING|MASTERDOWN|CLUSTERDOWN|BUSY) .*")) {
+      reply.orRefuse();
+    }
   }
 }

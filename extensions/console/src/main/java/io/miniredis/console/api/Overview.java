@@ -45,7 +45,9 @@ final class Overview {
     Map<String, String> fields =
         info == null ? Map.of() : fields(info.text(), request.permissions().mayReadAllKeys());
     parts.put("info", info == null ? null : fields);
-    parts.put("countsKeys", request.permissions().mayReadAllKeys());
+    // a server that may not serve reads leaves the section out
+    boolean hasCounts = info != null && info.text().contains("# Keyspace");
+    parts.put("countsKeys", hasCounts && request.permissions().mayReadAllKeys());
     parts.put("slow", slowCommands(request));
     parts.put("stalls", plain(request.tryToRun("LATENCY", "LATEST")));
     parts.put(

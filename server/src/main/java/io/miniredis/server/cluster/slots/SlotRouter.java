@@ -6,6 +6,7 @@ import io.miniredis.server.cluster.gossip.ClientEndpoints;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReadIndex;
+import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.cluster.topology.GroupState;
@@ -167,6 +168,33 @@ public final class SlotRouter implements ClusterRouting {
   }
 
   @Override
+  public @Nullable String refusalOfDataset() {
+    String refusal = refusalWithoutKeys(Access.STALE_READ);
+    return WAIT.equals(refusal) ? noLeader() : refusal;
+  }
+
+  @Override
+  public boolean isBehind() {
+    return needsReadIndex() && !readIndex.isCaughtUp();
+  }
+
+  @Override
+  public @Nullable String awaitRead() {
+    long round = beginRead();
+    ClusterThreads.await(() -> !WAIT.equals(refusalOfDatasetIn(round)), MAX_ELECTION_MILLIS);
+    String refusal = refusalOfDatasetIn(round);
+    if (WAIT.equals(refusal)) {
+      return member.leader() == null ? noLeader() : LoadingState.REPLY;
+    }
+    return refusal;
+  }
+
+  private @Nullable String refusalOfDatasetIn(long round) {
+    String refusal = refusalWithoutKeys(Access.STALE_READ);
+    return refusal == null && needsReadIndex() ? refusalOfRead(round) : refusal;
+  }
+
+  @Override
   public boolean awaitsUsers() {
     return readIndex.isStarting() && !readIndex.isOverdue() && !lacksMajority();
   }
@@ -192,7 +220,7 @@ public final class SlotRouter implements ClusterRouting {
     return lacksMajority() ? noLeader() : WAIT;
   }
 
-  /** The error line of a group without a leader. */
+  @Override
   public String noLeader() {
     return hasSlots() ? DOWN : NO_MAJORITY;
   }

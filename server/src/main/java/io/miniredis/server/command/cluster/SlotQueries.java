@@ -45,7 +45,7 @@ final class SlotQueries {
 
   static final CommandSpec CLUSTER_COUNTKEYSINSLOT =
       ClusterCommands.subcommand("CLUSTER COUNTKEYSINSLOT", 3, "slot")
-          .showsData()
+          .usesData()
           .flags(CommandFlag.STALE)
           .locksAll()
           .docs("3.0.0", "O(1)", "Counts the keys of a hash slot.");
@@ -60,7 +60,7 @@ final class SlotQueries {
 
   static final CommandSpec CLUSTER_GETKEYSINSLOT =
       ClusterCommands.subcommand("CLUSTER GETKEYSINSLOT", 4, "slot count")
-          .showsData()
+          .usesData()
           .flags(CommandFlag.STALE)
           .tips("nondeterministic_output")
           .locksAll()
@@ -85,6 +85,7 @@ final class SlotQueries {
               "CLUSTER SLOT-STATS",
               -4,
               "<SLOTSRANGE start-slot end-slot | ORDERBY metric [LIMIT limit] [<ASC | DESC>]>")
+          .usesData()
           .flags(CommandFlag.LOADING, CommandFlag.STALE)
           .tips("nondeterministic_output", "request_policy:all_shards")
           .locksAll()

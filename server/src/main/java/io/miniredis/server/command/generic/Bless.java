@@ -93,6 +93,7 @@ final class Bless {
 
   static final CommandSpec BLESS_SCAN =
       CommandSpec.generic("BLESS SCAN", -4, "cursor <NO-EVICT> [COUNT count]")
+          .usesData()
           .locksAll()
           .tips("nondeterministic_output", "request_policy:special", "response_policy:special")
           .docs(

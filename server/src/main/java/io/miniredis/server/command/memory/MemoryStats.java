@@ -37,6 +37,7 @@ final class MemoryStats implements Command {
 
   static final CommandSpec MEMORY_STATS =
       CommandSpec.server("MEMORY STATS", 2, "")
+          .usesData()
           .locksAll()
           .tips("nondeterministic_output", "request_policy:all_shards", "response_policy:special")
           .docs("4.0.0", "O(1)", "Returns statistics about the use of memory.");

@@ -36,7 +36,7 @@ final class FunctionList implements Command {
           .flags(CommandFlag.NOSCRIPT)
           .tips("nondeterministic_output_order")
           .locksAll()
-          .showsData()
+          .usesData()
           .docs(
               "7.0.0",
               "O(N) where N is the number of functions",

@@ -4,6 +4,7 @@ import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.command.shared.ReplyMap;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.ReadGate;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.server.engine.spec.CommandError;
@@ -22,8 +23,10 @@ final class FunctionStats implements Command {
   private final Clock clock;
   private final BusyScript busy;
   private final LazyScripting scripting;
+  private final ReadGate readGate;
 
-  FunctionStats(Clock clock, BusyScript busy, LazyScripting scripting) {
+  FunctionStats(Clock clock, BusyScript busy, LazyScripting scripting, ReadGate readGate) {
+    this.readGate = readGate;
     this.clock = clock;
     this.busy = busy;
     this.scripting = scripting;
@@ -39,6 +42,11 @@ final class FunctionStats implements Command {
   public void execute(Call call) {
     if (busy.isOnForScript()) {
       throw CommandError.of(busy.reply());
+    }
+    // not by its specification: a read may wait for the very function that this is to show
+    String refusal = busy.isOn() ? null : readGate.refusal();
+    if (refusal != null) {
+      throw CommandError.of(refusal);
     }
     FunctionLibraries libraries = scripting.get().libraries();
     ReplyMap map = new ReplyMap(call.reply());

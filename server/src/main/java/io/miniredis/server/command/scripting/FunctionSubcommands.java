@@ -51,7 +51,7 @@ final class FunctionSubcommands {
 
   static final CommandSpec FUNCTION_DUMP =
       CommandSpec.scripting("FUNCTION DUMP", 2, "")
-          .showsData()
+          .usesData()
           .flags(CommandFlag.NOSCRIPT)
           .locksAll()
           .docs(

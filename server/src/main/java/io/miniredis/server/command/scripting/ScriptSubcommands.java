@@ -39,7 +39,7 @@ final class ScriptSubcommands {
       CommandSpec.scripting("SCRIPT EXISTS", -3, "sha1 [sha1 ...]")
           .flags(CommandFlag.NOSCRIPT)
           .tips("request_policy:all_shards", "response_policy:agg_logical_and")
-          .showsData()
+          .usesData()
           .locksAll()
           .docs(
               "2.6.0",
@@ -58,7 +58,7 @@ final class ScriptSubcommands {
       CommandSpec.scripting("SCRIPT FLUSH", -2, "[ASYNC | SYNC]")
           .flags(CommandFlag.NOSCRIPT)
           .tips("request_policy:all_nodes", "response_policy:all_succeeded")
-          .showsData()
+          .usesData()
           .locksAll()
           .docs("2.6.0", "O(N) where N is the number of scripts", "Deletes all cached scripts.");
 
@@ -77,7 +77,7 @@ final class ScriptSubcommands {
       CommandSpec.scripting("SCRIPT LOAD", 3, "script")
           .flags(CommandFlag.NOSCRIPT, CommandFlag.STALE)
           .tips("request_policy:all_nodes", "response_policy:all_succeeded")
-          .showsData()
+          .usesData()
           .locksAll()
           .docs(
               "2.6.0", "O(N) where N is the length of the script", "Caches a script, for EVALSHA.");
@@ -102,6 +102,7 @@ final class ScriptSubcommands {
 
   static final CommandSpec SCRIPT_SHOW =
       CommandSpec.scripting("SCRIPT SHOW", 3, "sha1")
+          .usesData()
           .flags(CommandFlag.NOSCRIPT, CommandFlag.STALE)
           .locksAll()
           .docs("8.0.0", "O(1)", "Returns the source of a cached script.");

@@ -47,7 +47,8 @@ public final class ScriptingCommands {
             command(FunctionSubcommands.FUNCTION_RESTORE, functionSubcommands::restore),
             command(
                 FunctionStats.FUNCTION_STATS,
-                new FunctionStats(engine.clock(), engine.busy(), server.scripting()))),
+                new FunctionStats(
+                    engine.clock(), engine.busy(), server.scripting(), engine.readGate()))),
         container(
             CommandGroup.SCRIPTING,
             "SCRIPT",

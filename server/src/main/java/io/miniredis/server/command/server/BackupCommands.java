@@ -49,35 +49,37 @@ final class BackupCommands {
         command(BACKUP_STATUS, backupCommands::status));
   }
 
-  private static CommandSpec spec(String name, CommandFlag flag, String summary) {
-    return CommandSpec.server(name, 2, "")
-        .flags(CommandFlag.ADMIN, flag)
-        .docs(SINCE, "O(1)", summary);
+  private static CommandSpec.Builder spec(String name, CommandFlag flag) {
+    return CommandSpec.server(name, 2, "").flags(CommandFlag.ADMIN, flag);
   }
 
   private static final CommandSpec BACKUP_ABORT =
-      spec("BACKUP ABORT", CommandFlag.NOSCRIPT, "Cancels a backup that is not sealed.");
+      spec("BACKUP ABORT", CommandFlag.NOSCRIPT)
+          .docs(SINCE, "O(1)", "Cancels a backup that is not sealed.");
 
   private void abort(Call call) {
     apply(call, Backups::abort);
   }
 
   private static final CommandSpec BACKUP_CLEANUP =
-      spec("BACKUP CLEANUP", CommandFlag.NOSCRIPT, "Deletes the files of the last backup.");
+      spec("BACKUP CLEANUP", CommandFlag.NOSCRIPT)
+          .docs(SINCE, "O(1)", "Deletes the files of the last backup.");
 
   private void cleanUp(Call call) {
     apply(call, Backups::cleanUp);
   }
 
   private static final CommandSpec BACKUP_SEAL =
-      spec("BACKUP SEAL", CommandFlag.NOSCRIPT, "Completes the backup with all changes so far.");
+      spec("BACKUP SEAL", CommandFlag.NOSCRIPT)
+          .usesData()
+          .docs(SINCE, "O(1)", "Completes the backup with all changes so far.");
 
   private void seal(Call call) {
     apply(call, Backups::seal);
   }
 
   private static final CommandSpec BACKUP_START =
-      spec("BACKUP START", CommandFlag.NOSCRIPT, "Starts a backup.");
+      spec("BACKUP START", CommandFlag.NOSCRIPT).usesData().docs(SINCE, "O(1)", "Starts a backup.");
 
   private void start(Call call) {
     apply(call, Backups::start);
@@ -102,7 +104,8 @@ final class BackupCommands {
   }
 
   private static final CommandSpec BACKUP_LIST =
-      spec("BACKUP LIST", CommandFlag.STALE, "Returns the complete files of the backup.");
+      spec("BACKUP LIST", CommandFlag.STALE)
+          .docs(SINCE, "O(1)", "Returns the complete files of the backup.");
 
   private void list(Call call) {
     List<Path> files = backups.status().files();
@@ -111,7 +114,8 @@ final class BackupCommands {
   }
 
   private static final CommandSpec BACKUP_STATUS =
-      spec("BACKUP STATUS", CommandFlag.STALE, "Returns the state of the backup.");
+      spec("BACKUP STATUS", CommandFlag.STALE)
+          .docs(SINCE, "O(1)", "Returns the state of the backup.");
 
   private void status(Call call) {
     Backup.Status status = backups.status();

@@ -7,6 +7,7 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import java.util.List;
@@ -20,6 +21,20 @@ import java.util.stream.Stream;
  * its number of arguments.
  */
 final class Debug implements Command {
+  private static final List<String> USING_DATA =
+      List.of(
+          "DIGEST",
+          "DIGEST-VALUE",
+          "HTSTATS",
+          "HTSTATS-KEY",
+          "LISTPACK",
+          "LOADAOF",
+          "OBJECT",
+          "POPULATE",
+          "QUICKLIST",
+          "RELOAD",
+          "SDSLEN");
+
   private final List<DebugSubcommand> tools;
   private final Config config;
 
@@ -39,6 +54,7 @@ final class Debug implements Command {
   static final CommandSpec DEBUG =
       CommandSpec.server("DEBUG", -2, "subcommand [argument [argument ...]]")
           .admin()
+          .usesDataIf(Debug::usesData)
           .locksAll()
           .docs("1.0.0", "Depends on the subcommand", "Tools for tests and troubleshooting.");
 
@@ -59,6 +75,10 @@ final class Debug implements Command {
         "ERR unknown subcommand or wrong number of arguments for '"
             + shortened(call.arg(1).toString())
             + "'. Try DEBUG HELP.");
+  }
+
+  private static boolean usesData(Arguments args) {
+    return USING_DATA.stream().anyMatch(name -> args.argIs(1, name));
   }
 
   private static String shortened(String name) {

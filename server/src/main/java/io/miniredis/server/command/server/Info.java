@@ -6,6 +6,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.spec.AclCategory;
+import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +16,9 @@ import java.util.Set;
 /**
  * Replies with statistics of the server: the given sections, or the default ones. Unknown sections
  * are left out.
+ *
+ * <p>A call that names only sections that count data is a read. Any other call never waits, and
+ * leaves these sections out while the server may not serve reads.
  */
 final class Info implements Command {
   private final ServerParts server;
@@ -28,6 +32,7 @@ final class Info implements Command {
   static final CommandSpec INFO =
       CommandSpec.server("INFO", -1, "[section [section ...]]")
           .anytime()
+          .usesDataIf(Info::onlyCountsData)
           .acl(AclCategory.DANGEROUS)
           .locksAll()
           .tips("nondeterministic_output", "request_policy:all_shards", "response_policy:special")
@@ -35,20 +40,34 @@ final class Info implements Command {
 
   @Override
   public void execute(Call call) {
-    Set<InfoSection> sections = EnumSet.noneOf(InfoSection.class);
-    for (int i = 1; i < call.argc(); i++) {
-      sections.addAll(InfoSection.named(call.arg(i)));
-    }
-    if (call.argc() == 1) {
-      sections = InfoSection.usual();
-    }
+    boolean withData = onlyCountsData(call) || server.engine().readGate().refusal() == null;
     InfoText text = new InfoText();
-    sections.forEach(section -> write(section, text, call));
+    for (InfoSection section : sections(call)) {
+      if (withData || !section.countsData()) {
+        write(section, text, call, withData);
+      }
+    }
     byte[] bytes = text.toString().getBytes(StandardCharsets.UTF_8);
     call.reply().verbatim("txt", bytes, 0, bytes.length);
   }
 
-  private void write(InfoSection section, InfoText text, Call call) {
+  private static Set<InfoSection> sections(Arguments args) {
+    if (args.argc() == 1) {
+      return InfoSection.usual();
+    }
+    Set<InfoSection> sections = EnumSet.noneOf(InfoSection.class);
+    for (int i = 1; i < args.argc(); i++) {
+      sections.addAll(InfoSection.named(args.arg(i)));
+    }
+    return sections;
+  }
+
+  private static boolean onlyCountsData(Arguments args) {
+    Set<InfoSection> sections = sections(args);
+    return !sections.isEmpty() && sections.stream().allMatch(InfoSection::countsData);
+  }
+
+  private void write(InfoSection section, InfoText text, Call call, boolean withData) {
     Engine engine = server.engine();
     switch (section) {
       case SERVER -> InfoServer.write(text, engine);
@@ -75,7 +94,7 @@ final class Info implements Command {
       case REPLICATION ->
           InfoReplication.write(text, engine.config(), server.replication(), server.cluster());
       case CPU -> InfoCpu.write(text, process);
-      case MODULES -> InfoModules.write(text, engine.extensions(), engine.version());
+      case MODULES -> InfoModules.write(text, engine.extensions(), engine.version(), withData);
       case SEARCH -> InfoModules.writeSearch(text, engine.extensions());
       case COMMANDSTATS -> InfoCommandStats.writeCommands(text, engine);
       case ERRORSTATS -> InfoCommandStats.writeErrors(text, engine);

@@ -14,12 +14,15 @@ final class InfoModules {
 
   private InfoModules() {}
 
-  static void write(InfoText text, Extensions extensions, VersionGate version) {
+  /** Writes the modules, and with {@code withData} their figures, such as those of indexes. */
+  static void write(InfoText text, Extensions extensions, VersionGate version, boolean withData) {
     text.section("Modules");
     for (RedisModule module : ModuleListReply.modules(version)) {
       text.put("module", "name=" + module.label() + ",ver=" + module.version() + DETAILS);
     }
-    extensions.info().forEach(text::put);
+    if (withData) {
+      extensions.info().forEach(text::put);
+    }
   }
 
   /** Writes the lines of search alone, also before its first use. */

@@ -29,6 +29,11 @@ enum InfoSection {
   private static final Set<InfoSection> ON_REQUEST =
       EnumSet.of(SEARCH, COMMANDSTATS, LATENCYSTATS, KEYSIZES, QUEUES);
 
+  /** Whether the section counts data, which a server that may not serve reads does not. */
+  boolean countsData() {
+    return this == KEYSPACE || this == KEYSIZES || this == QUEUES || this == SEARCH;
+  }
+
   /** The sections of an argument: one or several, or none if it is unknown. */
   static Collection<InfoSection> named(Slice word) {
     if (word.is("DEFAULT")) {

@@ -140,6 +140,7 @@ final class ReplicationCommands {
 
   private static CommandSpec.Builder synchronization(String name, int arity, String usage) {
     return CommandSpec.server(name, arity, usage)
+        .usesData()
         .locksAll()
         .flags(
             CommandFlag.ADMIN,

@@ -18,8 +18,6 @@ final class SaveCommands {
               + " in order to schedule a BGSAVE whenever possible.");
   private static final CommandError BGREWRITEAOF_ALREADY =
       CommandError.of("ERR Background append only file rewriting already in progress");
-  private static final CommandError IN_MEMORY =
-      CommandError.of("ERR this server keeps its data in memory only");
 
   private final Persistence persistence;
 
@@ -29,6 +27,7 @@ final class SaveCommands {
 
   static final CommandSpec SAVE =
       CommandSpec.server("SAVE", 1, "")
+          .usesData()
           .flags(
               CommandFlag.ADMIN,
               CommandFlag.NO_ASYNC_LOADING,
@@ -54,6 +53,7 @@ final class SaveCommands {
 
   static final CommandSpec BGSAVE =
       CommandSpec.server("BGSAVE", -1, "[SCHEDULE]")
+          .usesData()
           .flags(CommandFlag.ADMIN, CommandFlag.NO_ASYNC_LOADING, CommandFlag.NOSCRIPT)
           .docs("1.0.0", "O(1)", "Writes a snapshot in the background.");
 
@@ -80,6 +80,7 @@ final class SaveCommands {
 
   static final CommandSpec BGREWRITEAOF =
       CommandSpec.server("BGREWRITEAOF", 1, "")
+          .usesData()
           .flags(CommandFlag.ADMIN, CommandFlag.NO_ASYNC_LOADING, CommandFlag.NOSCRIPT)
           .docs("1.0.0", "O(1)", "Rewrites the append-only file in the background.");
 
@@ -90,7 +91,7 @@ final class SaveCommands {
    */
   void rewriteInBackground(Call call) {
     if (persistence.appendOnly() == null) {
-      throw IN_MEMORY;
+      throw persistence.noAppendOnlyFile("BGREWRITEAOF");
     }
     JobStart begun =
         call.isNested() ? persistence.rewriteLater() : persistence.rewriteInBackground();

@@ -5,6 +5,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.ServerControl;
 import io.miniredis.server.engine.keyspace.BusyScript;
+import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -46,6 +47,7 @@ final class Shutdown implements Command {
           .flags(
               CommandFlag.ADMIN, CommandFlag.NOSCRIPT, CommandFlag.NO_MULTI, CommandFlag.ALLOW_BUSY)
           .anytime()
+          .usesDataIf(Shutdown::mustSave)
           .docs("1.0.0", "O(1)", "Shuts the server down.");
 
   @Override
@@ -75,6 +77,18 @@ final class Shutdown implements Command {
       throw FAILED;
     }
     call.session().closeAfterReply();
+  }
+
+  /** Whether the call has SAVE, and none of the options that excuse or contradict it. */
+  private static boolean mustSave(Arguments args) {
+    boolean saves = false;
+    for (int i = 1; i < args.argc(); i++) {
+      if (args.argIs(i, "FORCE") || args.argIs(i, "NOSAVE") || args.argIs(i, "ABORT")) {
+        return false;
+      }
+      saves |= args.argIs(i, "SAVE");
+    }
+    return saves;
   }
 
   private static String option(Call call, int i) {

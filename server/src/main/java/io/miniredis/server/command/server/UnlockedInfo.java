@@ -26,20 +26,16 @@ public final class UnlockedInfo {
         .put("used_memory", engine.memory().used())
         .put("used_memory_peak", engine.stats().peakMemory())
         .put("maxmemory", engine.memory().maxmemory())
-        .put("mem_clients_normal", engine.memory().clients())
-        .section("Keyspace");
-    engine
-        .keyCounts()
-        .forEach(
-            db ->
-                text.put("db" + db.database(), "keys=" + db.keys() + ",expires=" + db.expiring()));
+        .put("mem_clients_normal", engine.memory().clients());
+    if (engine.readGate().refusal() == null) {
+      writeCounts(text, engine);
+    }
     text.section("Stalls");
     for (LatencyMonitor.History history : engine.slowCommandRecorder().latencies().all()) {
       text.put(
           "stall_" + history.event(),
           "count=" + history.count() + ",seconds=" + history.totalMillis() / 1000.0);
     }
-    InfoQueues.write(text, engine, key -> true);
     ClusterNode node = server.cluster().node();
     if (node != null) {
       text.section("Cluster")
@@ -50,5 +46,15 @@ public final class UnlockedInfo {
       node.statistics().forEach((name, value) -> text.put(name, value.longValue()));
     }
     return text.toString();
+  }
+
+  private static void writeCounts(InfoText text, Engine engine) {
+    text.section("Keyspace");
+    engine
+        .keyCounts()
+        .forEach(
+            db ->
+                text.put("db" + db.database(), "keys=" + db.keys() + ",expires=" + db.expiring()));
+    InfoQueues.write(text, engine, key -> true);
   }
 }

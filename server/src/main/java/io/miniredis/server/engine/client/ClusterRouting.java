@@ -49,6 +49,18 @@ public interface ClusterRouting {
    */
   @Nullable String refusalOfRead(long round);
 
+  /** The error line if this node's role allows no read of its whole dataset now, or null. */
+  @Nullable String refusalOfDataset();
+
+  /** Whether reads need the read index, and no round of it has passed within the last seconds. */
+  boolean isBehind();
+
+  /** Waits as a read without keys does. Returns its error line, or null. Not for an event loop. */
+  @Nullable String awaitRead();
+
+  /** The error line of a group without a leader. */
+  String noLeader();
+
   /** Whether this node has just started, and is about to learn of changed users from its group. */
   boolean awaitsUsers();
 

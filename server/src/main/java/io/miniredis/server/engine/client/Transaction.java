@@ -25,6 +25,7 @@ public final class Transaction {
   private long queuedBytes;
   private long watchedBytes;
   private int queuedFlags;
+  private int lackingFlags; // that any queued command lacks
   private boolean queuedScripts;
   private long argumentBytes;
 
@@ -91,6 +92,7 @@ public final class Transaction {
     queuedBytes += command.heapBytes();
     argumentBytes += command.argumentBytes();
     queuedFlags |= flags;
+    lackingFlags |= ~flags;
     queuedScripts |= command.spec().runsScripts;
   }
 
@@ -104,9 +106,9 @@ public final class Transaction {
     return (queuedFlags & flag.bit()) != 0;
   }
 
-  /** Whether the specs of all queued commands have this flag. */
+  /** Whether all queued commands have this flag. */
   public boolean allAre(CommandFlag flag) {
-    return queue.stream().allMatch(command -> command.spec().is(flag));
+    return (lackingFlags & flag.bit()) == 0;
   }
 
   public QueuedCommand command(int i) {
@@ -149,6 +151,7 @@ public final class Transaction {
     queuedBytes = 0;
     argumentBytes = 0;
     queuedFlags = 0;
+    lackingFlags = 0;
     queuedScripts = false;
   }
 }

@@ -7,6 +7,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,8 +96,8 @@ public final class CommandSpec {
   /** Whether it may change keys that the values of its keys are linked to. */
   public final boolean followsLinks;
 
-  /** Whether its reply depends on replicated data, although it lacks the flag {@code readonly}. */
-  public final boolean showsData;
+  private final boolean usesData;
+  private final @Nullable Predicate<Arguments> usesDataIf;
 
   /** Whether it runs scripts, which may take long. */
   public final boolean runsScripts;
@@ -148,7 +149,8 @@ public final class CommandSpec {
     gathers = b.gathers;
     runsScripts = b.runsScripts;
     followsLinks = b.followsLinks;
-    showsData = b.showsData;
+    usesData = b.usesData;
+    usesDataIf = b.usesDataIf;
     refusedOnMisconf = b.refusedOnMisconf;
     readOnly = b.flags.contains(CommandFlag.READONLY);
     writes = b.flags.contains(CommandFlag.WRITE);
@@ -297,6 +299,27 @@ public final class CommandSpec {
     return (flagBits & flag.bit) != 0;
   }
 
+  /** Whether a call needs what a read needs, whatever keys it has. */
+  public boolean usesData(Arguments args) {
+    return readOnly || runsScripts || usesData || usesDataByArguments(args);
+  }
+
+  /** The {@link #flagBits} of a call: see {@link Builder#usesDataIf}. */
+  public int flagBits(Arguments args) {
+    return usesDataByArguments(args)
+        ? flagBits & ~(CommandFlag.LOADING.bit | CommandFlag.STALE.bit)
+        : flagBits;
+  }
+
+  /** Whether a call has a flag: see {@link Builder#usesDataIf}. */
+  public boolean is(CommandFlag flag, Arguments args) {
+    return (flagBits(args) & flag.bit) != 0;
+  }
+
+  private boolean usesDataByArguments(Arguments args) {
+    return usesDataIf != null && usesDataIf.test(args);
+  }
+
   public Set<AclCategory> categories() {
     return categories;
   }
@@ -435,7 +458,8 @@ public final class CommandSpec {
     private boolean publishes;
     private boolean refusedOnMisconf;
     private boolean followsLinks;
-    private boolean showsData;
+    private boolean usesData;
+    private @Nullable Predicate<Arguments> usesDataIf;
     private boolean mayReplicate;
     private Channels channels = Channels.NONE;
     private boolean runsScripts;
@@ -602,9 +626,22 @@ public final class CommandSpec {
       return this;
     }
 
-    /** Counts as a read in a group, whose replies show only committed data. */
-    public Builder showsData() {
-      this.showsData = true;
+    /**
+     * Shows, counts, saves or sends data, although it has neither keys nor the flag {@code
+     * readonly}. In a group it needs what a read needs. On a single server the flags {@code
+     * loading} and {@code stale} decide, as in Redis.
+     */
+    public Builder usesData() {
+      this.usesData = true;
+      return this;
+    }
+
+    /**
+     * As {@link #usesData}, for some calls of a command that runs {@link #anytime}. These calls
+     * lose the flags {@code loading} and {@code stale}.
+     */
+    public Builder usesDataIf(Predicate<Arguments> calls) {
+      this.usesDataIf = calls;
       return this;
     }
 

@@ -1,0 +1,76 @@
+package io.miniredis.server.engine;
+
+import io.miniredis.server.engine.client.ClusterRouting;
+import io.miniredis.server.engine.client.CommitBarrier;
+import io.miniredis.server.engine.keyspace.LoadingState;
+import io.miniredis.server.engine.keyspace.WriteRefusal;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checks of a read, for work that uses the data outside a command: snapshots, metrics and the
+ * embedded API. A server that may not serve a read may hold none or only a part of its data, so it
+ * must not save, send or count it either. Commands get the same checks from {@link CommandChecks}
+ * and {@link ClusterGate}, by their specification.
+ *
+ * <p>Each method gives the error line that a read would get, or null. Thread-safe.
+ */
+public final class ReadGate {
+  private final LoadingState loading;
+  private final WriteRefusal writeRefusal;
+  private final Supplier<@Nullable ClusterRouting> cluster;
+
+  ReadGate(
+      LoadingState loading, WriteRefusal writeRefusal, Supplier<@Nullable ClusterRouting> cluster) {
+    this.loading = loading;
+    this.writeRefusal = writeRefusal;
+    this.cluster = cluster;
+  }
+
+  /** Checks without waiting. A member of a group passes if it was current a moment ago. */
+  public @Nullable String refusal() {
+    String refusal = refusalByState();
+    if (refusal != null) {
+      return refusal;
+    }
+    ClusterRouting group = cluster.get();
+    if (group == null) {
+      return writeRefusal.lineForReads();
+    }
+    return group.isBehind() ? LoadingState.REPLY : null;
+  }
+
+  /**
+   * Waits a few seconds at most until a member of a group has all acknowledged writes. The caller
+   * is no event loop, and holds no locks of shards. A single server passes at once.
+   */
+  public @Nullable String awaitCurrent() {
+    ClusterRouting group = cluster.get();
+    return group == null ? null : group.awaitRead();
+  }
+
+  /**
+   * Checks the data of this moment, after {@link #awaitCurrent}. The memory of a leader is ahead of
+   * its log, so the result follows the commit, as the reply to a read does.
+   */
+  public CompletableFuture<@Nullable String> confirm() {
+    String refusal = refusalByState();
+    ClusterRouting group = cluster.get();
+    CommitBarrier barrier = group == null ? null : group.barrier();
+    CompletableFuture<@Nullable String> result = new CompletableFuture<>();
+    if (refusal != null || group == null || barrier == null) {
+      result.complete(refusal);
+    } else {
+      String deposed = group.noLeader();
+      barrier.await(Runnable::run, committed -> result.complete(committed ? null : deposed));
+    }
+    return result;
+  }
+
+  private @Nullable String refusalByState() {
+    ClusterRouting group = cluster.get();
+    String refusal = group == null ? null : group.refusalOfDataset();
+    return refusal == null && loading.isOn() ? LoadingState.REPLY : refusal;
+  }
+}
