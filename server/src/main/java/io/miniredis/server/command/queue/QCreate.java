@@ -16,8 +16,8 @@ import java.util.Locale;
  * QueueOption}. A queue that a put has created gets these options; one that Q.CREATE has created
  * must have the named ones already, so that a program can create its queues at each start.
  *
- * <p>Checked in this order: the options in their order, the key's type, that an existing queue has
- * the options.
+ * <p>Checked in this order: the options in their order, the key's type, that an existing queue is
+ * not shut down with no job left to deliver (QUEUESHUTDOWN), that it has the options.
  */
 final class QCreate implements Command {
   /** The options of Q.CREATE and Q.ALTER. */
@@ -44,6 +44,9 @@ final class QCreate implements Command {
   public void execute(Call call) {
     QueueOptions options = QueueArguments.options(call, QueueOptions.DEFAULT);
     QueueValue queue = call.find(1, QueueValue.TYPE);
+    if (queue != null) {
+      QueueArguments.checkNotClosed(call, queue);
+    }
     if (queue == null) {
       call.put(1, new QueueValue(options));
       warning.queueCreated(call);

@@ -11,7 +11,7 @@ import io.miniredis.server.value.queue.QueueValue;
  *
  * <p>Checked in this order: the type, that there is the queue. Q.RESUME does not undo Q.SHUTDOWN:
  * it refuses a queue that is shut down (QUEUESHUTDOWN), unless that is paused and so cannot be
- * drained.
+ * drained. Both refuse a queue that is shut down and has no job left to deliver.
  */
 final class QPause {
   private static final CommandError FINAL =
@@ -47,6 +47,7 @@ final class QPause {
     if (!pauses && queue.isShutDown() && !queue.isPaused() && !call.isReplayed()) {
       throw FINAL;
     }
+    QueueArguments.checkNotClosed(call, queue);
     queue.pause(pauses);
     call.reply().simple("OK");
     call.changed(1, pauses ? QueueEvents.PAUSE : QueueEvents.RESUME);

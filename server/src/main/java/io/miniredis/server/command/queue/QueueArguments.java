@@ -130,6 +130,13 @@ final class QueueArguments {
     return queue;
   }
 
+  /** Refuses a command whose OK would suggest that a closed queue works again. */
+  static void checkNotClosed(Call call, QueueValue queue) {
+    if (queue.isClosed() && !call.isReplayed()) {
+      throw QueueErrors.CLOSED;
+    }
+  }
+
   /** The queue at argument 1, for a command that may have blocked. */
   static QueueValue existingOrGone(Call call) {
     if (call.block().isValueLost()) {

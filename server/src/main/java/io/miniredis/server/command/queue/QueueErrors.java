@@ -12,6 +12,10 @@ final class QueueErrors {
   static final CommandError NO_RESULT =
       CommandError.of("NORESULT there is no such job, and no result of one is kept");
   static final CommandError SHUT_DOWN = CommandError.of("QUEUESHUTDOWN the queue is shut down");
+  static final CommandError CLOSED =
+      CommandError.of(
+          "QUEUESHUTDOWN the queue is shut down and has no job left to deliver: delete it to use"
+              + " its key again");
   static final CommandError BATCH_TOO_LARGE =
       CommandError.of("QUEUEFULL the batch is larger than the queue's MAXSIZE");
   static final CommandError OWN_DEAD_LETTER = CommandError.of("ERR DEADLETTER must be another key");

@@ -169,6 +169,11 @@ public final class QueueValue extends Value {
     return shutDown && waiting() == 0;
   }
 
+  /** Whether the queue is shut down, and no job is left that it could ever deliver. */
+  public boolean isClosed() {
+    return emptied || (shutDown && unfinished() + count(JobState.DEAD) == 0);
+  }
+
   /** Whether a job can be taken. */
   public boolean canGet() {
     long most = options.value(QueueOption.MAXLEASED);

@@ -216,4 +216,21 @@ class QueueOperationsTest extends QueueTestBase {
   void repliesWithErrors(String command, String error) {
     assertThat(send(command)).isEqualTo(error);
   }
+
+  @ParameterizedTest
+  @CsvSource({"Q.PAUSE q", "Q.RESUME q", "Q.CREATE q", "Q.CREATE q MAXSIZE 5"})
+  void aQueueThatWillNeverDeliverAgainDoesNotSeemToReopen(String command) {
+    send("Q.PUT q a");
+    send("Q.PAUSE q");
+    send("Q.SHUTDOWN q IMMEDIATE");
+    assertThat(send(command)).startsWith("-QUEUESHUTDOWN").contains("delete it");
+
+    send("DEL q");
+    send("Q.PUT q a");
+    send("Q.PAUSE q");
+    send("Q.SHUTDOWN q");
+    assertThat(send(command)).as("while it has a job to deliver").isEqualTo("+OK");
+    send("Q.PURGE q");
+    assertThat(send(command)).startsWith("-QUEUESHUTDOWN").contains("delete it");
+  }
 }
