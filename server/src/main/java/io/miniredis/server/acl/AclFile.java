@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.miniredis.server.config.AtomicFileWriter;
 import io.miniredis.server.config.FileErrors;
+import io.miniredis.server.config.type.TextFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -35,7 +35,7 @@ public final class AclFile {
     List<String> errors = new ArrayList<>();
     List<String> lines;
     try {
-      lines = Files.readAllLines(file, ISO_8859_1);
+      lines = new String(TextFile.read(file), ISO_8859_1).lines().toList();
     } catch (IOException e) {
       throw FileErrors.at(file, e);
     }

@@ -4,6 +4,7 @@ import io.miniredis.backport.Lists;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.SettingType;
+import io.miniredis.server.config.type.TextFile;
 import io.miniredis.server.settings.ConfigException;
 import java.io.File;
 import java.io.IOException;
@@ -229,7 +230,7 @@ public final class Config {
       throw new ConfigException("ERR The server is running without a config file");
     }
     try {
-      byte[] old = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+      byte[] old = Files.exists(file) ? TextFile.read(file) : new byte[0];
       Supplier<List<String>> lines = userLines;
       List<String> now = lines == null ? null : lines.get();
       AtomicFileWriter.replace(file, ConfigRewriter.rewrite(file, old, values, now, withDefaults));

@@ -5,6 +5,7 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.ArgumentSplitter;
 import io.miniredis.server.config.type.PathGlob;
 import io.miniredis.server.config.type.SurrogateEscape;
+import io.miniredis.server.config.type.TextFile;
 import io.miniredis.server.settings.ConfigException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,7 +48,7 @@ public final class ConfigFile {
   public static List<ConfigDirective> read(String name, InputStream in) {
     ConfigFile reader = new ConfigFile();
     try {
-      reader.readLines(name, in.readAllBytes(), 0);
+      reader.readLines(name, TextFile.normalize(in.readAllBytes()), 0);
     } catch (IOException e) {
       throw new ConfigException("cannot read " + name + ": " + FileErrors.reason(e));
     }
@@ -64,7 +65,7 @@ public final class ConfigFile {
   private void readFile(Path file, int depth) {
     byte[] bytes;
     try {
-      bytes = Files.readAllBytes(file);
+      bytes = TextFile.read(file);
     } catch (IOException e) {
       throw new ConfigException("cannot read " + file + ": " + FileErrors.reason(e));
     }

@@ -3,9 +3,9 @@ package io.miniredis.server.config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.ArgumentSplitter;
 import io.miniredis.server.config.type.SurrogateEscape;
+import io.miniredis.server.config.type.TextFile;
 import io.miniredis.server.settings.ConfigException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -98,7 +98,7 @@ public final class EnvironmentSettings {
   /** Reads a file's text without the final line feed. */
   private static String content(String variable, String file) {
     try {
-      String text = SurrogateEscape.decode(Files.readAllBytes(Path.of(file)));
+      String text = SurrogateEscape.decode(TextFile.read(Path.of(file)));
       String line = text.endsWith("\n") ? text.substring(0, text.length() - 1) : text;
       return line.endsWith("\r") ? line.substring(0, line.length() - 1) : line;
     } catch (IOException e) {

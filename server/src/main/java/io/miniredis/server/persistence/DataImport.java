@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.miniredis.server.config.type.ArgumentSplitter;
 import io.miniredis.server.config.type.SurrogateEscape;
+import io.miniredis.server.config.type.TextFile;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.host.CommandReplay;
 import io.miniredis.server.engine.host.InternalClient;
@@ -115,7 +116,7 @@ public final class DataImport {
 
   private static String head(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
-      return new String(in.readNBytes(HEAD), US_ASCII);
+      return new String(TextFile.normalize(in.readNBytes(HEAD)), US_ASCII);
     } catch (java.nio.file.NoSuchFileException e) {
       throw new IOException(file + ": there is no such file", e);
     }
@@ -124,7 +125,7 @@ public final class DataImport {
   // ---- text
 
   private void loadText(Path file) throws IOException {
-    byte[] bytes = Files.readAllBytes(file);
+    byte[] bytes = TextFile.read(file);
     int number = 0;
     try (InternalClient client = new InternalClient(engine)) {
       for (int at = 0; at < bytes.length; ) {

@@ -1,9 +1,9 @@
 package io.miniredis.server.tls;
 
 import io.miniredis.server.config.FileErrors;
+import io.miniredis.server.config.type.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ record PemBlock(String type, Map<String, String> headers, byte[] bytes) {
   static List<PemBlock> read(Path file) throws IOException {
     String text;
     try {
-      text = Files.readString(file, StandardCharsets.ISO_8859_1);
+      text = new String(TextFile.read(file), StandardCharsets.ISO_8859_1);
     } catch (NoSuchFileException e) {
       throw new IOException("no such file", e);
     } catch (IOException e) {

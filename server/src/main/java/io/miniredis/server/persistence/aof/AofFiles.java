@@ -1,5 +1,6 @@
 package io.miniredis.server.persistence.aof;
 
+import io.miniredis.server.config.type.TextFile;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
@@ -120,7 +121,7 @@ final class AofFiles {
         throw new DataException(file, "too large for a manifest");
       }
       byte[] bytes = Channels.newInputStream(in).readNBytes((int) in.size());
-      return AofManifest.parse(new String(bytes, StandardCharsets.UTF_8));
+      return AofManifest.parse(new String(TextFile.normalize(bytes), StandardCharsets.UTF_8));
     } catch (AofManifest.ManifestException e) {
       throw new DataException(file, String.valueOf(e.getMessage()));
     }
