@@ -52,6 +52,7 @@ public final class MetricsEndpoint implements AutoCloseable {
    * @throws IOException if it cannot listen there
    */
   public MetricsEndpoint(MonitoredServer server, String bind, int port) throws IOException {
+    PrometheusNames.applyTo(registry);
     Stream.of(
             collector,
             new JvmInfoMetrics(),
