@@ -36,8 +36,8 @@ public final class AbsentCommands {
           ft._list ft.aggregate ft.aliasadd ft.aliasdel ft.aliaslist ft.aliasupdate ft.alter
           ft.config ft.config|get ft.config|help ft.config|set ft.create ft.cursor ft.cursor|del
           ft.cursor|gc ft.cursor|read ft.del ft.dictadd ft.dictdel ft.dictdump ft.drop ft.dropindex
-          ft.explain ft.explaincli ft.hybrid ft.info ft.profile ft.search ft.spellcheck ft.sugadd
-          ft.sugdel ft.sugget ft.suglen ft.syndump ft.synupdate ft.tagvals
+          ft.explain ft.explaincli ft.get ft.hybrid ft.info ft.mget ft.profile ft.search
+          ft.spellcheck ft.sugadd ft.sugdel ft.sugget ft.suglen ft.syndump ft.synupdate ft.tagvals
           """);
 
   private AbsentCommands() {}

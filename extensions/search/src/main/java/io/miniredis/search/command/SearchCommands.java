@@ -41,6 +41,8 @@ public final class SearchCommands {
         command(PropagatedForms.FT_ALIASADDIFNX, groups.definition(PropagatedForms::addAlias)),
         command(PropagatedForms.FT_ALIASDELIFX, groups.definition(PropagatedForms::deleteAlias)),
         command(FtDel.FT_DEL, FtDel::execute),
+        command(FtGet.FT_GET, FtGet::get),
+        command(FtGet.FT_MGET, FtGet::mget),
         command(FtInfo.FT_INFO, groups.query(FtInfo::execute)),
         command(FtSearch.FT_SEARCH, groups.query(FtSearch::execute)),
         command(FtExplain.FT_EXPLAIN, groups.definition(FtExplain::explain)),

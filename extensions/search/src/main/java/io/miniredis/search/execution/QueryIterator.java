@@ -54,6 +54,11 @@ abstract class QueryIterator {
     return List.of();
   }
 
+  /** Whether the current document matches through an iterator, which may be this one. */
+  final boolean matchesThrough(QueryIterator part) {
+    return equals(part) || matching().stream().anyMatch(child -> child.matchesThrough(part));
+  }
+
   /** The children that count for the score of the current document. */
   List<QueryIterator> scoring() {
     return matching();

@@ -23,7 +23,6 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,8 +43,10 @@ final class QueryPlanner {
 
   private static final Pattern WILDCARD_CHARACTERS = Pattern.compile("[*?\\\\]");
 
-  /** The distances that range queries yield, by their names. */
-  final Map<String, Map<IndexedDocument, Double>> distances = new LinkedHashMap<>();
+  /** The distances that a range query yields under a name, for the hits that match through it. */
+  record Distances(String name, QueryIterator range, Map<IndexedDocument, Double> values) {}
+
+  final List<Distances> distances = new ArrayList<>();
 
   private final Config config;
   private final SearchIndex index;
@@ -317,12 +318,13 @@ final class QueryPlanner {
   private QueryIterator vectorRange(VectorQuery vector, double radius) {
     Map<IndexedDocument, Double> within =
         view.vectors(vector.field()).within(view, vector.components(), radius, vector.epsilon());
+    QueryIterator range = listed("METRIC - VECTOR DISTANCE", within.keySet());
     String name = vector.distanceName();
     if (name != null) {
       options.heap.add((long) Hit.DISTANCE_BYTES * within.size());
-      distances.put(name, within);
+      distances.add(new Distances(name, range, within));
     }
-    return listed("METRIC - VECTOR DISTANCE", within.keySet());
+    return range;
   }
 
   private QueryIterator listed(String type, Collection<IndexedDocument> listed) {

@@ -367,9 +367,11 @@ public final class SearchQuery {
 
     private Hit withDistances(Hit plain) {
       Hit hit = plain;
-      for (Map.Entry<String, Map<IndexedDocument, Double>> named : planner.distances.entrySet()) {
-        Double distance = named.getValue().get(hit.document());
-        hit = distance == null ? hit : hit.withDistance(named.getKey(), distance);
+      for (QueryPlanner.Distances distances : planner.distances) {
+        Double distance = distances.values().get(hit.document());
+        if (distance != null && matches.matchesThrough(distances.range())) {
+          hit = hit.withDistance(distances.name(), distance);
+        }
       }
       return hit;
     }

@@ -95,7 +95,12 @@ public final class IndexContents {
     return shapeBytes;
   }
 
+  /** The part of {@link #heapBytes} that the components of vectors and their links take. */
   public long vectorBytes() {
+    return vectorFields.values().stream().mapToLong(VectorField::contentBytes).sum();
+  }
+
+  private long vectorFieldBytes() {
     long bytes = 0;
     for (VectorField field : vectorFields.values()) {
       bytes += field.heapBytes();
@@ -112,7 +117,7 @@ public final class IndexContents {
         + (version > 0 ? BUFFER_BYTES : 0)
         + documentBytes
         + inverted.bytesBeyondEstimates(documentBytes)
-        + vectorBytes()
+        + vectorFieldBytes()
         + (long) EXPIRY_BYTES * expiries.size();
   }
 

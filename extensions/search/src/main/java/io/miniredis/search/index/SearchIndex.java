@@ -368,6 +368,26 @@ public final class SearchIndex {
   }
 
   /**
+   * The fields of a key, after {@link #prepare}; null if the index does not have it. During a
+   * build, a key that passes the filter counts as indexed.
+   */
+  public @Nullable Map<String, Object> fieldsOf(Slice key, long now) {
+    if (hasAllDocuments() ? contents().document(key) == null : !definition.covers(key)) {
+      return null;
+    }
+    return engine
+        .dataset()
+        .read(
+            Indexes.DATABASE,
+            key,
+            stored -> {
+              DocumentSource source =
+                  DocumentSource.of(definition, stored, now, engine.memory().roomCheck());
+              return source == null || !source.passesFilter(key) ? null : source.all(1);
+            });
+  }
+
+  /**
    * Reads from the current value of a document's key, under the lock of its shard.
    *
    * @param stillMatches tests a key that has changed, on a view with its new document alone

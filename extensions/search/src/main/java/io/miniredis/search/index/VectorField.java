@@ -33,16 +33,17 @@ public final class VectorField {
   private final VectorIndex codec;
   private final Map<Long, VectorNode> nodesByHash = new HashMap<>();
   private final long nodeBytes;
+  private final long contentBytes; // the part of nodeBytes that are components and links
   private volatile long heapBytes;
+  private volatile long nodeCount;
 
   VectorField(Field field, Maintenance maintenance, LongSupplier oldestView) {
     this.field = field;
     graph = new VectorGraph(field, maintenance, oldestView);
     codec = VectorIndex.flat(VectorGraph.newStore(field.vector()));
-    nodeBytes =
-        NODE_BYTES
-            + codec.vectorBytes()
-            + (graph.hasLinks() ? (long) LINK_BYTES_PER_M * field.vector().m() : 0);
+    long linkBytes = graph.hasLinks() ? (long) LINK_BYTES_PER_M * field.vector().m() : 0;
+    nodeBytes = NODE_BYTES + codec.vectorBytes() + linkBytes;
+    contentBytes = field.vector().blobSize() + linkBytes;
   }
 
   VectorGraph graph() {
@@ -57,6 +58,7 @@ public final class VectorField {
             : vectors.stream().map(this::findOrAdd).distinct().toArray(VectorNode[]::new);
     document.values[field.number()] = nodes;
     for (VectorNode node : nodes) {
+      nodeCount = nodeCount + (node.references == 0 ? 1 : 0);
       heapBytes = heapBytes + (node.references++ == 0 ? nodeBytes : SHARER_BYTES);
     }
     graph.added(document, version);
@@ -78,6 +80,7 @@ public final class VectorField {
       if (node.references == 0) {
         nodesByHash.remove(node.hash, node);
         unused.add(node);
+        nodeCount = nodeCount - 1;
       }
     }
     if (nodes.length > 0) {
@@ -107,5 +110,10 @@ public final class VectorField {
   /** An estimate that falls with each deletion, also before the graph has followed. */
   public long heapBytes() {
     return heapBytes;
+  }
+
+  /** The part of {@link #heapBytes} that the components and the links take. */
+  long contentBytes() {
+    return nodeCount * contentBytes;
   }
 }

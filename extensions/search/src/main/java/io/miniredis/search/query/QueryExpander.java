@@ -8,6 +8,7 @@ import io.miniredis.search.schema.FieldType;
 import io.miniredis.search.schema.IndexDefinition;
 import io.miniredis.search.schema.IndexOption;
 import io.miniredis.search.text.Language;
+import io.miniredis.search.text.SimplifiedChinese;
 import io.miniredis.search.text.TermVariants;
 import io.miniredis.search.text.Tokenizer;
 import io.miniredis.stack.json.path.JsonPath;
@@ -44,6 +45,8 @@ public final class QueryExpander {
     } else if (node instanceof QueryNode.TermPattern n) {
       checkSuffixes(n, fields);
       return isSplit(n.text()) ? splitPattern(n) : n;
+    } else if (node instanceof QueryNode.Fuzzy n && isSplit(n.text())) {
+      return new QueryNode.Fuzzy(SimplifiedChinese.of(n.text()), n.distance());
     } else if (node instanceof QueryNode.Phrase n) {
       checkOrder(options.slop >= 0 || options.inOrder, fields);
       return new QueryNode.Phrase(n.children().stream().map(inner).toList());
@@ -111,7 +114,7 @@ public final class QueryExpander {
   /** An ideograph is a whole term, so only other letters at the open ends stay patterns. */
   private QueryNode splitPattern(QueryNode.TermPattern pattern) {
     if (pattern.kind() == QueryNode.PatternKind.WILDCARD) {
-      return pattern;
+      return new QueryNode.TermPattern(pattern.kind(), SimplifiedChinese.of(pattern.text()));
     }
     List<QueryNode> pieces = new ArrayList<>(pieces(pattern.text()));
     if (pattern.kind() != QueryNode.PatternKind.PREFIX) {
@@ -133,7 +136,7 @@ public final class QueryExpander {
     String word = term.text();
 
     if (term.verbatim() || word.isEmpty()) {
-      return term;
+      return isSplit(word) ? new QueryNode.Term(SimplifiedChinese.of(word), true) : term;
     }
     QueryNode own = isSplit(word) ? new QueryNode.Phrase(pieces(word)) : term;
     List<QueryNode> any = new ArrayList<>(List.of(own));
@@ -155,6 +158,10 @@ public final class QueryExpander {
   private void addSynonyms(String word, List<QueryNode> any) {
     variants.synonyms(word).forEach(group -> any.add(new QueryNode.Expansion(group, true)));
     if (language == Language.CHINESE) {
+      String simplified = SimplifiedChinese.of(word);
+      if (!simplified.equals(word)) {
+        addSynonyms(simplified, any);
+      }
       variants.synonymousWords(word).stream()
           .filter(this::isSplit)
           .forEach(other -> any.add(new QueryNode.Phrase(pieces(other))));

@@ -16,14 +16,16 @@ public final class Tokenizer {
 
   private Tokenizer() {}
 
-  /** The words of a text. In Chinese, each ideograph is a word. */
+  /** The words of a text. In Chinese, each ideograph is a word, in its simplified form. */
   public static List<Word> words(String text, Language language) {
     List<Word> words = new ArrayList<>();
+    boolean chinese = language == Language.CHINESE;
     int start = 0;
     while (start < text.length()) {
-      int end = endOfWord(text, start, language == Language.CHINESE);
+      int end = endOfWord(text, start, chinese);
       if (end > start) {
-        words.add(new Word(fold(unescape(text.substring(start, end))), start, end));
+        String term = fold(unescape(text.substring(start, end)));
+        words.add(new Word(chinese ? SimplifiedChinese.of(term) : term, start, end));
       }
       start = Math.max(end, start + 1);
     }

@@ -77,6 +77,8 @@ class SearchCommandsTest extends SearchTestBase {
           FT.CREATE x SCHEMA t TEXT SORTABLE WITHSUFFIXTRIE -> does not have a type
           FT.CREATE x SCHEMA "a\\x00" AS b TAG -> Field path cannot contain null bytes
           FT.DEL missing h1 -> Index not found
+          FT.GET missing h1 -> Index not found
+          FT.MGET missing h1 -> Index not found
           FT.CONFIG SET BM25STD_TANH_FACTOR 10001 -> must be between 1 and 10000 inclusive
           """)
   void refuses(String command, String error) {

@@ -135,4 +135,26 @@ class VectorFieldTest extends SearchTestBase {
     assertThat(Double.parseDouble(reply.replaceAll("\\[:1 a \\[d (.*)]]", "$1")))
         .isCloseTo(Math.pow(Double.parseDouble(stored), 2), withinPercentage(1e-4));
   }
+
+  @Test
+  void onlyAHitThatMatchesThroughARangeHasItsDistance() {
+    points("FLAT");
+    given("HSET near g y");
+    String query = "'(@g:{x} @v:[VECTOR_RANGE 4 $q]=>{$YIELD_DISTANCE_AS:d}) | @g:{y}'";
+    assertThat(send("FT.SEARCH idx " + query + " RETURN 1 d" + ORIGIN))
+        .contains("mid [d 4]")
+        .contains("near []");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"FLOAT32, 4", "FLOAT16, 2", "BFLOAT16, 2", "INT8, 1", "UINT8, 1"})
+  void theSizeOfAnIndexOfShortVectorsFollowsTheirType(String type, int bytes) {
+    given("FT.CREATE idx SCHEMA v VECTOR FLAT 6 TYPE " + type + " DIM 32 DISTANCE_METRIC L2");
+    for (char c = 'A'; c <= 'C'; c++) {
+      given("HSET " + c + " v " + String.valueOf(c).repeat(32 * bytes));
+    }
+    given("DEL C");
+    assertThat(info("vector_index_sz_mb") * (1 << 20))
+        .isCloseTo(2.0 * 32 * bytes, withinPercentage(1));
+  }
 }

@@ -14,4 +14,12 @@ class QueryExpanderTest extends SearchTestBase {
     given("HSET a t 我的电脑很好", "HSET b t 苹果手机很贵iphone", "HSET c t pc");
     assertThat(found(query)).isEqualTo(keys);
   }
+
+  @ParameterizedTest
+  @CsvSource({"電腦, s t", "电脑, s t", "腦, s t", "\"電腦\", s t", "電腦*, s t", "計算機, s t", "電話, ''"})
+  void traditionalAndSimplifiedChineseFindEachOther(String query, String keys) {
+    given("FT.CREATE idx LANGUAGE chinese SCHEMA t TEXT", "FT.SYNUPDATE idx g 电脑 计算机");
+    given("HSET s t 我的电脑很好", "HSET t t 我的電腦很好");
+    assertThat(found(query)).isEqualTo(keys);
+  }
 }
