@@ -662,6 +662,11 @@ public final class MiniRedis implements AutoCloseable {
     }
 
     @Override
+    public Thread mainThread() {
+      return network.mainThread();
+    }
+
+    @Override
     public String transport() {
       return network.transport();
     }

@@ -23,6 +23,7 @@ import io.miniredis.server.engine.clock.TimerQueue;
 import io.miniredis.server.engine.cron.ActiveDefrag;
 import io.miniredis.server.engine.cron.ActiveExpiry;
 import io.miniredis.server.engine.cron.ClientTimeouts;
+import io.miniredis.server.engine.cron.KeySizeSampler;
 import io.miniredis.server.engine.cron.LoadSampler;
 import io.miniredis.server.engine.journal.JournalRecorder;
 import io.miniredis.server.engine.keyspace.BusyScript;
@@ -356,8 +357,16 @@ public final class Engine {
             newInternalSession(),
             fireAfterDowntime),
         new ActiveExpiry(
-            shards, busy, clock, config, conditions, slowCommandRecorder, blocked::serveAndUnlock),
+            shards,
+            busy,
+            clock,
+            config,
+            conditions,
+            slowCommandRecorder,
+            stats,
+            blocked::serveAndUnlock),
         new ActiveDefrag(shards, busy, clock),
+        new KeySizeSampler(shards, databases, busy, clock),
         new ClientTimeouts(
             config, sessionRegistry, outputBufferLimiter, pubsub, monitorClients, stats),
         new LoadSampler(
@@ -653,6 +662,7 @@ public final class Engine {
     counted.forEach(each -> each.state().stats = new CommandStats(CommandTable.MAX_ROWS));
     unblockedStats.reset();
     errors.reset();
+    slowCommandRecorder.resetStats();
     stats.reset();
   }
 

@@ -108,6 +108,11 @@ public final class EventLoopState {
     }
   }
 
+  /** The statistics of this loop. Other threads may read them. */
+  public CommandStats stats() {
+    return stats;
+  }
+
   /** Times the commands. */
   public CommandTimer timer() {
     return timer;

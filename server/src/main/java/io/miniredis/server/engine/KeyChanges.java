@@ -174,6 +174,12 @@ final class KeyChanges implements KeyspaceListener {
   }
 
   @Override
+  public void expiredActively(int keys, int elements) {
+    stats.activelyExpiredKeys.add(keys);
+    stats.activelyExpiredElements.add(elements);
+  }
+
+  @Override
   public Subkeys subkeys() {
     return notifications.subkeys();
   }

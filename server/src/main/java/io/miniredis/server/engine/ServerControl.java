@@ -15,6 +15,11 @@ public interface ServerControl {
   /** The transport of the sockets: io_uring, epoll or nio. */
   String transport();
 
+  /** The thread of the first event loop, which also runs the periodic work. */
+  default Thread mainThread() {
+    return Thread.currentThread();
+  }
+
   /**
    * Shuts the server down and returns when that is done. Event loops must not call it, as they end
    * too.

@@ -8,6 +8,7 @@ import io.miniredis.server.engine.clock.TimerQueue;
 import io.miniredis.server.engine.cron.ActiveDefrag;
 import io.miniredis.server.engine.cron.ActiveExpiry;
 import io.miniredis.server.engine.cron.ClientTimeouts;
+import io.miniredis.server.engine.cron.KeySizeSampler;
 import io.miniredis.server.engine.cron.LoadSampler;
 import io.miniredis.server.engine.keyspace.BusyScript;
 import java.util.List;
@@ -24,6 +25,7 @@ public final class ServerCron {
   private final ValueTimerRunner valueTimerRunner;
   private final ActiveExpiry expiry;
   private final ActiveDefrag defrag;
+  private final KeySizeSampler keySizes;
   private final ClientTimeouts clientTimeouts;
   private final LoadSampler sampler;
   private final Clock clock;
@@ -43,6 +45,7 @@ public final class ServerCron {
       ValueTimerRunner valueTimerRunner,
       ActiveExpiry expiry,
       ActiveDefrag defrag,
+      KeySizeSampler keySizes,
       ClientTimeouts clientTimeouts,
       LoadSampler sampler,
       Clock clock,
@@ -54,6 +57,7 @@ public final class ServerCron {
     this.valueTimerRunner = valueTimerRunner;
     this.expiry = expiry;
     this.defrag = defrag;
+    this.keySizes = keySizes;
     this.clientTimeouts = clientTimeouts;
     this.sampler = sampler;
     this.clock = clock;
@@ -88,6 +92,11 @@ public final class ServerCron {
   /** The removal of expired keys. */
   public ActiveExpiry activeExpiry() {
     return expiry;
+  }
+
+  /** The histograms of INFO keysizes. */
+  public KeySizeSampler keySizes() {
+    return keySizes;
   }
 
   /** Adds work for each tick. It must be quick. */
@@ -130,7 +139,7 @@ public final class ServerCron {
   }
 
   /**
-   * Expires, evicts and compacts for a moment each.
+   * Expires, evicts, compacts and counts for a moment each.
    *
    * @return whether there is more to do, which should not wait for the next tick
    */
@@ -143,7 +152,8 @@ public final class ServerCron {
       expiry.expireDue();
       dispatcher.state().readClock();
       boolean evicting = dispatcher.state().memory().credit().evictInBackground();
-      return defrag.runSlice() || evicting || expiry.lags();
+      boolean counting = keySizes.runSlice();
+      return defrag.runSlice() || evicting || counting || expiry.lags();
     } finally {
       lock.unlock();
     }

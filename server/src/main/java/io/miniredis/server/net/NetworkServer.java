@@ -67,6 +67,7 @@ public final class NetworkServer implements AutoCloseable {
   private final FaultInjector faults;
   private final IncrementalTask cronSlices;
   private final DowntimeDetector downtimeDetector;
+  private volatile @Nullable Thread mainThread;
   private volatile boolean suspended;
   private volatile @Nullable PortReservation reservation;
   private volatile CompletableFuture<@Nullable Void> acceptDelay =
@@ -119,7 +120,11 @@ public final class NetworkServer implements AutoCloseable {
     cronSlices = new IncrementalTask(first, engine.serverCron()::runSlice);
     downtimeDetector = new DowntimeDetector(engine.monotonicMillis(), engine.downtime());
     TimerWakeup.start(engine.clock(), engine.timerQueue(), engine.busy(), first, downtimeDetector);
-    first.execute(() -> scheduleTick(first));
+    first.execute(
+        () -> {
+          mainThread = Thread.currentThread();
+          scheduleTick(first);
+        });
   }
 
   private void startBalancer() {
@@ -233,6 +238,11 @@ public final class NetworkServer implements AutoCloseable {
   /** The faults that tests inject. */
   public Faults faults() {
     return faults.faults();
+  }
+
+  /** The thread of the first event loop; the caller's until that has started. */
+  public Thread mainThread() {
+    return Objects.requireNonNullElseGet(mainThread, Thread::currentThread);
   }
 
   /** The transport in use: io_uring, epoll or nio. */

@@ -7,6 +7,7 @@ package io.miniredis.server.persistence;
  * @param lastSaveSeconds the time of the last snapshot, or of the start, since the epoch
  * @param unsavedChanges the changes since the last snapshot
  * @param saves the number of snapshots written
+ * @param failedSaves the number of failed background snapshots since the last successful snapshot
  * @param keysLoaded the number of keys in the last load
  * @param keysExpired the number of expired keys that the last load skipped
  * @param isSaving whether a snapshot is being written
@@ -25,6 +26,7 @@ public record PersistenceInfo(
     long lastSaveSeconds,
     long unsavedChanges,
     long saves,
+    long failedSaves,
     long keysLoaded,
     long keysExpired,
     boolean isSaving,

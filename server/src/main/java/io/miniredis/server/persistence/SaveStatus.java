@@ -30,6 +30,7 @@ final class SaveStatus {
   private volatile long saves;
   private volatile long rewrites;
   private volatile boolean lastSaveFailed;
+  private volatile long failedSaves; // in a row
   private volatile long failedRewrites;
   private volatile int savesGivenUp; // in a row
   private volatile long saveRetryMillis;
@@ -52,6 +53,7 @@ final class SaveStatus {
     changesSaved = changes;
     lastSaveMillis = clock.millis();
     saves++;
+    failedSaves = 0;
     savesGivenUp = 0;
     lastSaveFailed = false;
   }
@@ -59,6 +61,7 @@ final class SaveStatus {
   /** Records a failed background snapshot. */
   void saveFailed() {
     lastSaveFailed = true;
+    failedSaves++;
     savesGivenUp = 0;
   }
 
@@ -70,6 +73,7 @@ final class SaveStatus {
     long pause = RETRY_MILLIS << Math.min(savesGivenUp, MAX_DOUBLINGS);
     saveRetryMillis = clock.millis() + Math.min(pause, MINUTE);
     savesGivenUp = Math.addExact(savesGivenUp, 1);
+    failedSaves++;
   }
 
   /** Whether a snapshot that was given up is to be retried now. */
@@ -180,6 +184,7 @@ final class SaveStatus {
         lastSaveSeconds(),
         changes - changesSaved,
         saves,
+        failedSaves,
         lastLoad.loaded(),
         lastLoad.expired(),
         jobs.current() == PersistenceJobs.Kind.SAVE || jobs.current() == PersistenceJobs.Kind.SYNC,

@@ -7,6 +7,7 @@ import io.miniredis.lua.LuaString;
 import io.miniredis.lua.LuaTable;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.stats.ErrorStats;
 
 /**
  * Writes the result of a script as a reply. Numbers are truncated to integers, false is nil, true
@@ -18,8 +19,13 @@ final class LuaToReply {
   private static final int MAX_DEPTH = 1000;
   private static final String TOO_DEEP = "ERR reached lua stack limit";
 
+  private final ErrorStats errors;
   private ReplyWriter reply = new ReplyWriter();
   private boolean truthValues;
+
+  LuaToReply(ErrorStats errors) {
+    this.errors = errors;
+  }
 
   /**
    * Writes a value.
@@ -65,6 +71,9 @@ final class LuaToReply {
   private void table(LuaTable t, int depth) {
     if (t.get(ReplyToLua.ERR) instanceof LuaString line) {
       reply.error(line.toString());
+      if (t.get(RedisLibrary.COUNTED) == NIL) {
+        errors.count(CommandError.codeOf(line.toString()));
+      }
     } else if (t.get(ReplyToLua.OK) instanceof LuaString line) {
       reply.simple(line.toString());
     } else if (t.get(ReplyToLua.DOUBLE) instanceof Double d) {

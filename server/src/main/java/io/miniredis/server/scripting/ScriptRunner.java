@@ -32,7 +32,7 @@ final class ScriptRunner {
   private final MemoryBudget memory;
   private final ServerConditions conditions;
   private final WriteRefusal writeRefusal;
-  private final LuaToReply converter = new LuaToReply();
+  private final LuaToReply converter;
 
   boolean allowsAllCommands; // DEBUG SET-DISABLE-DENY-SCRIPTS
 
@@ -55,7 +55,9 @@ final class ScriptRunner {
       BusyScript busy,
       MemoryBudget memory,
       ServerConditions conditions,
-      WriteRefusal writeRefusal) {
+      WriteRefusal writeRefusal,
+      LuaToReply converter) {
+    this.converter = converter;
     this.version = version;
     this.busy = busy;
     this.memory = memory;

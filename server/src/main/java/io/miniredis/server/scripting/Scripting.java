@@ -53,7 +53,8 @@ public final class Scripting {
             engine.busy(),
             engine.memory(),
             engine.conditions(),
-            engine.writeRefusal());
+            engine.writeRefusal(),
+            new LuaToReply(engine.errors()));
     openLibraries(engine.clock());
     RedisLibrary.open(rt, runner);
     ReadOnlyGlobals.protect(rt, new LuaTable(rt));

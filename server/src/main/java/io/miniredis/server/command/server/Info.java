@@ -23,6 +23,7 @@ import java.util.Set;
 final class Info implements Command {
   private final ServerParts server;
   private final ProcessSampler process;
+  private final InfoCpu cpu = new InfoCpu();
 
   Info(ServerParts server, ProcessSampler process) {
     this.server = server;
@@ -81,6 +82,7 @@ final class Info implements Command {
               engine.memory(),
               server.scripting(),
               server.replication().feeds(),
+              server.persistence().info().pendingBytes(),
               process);
       case PERSISTENCE ->
           InfoPersistence.write(
@@ -90,10 +92,12 @@ final class Info implements Command {
               engine.snapshotProgress(),
               server.persistence(),
               server.persistence().backups());
+      case THREADS -> InfoClients.writeThreads(text, engine);
       case STATS -> InfoStats.write(text, engine, server.outbound());
       case REPLICATION ->
           InfoReplication.write(text, engine.config(), server.replication(), server.cluster());
-      case CPU -> InfoCpu.write(text, process);
+      case CPU -> cpu.write(text, process, engine.serverControl().mainThread());
+      case HOTKEYS -> InfoCpu.writeHotKeys(text, engine.hotKeys());
       case MODULES -> InfoModules.write(text, engine.extensions(), engine.version(), withData);
       case SEARCH -> InfoModules.writeSearch(text, engine.extensions());
       case COMMANDSTATS -> InfoCommandStats.writeCommands(text, engine);
@@ -101,7 +105,7 @@ final class Info implements Command {
       case LATENCYSTATS -> InfoCommandStats.writeLatencies(text, engine);
       case CLUSTER -> InfoReplication.writeCluster(text, server.cluster());
       case KEYSPACE -> InfoKeyspace.write(text, call);
-      case KEYSIZES -> InfoKeySizes.write(text, call);
+      case KEYSIZES -> InfoKeySizes.write(text, call, engine.serverCron().keySizes());
       case QUEUES ->
           InfoQueues.write(text, engine, key -> call.permissions().mayRead(Slice.of(key)));
     }

@@ -5,9 +5,14 @@ import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.client.ClientType;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.client.Transaction;
+import io.miniredis.server.engine.stats.CommandStats;
+import io.miniredis.server.pubsub.Mailbox;
 
 /** INFO clients: connected clients. */
 final class InfoClients {
+  /** A client is active if it has sent something within this time, as in Redis. */
+  private static final long ACTIVE_MILLIS = 512;
+
   private InfoClients() {}
 
   static void write(InfoText text, Engine engine) {
@@ -15,10 +20,13 @@ final class InfoClients {
     long output = 0;
     long watching = 0;
     long replicas = 0;
+    long active = 0;
+    long now = engine.clock().millis();
     for (Session session : engine.sessionRegistry().all()) {
       Transaction transaction = session.transactionIfAny();
       watching += transaction != null && transaction.watching() > 0 ? 1 : 0;
       replicas += session.type() == ClientType.REPLICA ? 1 : 0;
+      active += now - session.lastMillis() < ACTIVE_MILLIS ? 1 : 0;
       input = Math.max(input, session.clientConnection().inputCapacity());
       output = Math.max(output, session.clientConnection().outputBytes());
     }
@@ -33,8 +41,27 @@ final class InfoClients {
         .put("pubsub_clients", engine.pubsub().subscribers())
         .put("watching_clients", watching)
         .put("clients_in_timeout_table", engine.blockedClients().limited())
+        .put("active_clients", active)
         .put("total_watched_keys", engine.watchedKeys().keys())
         .put("total_blocking_keys", engine.blockedClients().keys())
         .put("total_blocking_keys_on_nokey", engine.blockedClients().keysWakingOnDelete());
+  }
+
+  /** INFO threads: a line for each event loop. A client counts from its first command on. */
+  static void writeThreads(InfoText text, Engine engine) {
+    long[] clients = new long[engine.dispatchers().size()];
+    for (Session session : engine.sessionRegistry().all()) {
+      Mailbox mailbox = session.mailbox();
+      if (mailbox != null) {
+        clients[mailbox.eventLoop]++;
+      }
+    }
+    text.section("Threads");
+    for (int i = 0; i < clients.length; i++) {
+      CommandStats stats = engine.dispatchers().get(i).state().stats();
+      text.put(
+          "io_thread_" + i,
+          "clients=" + clients[i] + ",reads=" + stats.reads() + ",writes=" + stats.writes());
+    }
   }
 }

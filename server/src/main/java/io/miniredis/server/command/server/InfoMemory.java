@@ -10,6 +10,7 @@ import io.miniredis.server.engine.stats.ServerStats;
 import io.miniredis.server.replication.ReplicaFeeds;
 import io.miniredis.server.scripting.LazyScripting;
 import io.miniredis.server.scripting.ScriptingUsage;
+import java.util.concurrent.TimeUnit;
 
 /**
  * INFO memory. Used memory is that of the {@link MemoryBudget}, which {@code maxmemory} limits. The
@@ -29,6 +30,7 @@ final class InfoMemory {
       MemoryBudget memoryBudget,
       LazyScripting scripting,
       ReplicaFeeds feeds,
+      long aofBufferBytes,
       ProcessSampler process) {
     long backlogBytes = feeds.backlogBytes();
     long replicationBytes = feeds.bufferBytes();
@@ -46,6 +48,7 @@ final class InfoMemory {
         .putBytes("used_memory", used)
         .putBytes("used_memory_rss", resident)
         .putBytes("used_memory_peak", peak)
+        .put("used_memory_peak_time", TimeUnit.MILLISECONDS.toSeconds(serverStats.peakMillis()))
         .put("used_memory_peak_perc", InfoText.fixed(PERCENT * used / peak, 2) + "%")
         .put("used_memory_overhead", memory.overhead())
         .put("used_memory_startup", startup)
@@ -79,9 +82,11 @@ final class InfoMemory {
         .put("mem_not_counted_for_evict", 0) // used_memory lacks the buffers of replication
         .put("mem_replication_backlog", backlogBytes)
         .put("mem_total_replication_buffers", replicationBytes)
+        .put("mem_replica_full_sync_buffer", 0) // the master buffers during a full synchronization
         .put("mem_clients_slaves", Math.max(0, replicationBytes - backlogBytes))
         .put("mem_clients_normal", memory.clients())
-        .zeros("mem_cluster_links", "mem_aof_buffer")
+        .zeros("mem_cluster_links")
+        .put("mem_aof_buffer", aofBufferBytes)
         .put("mem_allocator", "jvm")
         .put("jvm_heap_max", Runtime.getRuntime().maxMemory())
         .put("jvm_heap_limit", memoryBudget.heapLimit())

@@ -37,6 +37,7 @@ final class InfoPersistence {
         .put("rdb_last_bgsave_time_sec", info.lastSaveTook())
         .put("rdb_current_bgsave_time_sec", info.isSaving() ? info.working() : -1)
         .put("rdb_saves", info.saves())
+        .put("rdb_saves_consecutive_failures", info.failedSaves())
         .put("rdb_last_cow_size", snapshotProgress.lastSavePeak())
         .put("rdb_last_load_keys_expired", info.keysExpired())
         .put("rdb_last_load_keys_loaded", info.keysLoaded())

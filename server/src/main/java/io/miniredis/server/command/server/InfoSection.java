@@ -13,9 +13,11 @@ enum InfoSection {
   CLIENTS,
   MEMORY,
   PERSISTENCE,
+  THREADS,
   STATS,
   REPLICATION,
   CPU,
+  HOTKEYS,
   MODULES,
   SEARCH,
   COMMANDSTATS,
@@ -40,8 +42,7 @@ enum InfoSection {
       return usual();
     }
     if (word.is("ALL") || word.is("EVERYTHING")) {
-      // MODULES has the lines of SEARCH; KEYSIZES is too slow for periodic monitoring
-      return EnumSet.complementOf(EnumSet.of(SEARCH, KEYSIZES));
+      return EnumSet.complementOf(EnumSet.of(SEARCH)); // MODULES has its lines
     }
     InfoSection one = find(word.toString().toUpperCase(Locale.ROOT));
     return one == null ? Set.of() : Set.of(one);

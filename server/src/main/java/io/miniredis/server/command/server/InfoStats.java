@@ -3,6 +3,7 @@ package io.miniredis.server.command.server;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.stats.CommandStats;
 import io.miniredis.server.engine.stats.ServerStats;
+import io.miniredis.server.engine.stats.SlowCommandRecorder;
 import io.miniredis.server.outbound.RespConnectionCache;
 import io.miniredis.server.pubsub.ChannelKind;
 
@@ -20,6 +21,7 @@ final class InfoStats {
   static void write(InfoText text, Engine engine, RespConnectionCache outbound) {
     ServerStats stats = engine.stats();
     CommandStats commands = engine.commandStats();
+    SlowCommandRecorder slow = engine.slowCommandRecorder();
     long nanos = engine.clock().nanos();
     text.section("Stats")
         .put("total_connections_received", stats.connectionsReceived.sum())
@@ -31,16 +33,19 @@ final class InfoStats {
         .put("total_net_repl_output_bytes", stats.replicationOutputBytes.sum())
         .put("instantaneous_input_kbps", stats.inputPerSecond() / KILO, 2)
         .put("instantaneous_output_kbps", stats.outputPerSecond() / KILO, 2)
-        .put("instantaneous_input_repl_kbps", "0.00")
-        .put("instantaneous_output_repl_kbps", "0.00")
+        .put("instantaneous_input_repl_kbps", stats.replicationInputPerSecond() / KILO, 2)
+        .put("instantaneous_output_repl_kbps", stats.replicationOutputPerSecond() / KILO, 2)
         .put("rejected_connections", stats.connectionsRejected.sum())
         .put("sync_full", stats.fullSyncs.sum())
         .put("sync_partial_ok", stats.partialSyncs.sum())
         .put("sync_partial_err", stats.partialSyncsRefused.sum())
         .put("expired_subkeys", stats.expiredElements.sum())
+        .put("expired_subkeys_active", stats.activelyExpiredElements.sum())
         .put("expired_keys", stats.expiredKeys.sum())
+        .put("expired_keys_active", stats.activelyExpiredKeys.sum())
         .put("expired_stale_perc", "0.00")
-        .zeros("expired_time_cap_reached_count", "expire_cycle_cpu_milliseconds")
+        .put("expired_time_cap_reached_count", stats.expiryTimeCaps.sum())
+        .put("expire_cycle_cpu_milliseconds", stats.expiryNanos.sum() / NANOS_PER_MILLI)
         .put("evicted_keys", stats.evictedKeys.sum())
         .put("blessed_keys", engine.dataset().protectedCount())
         .put("evicted_clients", stats.evictedClients.sum())
@@ -71,7 +76,11 @@ final class InfoStats {
         .put("dump_payload_sanitizations", 0)
         .put("total_reads_processed", commands.reads())
         .put("total_writes_processed", commands.writes())
-        .zeros("io_threaded_reads_processed", "io_threaded_writes_processed")
+        .zeros(
+            "io_threaded_reads_processed",
+            "io_threaded_writes_processed",
+            "io_threaded_total_prefetch_batches",
+            "io_threaded_total_prefetch_entries")
         .put("client_query_buffer_limit_disconnections", stats.queryLimitReached.sum())
         .put("client_output_buffer_limit_disconnections", stats.outputLimitReached.sum())
         .zeros("reply_buffer_shrinks", "reply_buffer_expands")
@@ -82,6 +91,11 @@ final class InfoStats {
         .put(
             "instantaneous_eventloop_duration_usec",
             Math.round(stats.nanosPerBatch() / NANOS_PER_MICRO))
+        .put("eventloop_cycles_with_clients_processing", commands.reads())
+        .put("total_client_processing_events", commands.reads())
+        .put("slowlog_commands_count", slow.loggedCommands())
+        .put("slowlog_commands_time_ms_max", (double) slow.slowestNanos() / NANOS_PER_MILLI, 2)
+        .put("slowlog_commands_time_ms_sum", (double) slow.loggedNanos() / NANOS_PER_MILLI, 2)
         .put("acl_access_denied_auth", stats.authenticationsFailed.sum())
         .put("acl_access_denied_cmd", stats.commandsDenied.sum())
         .put("acl_access_denied_key", stats.keysDenied.sum())

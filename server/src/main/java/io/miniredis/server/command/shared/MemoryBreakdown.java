@@ -37,7 +37,7 @@ public record MemoryBreakdown(
       Call call, ServerStats serverStats, MemoryBudget memoryBudget, ProcessSampler process) {
     memoryBudget.recount();
     long used = memoryBudget.used();
-    serverStats.notePeak(used);
+    serverStats.notePeak(used, call.now());
     Runtime jvm = Runtime.getRuntime();
     long resident = process.residentBytes();
     long heap = jvm.totalMemory() - jvm.freeMemory();

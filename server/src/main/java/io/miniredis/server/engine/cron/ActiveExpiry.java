@@ -9,6 +9,7 @@ import io.miniredis.server.engine.keyspace.DatabaseShard;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shard;
 import io.miniredis.server.engine.keyspace.Shards;
+import io.miniredis.server.engine.stats.ServerStats;
 import io.miniredis.server.engine.stats.SlowCommandRecorder;
 import java.util.function.LongConsumer;
 
@@ -24,6 +25,7 @@ public final class ActiveExpiry {
   private final Config config;
   private final ServerConditions conditions;
   private final SlowCommandRecorder slowCommandRecorder;
+  private final ServerStats stats;
   private final LongConsumer serveAndUnlock;
   private volatile boolean enabled = true;
   private int expiringShard; // next shard to expire keys in
@@ -37,7 +39,9 @@ public final class ActiveExpiry {
       Config config,
       ServerConditions conditions,
       SlowCommandRecorder slowCommandRecorder,
+      ServerStats stats,
       LongConsumer serveAndUnlock) {
+    this.stats = stats;
     this.shards = shards;
     this.busy = busy;
     this.clock = clock;
@@ -87,7 +91,8 @@ public final class ActiveExpiry {
   public void expireDue() {
     long now = clock.millis();
     long begin = clock.nanos();
-    long end = begin + expirySliceNanos(begin);
+    long slice = expirySliceNanos(begin);
+    long end = begin + slice;
     lags = false;
     for (int i = 0; i < shards.count() && !lags && expires(); i++) {
       expiringShard = (expiringShard + 1) & (shards.count() - 1);
@@ -97,6 +102,8 @@ public final class ActiveExpiry {
       }
     }
     lastSliceEndNanos = clock.nanos();
+    stats.expiryNanos.add(lastSliceEndNanos - begin);
+    stats.expiryTimeCaps.add(lags && slice == MAX_SLICE_NANOS ? 1 : 0);
     slowCommandRecorder.took("expire-cycle", lastSliceEndNanos - begin);
   }
 

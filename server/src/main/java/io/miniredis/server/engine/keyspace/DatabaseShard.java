@@ -548,32 +548,37 @@ public final class DatabaseShard {
    */
   public boolean expireDue(long now, int max) {
     int left = max;
+    int keys = 0;
+    int elements = 0;
     for (; left > 0 && expiries.firstTime() <= now; left--) {
-      expireFirst(now);
+      keys += expireFirst(now) ? 1 : 0;
     }
     while (left > 0 && elementExpiries.firstTime() <= now) {
-      left -= expireFirstElements(now, left);
+      int deleted = expireFirstElements(now, left);
+      elements += deleted;
+      left -= Math.max(1, deleted);
     }
+    listener.expiredActively(keys, elements);
     return nextExpiry() <= now;
   }
 
-  private void expireFirst(long now) {
+  private boolean expireFirst(long now) {
     int address = expiries.address(0);
     if (records.isExpired(address, now)) {
       expire(address);
-    } else {
-      expiries.update(address); // its expiry was extended
+      return true;
     }
+    expiries.update(address); // its expiry was extended
+    return false;
   }
 
   private int expireFirstElements(long now, int max) {
     long hash = elementExpiries.firstHash();
     int address = elementExpiries.takeFirst();
     if (address < 0) {
-      return 1;
+      return 0;
     }
-    return Math.max(
-        1, expireElements(address, hash, (v, gone) -> v.expireElements(now, max, gone)));
+    return expireElements(address, hash, (v, gone) -> v.expireElements(now, max, gone));
   }
 
   /**

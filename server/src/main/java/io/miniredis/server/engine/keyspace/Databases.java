@@ -316,6 +316,21 @@ public final class Databases {
     return shard + 1 == shards.length ? 0 : shard + 1;
   }
 
+  /**
+   * As {@link #scan}, with values and within one shard, which is locked.
+   *
+   * @param cursor 0 to begin, then the result of the last call
+   */
+  public long scanValues(Shard shard, int database, long cursor, long now, ValueVisitor visitor) {
+    DatabaseShard k = shard.databaseIfAny(database);
+    if (k == null) {
+      return 0;
+    }
+    Slice key = new Slice();
+    Slice text = new Slice();
+    return k.table.scan(cursor, address -> show(k.records, address, now, key, text, visitor));
+  }
+
   /** The shard that the next step of a scan reads. */
   Shard shardOfCursor(long cursor) {
     return shards[(int) (cursor & (shards.length - 1))];

@@ -8,6 +8,9 @@ public interface KeyspaceListener {
   /** Whether CLIENT PAUSE forbids changes. */
   boolean isPaused();
 
+  /** Counts the keys and elements that a step of active expiry has deleted. */
+  default void expiredActively(int keys, int elements) {}
+
   /** A key has expired. Its name is valid during the call. */
   void expired(int database, Slice key);
 

@@ -6,6 +6,7 @@ package io.miniredis.server.engine.spec;
  */
 public final class CommandError extends RuntimeException {
   private static final long serialVersionUID = 1L;
+  private static final int MAX_CODE_LENGTH = 30;
 
   public static final CommandError WRONGTYPE =
       new CommandError("WRONGTYPE Operation against a key holding the wrong kind of value");
@@ -63,10 +64,18 @@ public final class CommandError extends RuntimeException {
     return new CommandError(line, "");
   }
 
-  /** The code in front of an error line, {@code ERR}. */
+  /**
+   * The code in front of an error line, as the client reads it: a line break is sent as a space. A
+   * line that does not begin with a short word and a space has the code {@code ERR}, as in Redis.
+   */
   public static String codeOf(String line) {
-    int space = line.indexOf(' ');
-    return space < 0 ? line : line.substring(0, space);
+    for (int i = 0; i < line.length() && i <= MAX_CODE_LENGTH; i++) {
+      char c = line.charAt(i);
+      if (c == ' ' || c == '\r' || c == '\n') {
+        return i == 0 ? "ERR" : line.substring(0, i);
+      }
+    }
+    return "ERR";
   }
 
   /** Code and text, as they go after the minus sign. */

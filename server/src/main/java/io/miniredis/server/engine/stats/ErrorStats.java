@@ -16,7 +16,6 @@ import org.slf4j.LoggerFactory;
 public final class ErrorStats {
   private static final Logger LOG = LoggerFactory.getLogger(ErrorStats.class);
   private static final int MAX_CODES = 128;
-  private static final int MAX_CODE_LENGTH = 1024;
   private static final String DISABLED = "ERRORSTATS_DISABLED";
 
   private final ConcurrentHashMap<String, LongAdder> counts = new ConcurrentHashMap<>();
@@ -38,9 +37,6 @@ public final class ErrorStats {
     total.increment();
     if (disabled) {
       return;
-    }
-    if (code.length() > MAX_CODE_LENGTH) {
-      return; // a script can make a code of any length
     }
     LongAdder counter = counts.get(code);
     if (counter == null) {

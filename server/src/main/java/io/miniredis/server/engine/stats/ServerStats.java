@@ -13,6 +13,14 @@ public final class ServerStats {
   public final LongAdder outputBytes = new LongAdder();
   public final LongAdder expiredKeys = new LongAdder();
   public final LongAdder expiredElements = new LongAdder();
+
+  /** The parts of the two that active expiry has found, and its effort. */
+  public final LongAdder activelyExpiredKeys = new LongAdder();
+
+  public final LongAdder activelyExpiredElements = new LongAdder();
+  public final LongAdder expiryNanos = new LongAdder();
+  public final LongAdder expiryTimeCaps = new LongAdder();
+
   public final LongAdder evictedKeys = new LongAdder();
   public final LongAdder evictedScripts = new LongAdder();
   public final LongAdder evictedClients = new LongAdder();
@@ -46,7 +54,10 @@ public final class ServerStats {
   private final MovingRate outputRate = new MovingRate();
   private final MovingRate batchRate = new MovingRate();
   private final MovingRate workRate = new MovingRate();
+  private final MovingRate replicationInputRate = new MovingRate();
+  private final MovingRate replicationOutputRate = new MovingRate();
   private volatile long peakMemory;
+  private volatile long peakMillis;
   private final AtomicLong exceededSince = new AtomicLong(WITHIN); // on the monotonic clock
   private final LongAdder exceededNanos = new LongAdder();
 
@@ -57,13 +68,16 @@ public final class ServerStats {
     workRate.sample(workedNanos, nowMillis);
     inputRate.sample(inputBytes.sum(), nowMillis);
     outputRate.sample(outputBytes.sum(), nowMillis);
-    notePeak(memory);
+    replicationInputRate.sample(replicationInputBytes.sum(), nowMillis);
+    replicationOutputRate.sample(replicationOutputBytes.sum(), nowMillis);
+    notePeak(memory, nowMillis);
   }
 
   /** Updates the peak memory. */
-  public void notePeak(long memory) {
+  public void notePeak(long memory, long nowMillis) {
     if (memory > peakMemory) {
       peakMemory = memory; // a race may lose the greater one until the next sample
+      peakMillis = nowMillis;
     }
   }
 
@@ -121,6 +135,21 @@ public final class ServerStats {
     return outputRate.perSecond();
   }
 
+  /** Bytes per second that the master sent, lately. */
+  public double replicationInputPerSecond() {
+    return replicationInputRate.perSecond();
+  }
+
+  /** Bytes per second that replicas were sent, lately. */
+  public double replicationOutputPerSecond() {
+    return replicationOutputRate.perSecond();
+  }
+
+  /** The time of {@link #peakMemory}, in milliseconds since the epoch. */
+  public long peakMillis() {
+    return peakMillis;
+  }
+
   /** The maximum of the used memory; never reset. */
   public long peakMemory() {
     return peakMemory;
@@ -145,6 +174,10 @@ public final class ServerStats {
     outputBytes.reset();
     expiredKeys.reset();
     expiredElements.reset();
+    activelyExpiredKeys.reset();
+    activelyExpiredElements.reset();
+    expiryNanos.reset();
+    expiryTimeCaps.reset();
     evictedKeys.reset();
     lazyFreed.reset();
     evictedScripts.reset();

@@ -13,6 +13,8 @@ import io.miniredis.server.metrics.SlowLog;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.LongAccumulator;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Records slow and large commands and other slow events, for SLOWLOG, COMMANDLOG and LATENCY. A
@@ -33,6 +35,9 @@ public final class SlowCommandRecorder {
   private final SlowLog largeRequests = new SlowLog();
   private final SlowLog largeReplies = new SlowLog();
   private final LatencyMonitor latencies = new LatencyMonitor();
+  private final LongAdder loggedCommands = new LongAdder();
+  private final LongAdder loggedNanos = new LongAdder();
+  private final LongAccumulator slowestNanos = new LongAccumulator(Math::max, 0);
   private volatile long slowNanos = Long.MAX_VALUE; // SLOWLOG records commands from here on
   volatile long eventNanos = Long.MAX_VALUE; // LATENCY records events from here on
   private volatile long largeRequest = Long.MAX_VALUE; // bytes that COMMANDLOG records
@@ -74,6 +79,28 @@ public final class SlowCommandRecorder {
   /** The last slow commands. */
   public SlowLog slowLog() {
     return slowLog;
+  }
+
+  /** The number of commands that have entered the slow log. */
+  public long loggedCommands() {
+    return loggedCommands.sum();
+  }
+
+  /** Their total duration. */
+  public long loggedNanos() {
+    return loggedNanos.sum();
+  }
+
+  /** Their maximum duration. */
+  public long slowestNanos() {
+    return slowestNanos.get();
+  }
+
+  /** Resets the counters (CONFIG RESETSTAT). The logs stay. */
+  public void resetStats() {
+    loggedCommands.reset();
+    loggedNanos.reset();
+    slowestNanos.reset();
   }
 
   /** The last large commands. */
@@ -192,6 +219,9 @@ public final class SlowCommandRecorder {
   private void log(
       String address, String name, CommandSpec spec, Arguments args, long nanos, long cpuNanos) {
     if (nanos >= slowNanos && !spec.is(CommandFlag.SKIP_SLOWLOG)) {
+      loggedCommands.increment();
+      loggedNanos.add(nanos);
+      slowestNanos.accumulate(nanos);
       slowLog.add(
           clock.millis() / MILLIS_PER_SECOND,
           nanos / NANOS_PER_MICRO,

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class InfoTest {
   @RegisterExtension final TestServer server = new TestServer();
@@ -23,9 +25,11 @@ class InfoTest {
             "Clients",
             "Memory",
             "Persistence",
+            "Threads",
             "Stats",
             "Replication",
             "CPU",
+            "Hotkeys",
             "Modules",
             "Errorstats",
             "Cluster",
@@ -42,6 +46,76 @@ class InfoTest {
     assertThat(titles("INFO", "KEYSPACE", "server", "keyspace", "nope"))
         .containsExactly("Server", "Keyspace");
     assertThat(server.client().send("INFO", "nope")).isEqualTo("''");
+  }
+
+  @Test
+  void allSectionsHaveTheSizesOfKeys() {
+    server.client().send("SET", "k", "abcd");
+    assertThat(info("all")).containsEntry("db0_distrib_strings_sizes", "4=1");
+  }
+
+  @Test
+  void manyKeysAreCountedInTheBackgroundUnlessTheSectionIsNamed() {
+    String fill = "for i = 1, 20001 do redis.call('SET', i, 'ab') end";
+    TestClient client = server.client();
+    client.send("EVAL", fill, "0");
+    client.send("SELECT", "3");
+    client.send("SADD", "s", "a");
+    assertThat(info("all")).doesNotContainKey("db0_distrib_strings_sizes");
+    server.tick();
+    assertThat(info("all"))
+        .containsEntry("db0_distrib_strings_sizes", "2=20001")
+        .containsEntry("db3_distrib_sets_items", "1=1");
+
+    client.send("SADD", "s", "b");
+    assertThat(info("keysizes")).containsEntry("db3_distrib_sets_items", "2=1");
+  }
+
+  @Test
+  void theMainThreadHasUsedCpuTime() {
+    Map<String, String> cpu = info("cpu");
+    assertThat(
+            Double.parseDouble(cpu.get("used_cpu_user_main_thread"))
+                + Double.parseDouble(cpu.get("used_cpu_sys_main_thread")))
+        .isPositive();
+  }
+
+  @Test
+  void onlyKeysThatNoCommandFindsCountAsActivelyExpired() {
+    TestClient client = server.client();
+    client.send("DEBUG", "SET-ACTIVE-EXPIRE", "0");
+    client.send("SET", "read", "v", "PX", "10");
+    client.send("SET", "unread", "v", "PX", "10");
+    client.send("HSETEX", "h", "PX", "10", "FIELDS", "2", "a", "1", "b", "2");
+    server.advance(Duration.ofSeconds(1));
+    client.send("GET", "read");
+    client.send("DEBUG", "SET-ACTIVE-EXPIRE", "1");
+    server.tick();
+    assertThat(info("stats"))
+        .containsEntry("expired_keys", "2")
+        .containsEntry("expired_keys_active", "1")
+        .containsEntry("expired_subkeys_active", "2");
+  }
+
+  @Test
+  void theSlowLogIsCountedUntilTheStatisticsAreReset() {
+    TestClient client = server.client();
+    client.send("CONFIG", "SET", "slowlog-log-slower-than", "0");
+    client.send("PING");
+    client.send("CONFIG", "SET", "slowlog-log-slower-than", "-1");
+    String logged = client.send("SLOWLOG", "LEN").substring(1);
+    assertThat(logged).isNotEqualTo("0");
+    assertThat(info("stats")).containsEntry("slowlog_commands_count", logged);
+    client.send("CONFIG", "RESETSTAT");
+    assertThat(info("stats")).containsEntry("slowlog_commands_count", "0");
+  }
+
+  @Test
+  void aClientIsActiveForHalfASecond() {
+    server.client().send("PING");
+    assertThat(info("clients")).containsEntry("active_clients", "2");
+    server.advance(Duration.ofSeconds(1));
+    assertThat(info("clients")).containsEntry("active_clients", "1");
   }
 
   @Test
@@ -173,7 +247,26 @@ class InfoTest {
   @Test
   void codesThatScriptsMakeUpAddNoLines() {
     server.client().send("EVAL", "return {err='A#\\r\\nrole:slave x'}", "0");
-    assertThat(info("errorstats")).containsOnlyKeys("errorstat_A___role_slave");
+    assertThat(info("errorstats")).containsOnlyKeys("errorstat_A_");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = " -> ",
+      quoteCharacter = '^',
+      textBlock =
+          """
+          redis.error_reply('AB\\nCD x') -> AB
+          {err='AB\\r\\nCD'} -> AB
+          {err='A:b x'} -> A_b
+          {err='AB'} -> ERR
+          {err=string.rep('A', 31) .. ' x'} -> ERR
+          {1, {err='AB x'}} -> AB
+          {1, redis.pcall('nosuch')} -> ERR
+          """)
+  void anErrorOfAScriptCountsOnceUnderTheCodeThatRedisGivesIt(String result, String code) {
+    server.client().send("EVAL", "return " + result, "0");
+    assertThat(info("errorstats")).containsOnly(Map.entry("errorstat_" + code, "count=1"));
   }
 
   private Map<String, String> info(String section) {

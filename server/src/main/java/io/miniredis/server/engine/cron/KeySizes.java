@@ -1,0 +1,47 @@
+package io.miniredis.server.engine.cron;
+
+import io.miniredis.server.engine.keyspace.Databases;
+import io.miniredis.server.value.Value;
+import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.hash.HashValue;
+import io.miniredis.server.value.list.ListValue;
+import io.miniredis.server.value.set.SetValue;
+import io.miniredis.server.value.sortedset.SortedSetValue;
+import io.miniredis.server.value.string.StringValue;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Histograms of the lengths of the values of one database, in powers of two. */
+public final class KeySizes implements Databases.ValueVisitor {
+  /** The names of the histograms in INFO. */
+  public static final List<String> NAMES =
+      List.of("strings_sizes", "lists_items", "sets_items", "zsets_items", "hashes_items");
+
+  private final long[][] histograms = new long[NAMES.size()][Long.SIZE];
+
+  /** The number of values of a kind whose lengths have so many significant bits. */
+  public long count(int kind, int bits) {
+    return histograms[kind][bits];
+  }
+
+  @Override
+  public void visit(Slice key, long expiry, @Nullable Value value, Slice packed) {
+    if (value == null) {
+      add(0, packed.length());
+    } else if (value instanceof StringValue string) {
+      add(0, string.length());
+    } else if (value instanceof ListValue list) {
+      add(1, list.size());
+    } else if (value instanceof SetValue set) {
+      add(2, set.size());
+    } else if (value instanceof SortedSetValue sortedSet) {
+      add(3, sortedSet.size());
+    } else if (value instanceof HashValue hash) {
+      add(4, hash.size());
+    }
+  }
+
+  private void add(int kind, long length) {
+    histograms[kind][Long.SIZE - Long.numberOfLeadingZeros(length)]++;
+  }
+}
