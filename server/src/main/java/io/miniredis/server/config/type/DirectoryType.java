@@ -21,13 +21,13 @@ public final class DirectoryType extends SettingType<Path> {
     if (args.get(0).isEmpty() || Files.notExists(path)) {
       throw new ConfigException("No such file or directory");
     }
+    if (Files.isRegularFile(path)) {
+      throw new ConfigException("Not a directory");
+    }
     try {
       path.getFileSystem().provider().checkAccess(path.resolve("."));
     } catch (IOException e) {
       throw new ConfigException(FileErrors.reason(e)); // its files could not be told from none
-    }
-    if (!Files.isDirectory(path)) {
-      throw new ConfigException("Not a directory");
     }
     return path;
   }

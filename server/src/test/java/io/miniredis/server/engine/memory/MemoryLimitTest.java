@@ -169,7 +169,7 @@ class MemoryLimitTest {
     client.send("SET", "credit", "x".repeat(100_000)); // until the next check of the budget
     assertThat(client.send("SET", "k", "v"))
         .isEqualTo(
-            "-OOM command not allowed when used memory > 'jvm_heap_limit' of %d bytes; raise MiniRedis.Builder.heapLimit",
+            "-OOM command not allowed when used memory > 'jvm_heap_limit' of %s bytes; raise MiniRedis.Builder.heapLimit",
             memory.heapLimit());
     assertThat(client.send("GET", "k")).isEqualTo("v");
     assertThat(info(client, "stats", "evicted_keys")).isZero();
