@@ -57,6 +57,7 @@ import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.host.InternalClient;
 import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.keyspace.ReplicationRole;
+import io.miniredis.server.engine.keyspace.WriteRefusal;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.persistence.Persistence;
@@ -86,6 +87,7 @@ public final class ClusterNode implements ReplicationRole {
   private final ClusterProvider.Services services;
   private final Clock clock;
   private final PausedCommands pausedCommands;
+  private final WriteRefusal writeRefusal;
   private final ClusterThreads threads = new ClusterThreads();
   final ClusterRpc rpc;
 
@@ -144,6 +146,7 @@ public final class ClusterNode implements ReplicationRole {
     this.services = services;
     clock = engine.clock();
     pausedCommands = engine.pausedCommands();
+    writeRefusal = engine.writeRefusal();
     clockOffset = clockOffset();
     NodeAddress self = layout.self();
     Config config = engine.config();
@@ -655,6 +658,7 @@ public final class ClusterNode implements ReplicationRole {
     router.tick();
     readIndex.tick();
     heartbeats.tick();
+    countGoodReplicas();
     reportLeader();
     keys.tick();
     longRequests.tick();
@@ -666,6 +670,17 @@ public final class ClusterNode implements ReplicationRole {
     if (!hiddenSlots().isEmpty()) {
       trim.run();
     }
+  }
+
+  /**
+   * For {@code min-replicas-to-write}. Every write reaches a majority anyway, and other members
+   * than the leader redirect it.
+   */
+  private void countGoodReplicas() {
+    writeRefusal.goodMembers(
+        leads()
+            ? Math.max(member.members().size() / 2, connectedReplicas().size())
+            : Integer.MAX_VALUE);
   }
 
   private void warnOfClockJump() {

@@ -92,4 +92,17 @@ class NodeSettingsTest {
     TestClient sentinel = groupFixture.client(group.sentinelPort(replicas.get(1)));
     assertThat(sentinel.send("SENTINEL", "FAILOVER", "mymaster")).startsWith("-NOGOODSLAVE");
   }
+
+  @Test
+  void aLeaderMayRequireMoreReplicasThanAMajority() {
+    EmbeddedCluster cluster = fixture.start(1, 2, "min-replicas-to-write 2");
+    fixture.awaitReply(0, "SET a 1", "+OK");
+
+    cluster.stop(cluster.node(2));
+    fixture.awaitReply(0, "SET a 2", "-NOREPLICAS");
+    assertThat(fixture.send(1, "SET a 2")).startsWith("-MOVED");
+
+    cluster.start(cluster.node(2));
+    fixture.awaitReply(0, "SET a 3", "+OK");
+  }
 }

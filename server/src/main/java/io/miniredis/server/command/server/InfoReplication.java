@@ -33,7 +33,8 @@ final class InfoReplication {
         writeLink(text, config, link, offset);
       }
     }
-    writeReplicas(text, config, replication, replicas(replication, cluster));
+    int good = cluster.hasLog() ? role.replicas().size() : replication.feeds().goodReplicas();
+    writeReplicas(text, config, good, replicas(replication, cluster));
     long first = replication.firstByteOfBacklog();
     text.put("master_failover_state", "no-failover")
         .put("master_replid", replication.id())
@@ -79,14 +80,11 @@ final class InfoReplication {
   }
 
   private static void writeReplicas(
-      InfoText text,
-      Config config,
-      Replication replication,
-      List<ReplicationRole.Replica> replicas) {
+      InfoText text, Config config, int goodReplicas, List<ReplicationRole.Replica> replicas) {
     text.put("connected_slaves", replicas.size());
     if (config.integer(Settings.MIN_REPLICAS_TO_WRITE) > 0
         && config.integer(Settings.MIN_REPLICAS_MAX_LAG) > 0) {
-      text.put("min_slaves_good_slaves", replication.feeds().goodReplicas());
+      text.put("min_slaves_good_slaves", goodReplicas);
     }
     for (int i = 0; i < replicas.size(); i++) {
       ReplicationRole.Replica replica = replicas.get(i);

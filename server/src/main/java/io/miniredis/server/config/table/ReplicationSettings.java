@@ -77,9 +77,7 @@ public interface ReplicationSettings {
           .alias("slave-announce-port")
           .with(EFFECTIVE);
 
-  /**
-   * Minimum connected replicas for accepting writes; a replication group or a cluster ignores it.
-   */
+  /** Minimum connected replicas for accepting writes. */
   Setting<Integer> MIN_REPLICAS_TO_WRITE =
       REPLICATION.count("min-replicas-to-write", 0).alias("min-slaves-to-write").with(EFFECTIVE);
 

@@ -21,6 +21,7 @@ public final class WriteRefusal {
   private final ServerConditions conditions;
   private volatile @Nullable String diskFailure;
   private volatile int goodReplicas;
+  private volatile int goodMembers = Integer.MAX_VALUE;
   private volatile boolean linkIsUp;
   private volatile boolean holdsHalfTransaction;
 
@@ -41,6 +42,14 @@ public final class WriteRefusal {
   public void goodReplicas(int count) {
     if (count != goodReplicas) {
       goodReplicas = count;
+      update();
+    }
+  }
+
+  /** As {@link #goodReplicas}, for a member of a group. */
+  public void goodMembers(int count) {
+    if (count != goodMembers) {
+      goodMembers = count;
       update();
     }
   }
@@ -85,11 +94,10 @@ public final class WriteRefusal {
         : null;
   }
 
-  /** In a group, the majority decides instead. */
   private boolean lacksReplicas() {
-    return config.integer(Settings.MIN_REPLICAS_TO_WRITE) > goodReplicas
-        && config.integer(Settings.MIN_REPLICAS_MAX_LAG) > 0
-        && !conditions.has(ServerConditions.RAFT_LOG);
+    int good = conditions.has(ServerConditions.RAFT_LOG) ? goodMembers : goodReplicas;
+    return config.integer(Settings.MIN_REPLICAS_TO_WRITE) > good
+        && config.integer(Settings.MIN_REPLICAS_MAX_LAG) > 0;
   }
 
   /** Evaluates the reasons again. */
