@@ -2,6 +2,7 @@ package io.miniredis.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.MaxmemoryPolicy;
@@ -17,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Configuration files, and the errors of invalid ones. */
 class ConfigFileTest {
@@ -231,6 +234,28 @@ class ConfigFileTest {
     assertThatExceptionOfType(ConfigException.class)
         .isThrownBy(() -> ConfigFile.read(main))
         .withMessageContaining("more than 16 levels deep");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "hide-user-data-from-log yes",
+        "rdb-version-check strict",
+        "lazyfree-lazy-user-flush yes",
+        "supervised auto",
+        "syslog-enabled yes",
+        "ignore-warnings ARM64-COW-BUG",
+        "locale-collate \"\"",
+        "tls-dh-params-file /certs/dh.pem",
+        "tls-auto-reload-interval 3600",
+        "min-replicas-to-write 1",
+        "cluster-config-file /data/nodes.conf",
+        "cluster-allow-replica-migration no",
+        "cluster-preferred-endpoint-type hostname",
+        "cluster-announce-hostname cache-0.cache-headless.default.svc.cluster.local"
+      })
+  void theUsualLinesOfImagesAndChartsLoad(String line) {
+    assertThatNoException().isThrownBy(() -> load(line));
   }
 
   @Test

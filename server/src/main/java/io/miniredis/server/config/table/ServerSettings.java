@@ -136,11 +136,12 @@ public interface ServerSettings {
   Setting<Integer> SHUTDOWN_TIMEOUT = SERVER.count("shutdown-timeout", 10).with(EFFECTIVE);
 
   /** Options of the shutdown on SIGINT. */
-  Setting<List<String>> SHUTDOWN_ON_SIGINT = shutdownOptions("shutdown-on-sigint").with(EFFECTIVE);
+  Setting<List<String>> SHUTDOWN_ON_SIGINT =
+      shutdownOptions("shutdown-on-sigint").with(EFFECTIVE, STANDALONE);
 
   /** Options of the shutdown on SIGTERM. */
   Setting<List<String>> SHUTDOWN_ON_SIGTERM =
-      shutdownOptions("shutdown-on-sigterm").with(EFFECTIVE);
+      shutdownOptions("shutdown-on-sigterm").with(EFFECTIVE, STANDALONE);
 
   /** Milliseconds that a script may run before other clients get BUSY. */
   Setting<Long> BUSY_REPLY_THRESHOLD =
@@ -199,5 +200,8 @@ public interface ServerSettings {
           .ignoredSilently("the server always reports the name Redis");
 
   /** Whether to try snapshots of unknown versions (Valkey). */
-  Setting<String> RDB_VERSION_CHECK = SERVER.text("rdb-version-check", "strict");
+  Setting<String> RDB_VERSION_CHECK =
+      SERVER
+          .text("rdb-version-check", "strict")
+          .ignored("a snapshot of an unknown version always stops the load");
 }

@@ -1,6 +1,7 @@
 package io.miniredis.server.config.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.search.config.SearchSettings;
 import io.miniredis.server.config.Config;
@@ -296,7 +297,13 @@ class SettingsTest {
       assertThat(settingType.parse(settingType.arguments(printed), setting.defaultValue()))
           .as("%s %s printed as %s", setting, sample, printed)
           .isEqualTo(value);
-      assertThat(fromLines(setting, value)).as("%s %s in a file", setting, sample).isEqualTo(value);
+      if (setting.refuses() && !value.equals(setting.defaultValue())) {
+        assertThatThrownBy(() -> fromLines(setting, value)).hasMessageEndingWith(setting.reason());
+      } else {
+        assertThat(fromLines(setting, value))
+            .as("%s %s in a file", setting, sample)
+            .isEqualTo(value);
+      }
     }
     return taken;
   }
