@@ -1,6 +1,7 @@
 package io.miniredis.server;
 
 import io.miniredis.backport.Lists;
+import io.miniredis.server.cluster.gossip.Founding;
 import io.miniredis.server.cluster.local.LocalNetwork;
 import io.miniredis.server.cluster.spi.ClusterProvider;
 import io.miniredis.server.cluster.topology.ClusterLayout;
@@ -9,6 +10,7 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.net.NetworkServer;
+import io.miniredis.server.persistence.InitialData;
 import io.miniredis.server.settings.ConfigException;
 import java.io.IOException;
 import java.util.List;
@@ -66,6 +68,9 @@ final class ClusterBootstrap {
     }
     Config config = server.engine().config();
     server.persistence().useGroupLog(builder.keepsData());
+    if (cluster != null && builder.keepsData()) {
+      refuseFiles(server.persistence().initialData());
+    }
     if (builder.freePort || builder.freeTlsPort) {
       network.listen(builder.freePort, builder.freeTlsPort);
       if (cluster == null) { // an embedded cluster first collects all ports
@@ -85,6 +90,18 @@ final class ClusterBootstrap {
     }
   }
 
+  /** The nodes of an embedded cluster always start empty. Their SAVE may have left a snapshot. */
+  private static void refuseFiles(InitialData data) throws IOException {
+    for (InitialData.DataFile file : data.files()) {
+      if (file.group().isEmpty()) {
+        throw new IOException(
+            file.path()
+                + ": an embedded cluster or replication group loads no files. Move it away, or set"
+                + " another dir");
+      }
+    }
+  }
+
   /**
    * Starts the node that the settings describe.
    *
@@ -94,12 +111,17 @@ final class ClusterBootstrap {
       throws IOException {
     Config config = server.engine().config();
     List<Integer> ports = Stream.of(port, tlsPort).filter(p -> p != 0).toList();
+    InitialData data = keepsData ? server.persistence().initialData() : null;
     ClusterLayout layout =
         ClusterLayout.of(
             config,
             ConnectionUri.host(config),
             config.isOn(Settings.TLS_CLUSTER) ? Lists.reversed(ports) : ports,
-            keepsData ? server.persistence().file() : null);
+            data);
+    InitialData.DataFile file = data == null || data.hasRaftLog() ? null : data.source();
+    if (file != null && file.group().isEmpty() && layout.slots().isEmpty()) {
+      throw new IOException(Founding.withoutSlots(file));
+    }
     server.join(layout, provider(layout, keepsData));
   }
 

@@ -2,6 +2,7 @@ package io.miniredis.cluster;
 
 import static io.miniredis.testkit.Await.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.cluster.testing.Addresses;
 import io.miniredis.server.MiniRedis;
@@ -54,6 +55,35 @@ class ReplicationGroupOnRaftTest {
     for (MiniRedis node : running) {
       patiently("the node serves", () -> send(node, "DBSIZE").equals(":0"));
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void aServerWithAnAppendOnlyFileGetsTwoMoreNodes() throws IOException {
+    NodeAddress old = members.get(2);
+    String dir = Files.createDirectories(directory.resolve(old.id())).toString();
+    MiniRedis.Builder single = MiniRedis.builder().config("dir", dir).config("appendonly", "yes");
+    try (MiniRedis server = single.build()) {
+      server.execute("SET", "key", "value");
+    }
+
+    for (NodeAddress member : members) {
+      String priority = member.equals(old) ? "0" : "100"; // it must lead for the import anyway
+      running.add(
+          node(member)
+              .port(member.port())
+              .config("appendonly", "yes")
+              .config("replica-priority", priority)
+              .build());
+    }
+
+    for (MiniRedis node : running) {
+      patiently("the node has the key", () -> send(node, "GET", "key").equals("value"));
+    }
+    running.remove(2).close();
+    assertThatThrownBy(single::build).hasMessageContaining("cluster-nodes is not set");
+    running.add(node(old).port(old.port()).build());
+    patiently("it is a member again", () -> send(running.get(2), "GET", "key").equals("value"));
   }
 
   @Test

@@ -195,6 +195,11 @@ public final class Users {
     return user == defaultUser && user.userPermissions().toString().equals(configured().toString());
   }
 
+  /** Whether this is the default user, with all permissions and no password. */
+  public boolean isUnconfigured(User user) {
+    return user == defaultUser && user.userPermissions().toString().equals(all.toString());
+  }
+
   /** The default user's permissions if only {@code requirepass} is set. */
   private UserPermissions configured() {
     String password = config.get(Settings.REQUIREPASS);

@@ -11,6 +11,7 @@ import io.miniredis.server.cluster.gossip.ClusterMembership;
 import io.miniredis.server.cluster.gossip.ClusterPubSub;
 import io.miniredis.server.cluster.gossip.ClusterUsers;
 import io.miniredis.server.cluster.gossip.ClusterView;
+import io.miniredis.server.cluster.gossip.Founding;
 import io.miniredis.server.cluster.gossip.GossipState;
 import io.miniredis.server.cluster.gossip.GroupStateCopy;
 import io.miniredis.server.cluster.gossip.GroupStateEditor;
@@ -103,6 +104,7 @@ public final class ClusterNode implements ReplicationRole {
   private final ClusterView view;
   private final Heartbeats heartbeats;
   private final ClientEndpoints endpoints;
+  private final Founding founding;
   final GroupStateEditor editor;
   private final ClusterMembership membership;
   private final ClusterPubSub pubsub;
@@ -157,6 +159,7 @@ public final class ClusterNode implements ReplicationRole {
     GroupStateCopy state =
         new GroupStateCopy(
             layout.unfounded(config.integer(Settings.DATABASES)),
+            layout.initialData(),
             gossip,
             engine.clientSideCaching(),
             this::slotsLost,
@@ -184,7 +187,9 @@ public final class ClusterNode implements ReplicationRole {
     view = new ClusterView(self, member, state, gossip);
     heartbeats = new Heartbeats(view, gossip, member, rpc, threads, layout.seeds(), config, clock);
     endpoints = new ClientEndpoints(self, heartbeats, config);
-    editor = new GroupStateEditor(layout, member, state, gossip, heartbeats, keyspace, clock);
+    founding = new Founding(layout, member, state, gossip, rpc, keyspace, engine.users(), clock);
+    editor =
+        new GroupStateEditor(layout, member, state, gossip, heartbeats, keyspace, founding, clock);
     membership = new ClusterMembership(view, member, heartbeats, rpc);
     pubsub = new ClusterPubSub(view, rpc, threads, engine.pubsub(), engine.sessionRegistry());
     users = new ClusterUsers(view, heartbeats, engine.users(), engine.access(), config, clock);
@@ -553,10 +558,21 @@ public final class ClusterNode implements ReplicationRole {
     }
 
     @Override
+    public boolean mayServe() {
+      return founding.isReady();
+    }
+
+    @Override
+    public boolean prepareToServe() {
+      return founding.prepare();
+    }
+
+    @Override
     public void beforeServing() throws IOException {
       formerLeader.electionEnded();
       router.restartBlockedClients();
       editor.recordLeader();
+      adoptMetadata();
     }
 
     @Override
@@ -568,7 +584,7 @@ public final class ClusterNode implements ReplicationRole {
 
     /**
      * The settings forbid a promotion, so a master keeps its role, also after a restart. If all
-     * members have them, the first one founds the group.
+     * members have them, the first one founds the group. So does one that has the data to import.
      */
     @Override
     public boolean mayLead() {
@@ -577,12 +593,16 @@ public final class ClusterNode implements ReplicationRole {
       }
       Topology topology = topology();
       boolean isFounded = !topology.own().id().isEmpty();
+      if (!isFounded && founding.hasData()) {
+        return true;
+      }
       return topology.lastMaster().equals(self())
           && (isFounded || member.members().stream().noneMatch(heartbeats::isPromotable));
     }
 
     @Override
     public void beforeFollowing() {
+      founding.leadershipLost();
       formerLeader.electionEnded();
     }
 

@@ -1,5 +1,7 @@
 package io.miniredis.server.persistence;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miniredis.backport.Threads;
 import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
@@ -187,29 +189,34 @@ public final class Backups {
   }
 
   /**
-   * Loads the file of {@code preload-file}, without changing it.
+   * The file that {@code preload-file} names; null if the setting is empty.
    *
-   * @return false if the setting is empty
+   * @throws DataException if it does not exist
    */
-  boolean preload(AppendOnlyFile.Bases bases) throws IOException {
+  @Nullable Path preloadFile() throws DataException {
     String source = engine.config().get(Settings.PRELOAD_FILE);
     if (source.isEmpty()) {
-      return false;
+      return null;
     }
     Path file =
         engine.config().get(Settings.DIR).resolve(source.substring(source.indexOf(':') + 1));
     if (!Files.isRegularFile(file)) {
       throw new DataException(file, "No such file, but preload-file names it");
     }
+    return file;
+  }
+
+  /** Loads the file of {@code preload-file}, without changing it. */
+  void preload(AppendOnlyFile.Bases bases) throws IOException {
+    Path file = requireNonNull(preloadFile());
     LOG.info("Loading {} instead of the data files, because of preload-file", file);
     AofImport files = new AofImport(engine, bases);
-    if (!AofImport.isManifest(source)) {
+    if (!AofImport.isManifest(file.toString())) {
       files.load(file, true);
     } else if (!files.loadManifest(file)) {
       throw new DataException(
           file,
           "the backup is incomplete or not sealed. To load it anyway, use it as appenddirname");
     }
-    return true;
   }
 }

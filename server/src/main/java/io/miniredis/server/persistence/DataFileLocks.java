@@ -49,7 +49,11 @@ final class DataFileLocks {
    * @throws IOException if another server uses a file; the one-line message contains it
    */
   void begin() throws IOException {
-    appendOnly = directory().resolve(appendOnlyName());
+    appendOnly =
+        directory()
+            .resolve(
+                appendOnlyName(
+                    config.get(Settings.APPENDDIRNAME), config.get(Settings.APPENDFILENAME)));
     lockConfiguredFiles();
     config.onChange(Settings.DIR, directory -> follow());
     config.onChange(Settings.DBFILENAME, name -> follow());
@@ -58,10 +62,8 @@ final class DataFileLocks {
   }
 
   /** The name of the lock. Append-only files of different names may share their directory. */
-  private String appendOnlyName() {
-    String file = config.get(Settings.APPENDFILENAME);
-    return config.get(Settings.APPENDDIRNAME)
-        + (file.equals(Settings.APPENDFILENAME.defaultValue()) ? "" : "-" + file);
+  static String appendOnlyName(String directory, String file) {
+    return directory + (file.equals(Settings.APPENDFILENAME.defaultValue()) ? "" : "-" + file);
   }
 
   private void lockConfiguredFiles() throws IOException {
@@ -107,6 +109,18 @@ final class DataFileLocks {
       return disk.lock(file);
     } catch (IOException e) {
       throw new UncheckedIOException(FileErrors.describe(e), e);
+    }
+  }
+
+  /** Whether another running server has locked a file. */
+  boolean isHeldByAnother(Path file) {
+    try {
+      if (!locks.containsKey(file)) {
+        disk.lock(file).close();
+      }
+      return false;
+    } catch (IOException e) {
+      return true;
     }
   }
 

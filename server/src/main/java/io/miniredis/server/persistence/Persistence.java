@@ -10,7 +10,6 @@ import io.miniredis.server.persistence.aof.AppendOnlyFile;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.settings.ConfigException;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The persistence of one server: loads the data at the start, and writes snapshots and the
@@ -37,6 +37,7 @@ public final class Persistence {
   private final SaveStatus saveStatus;
   private final MisconfGuard misconfGuard;
   private final SnapshotJobs snapshots;
+  private final DataVersions versions;
   private final Backups backups;
   private final DataReplacer replacer;
   final FunctionStore functionStore;
@@ -70,8 +71,10 @@ public final class Persistence {
     saveStatus = new SaveStatus(engine.clock());
     misconfGuard =
         new MisconfGuard(engine.config(), engine.writeRefusal(), saveStatus, () -> appendOnly);
+    versions = new DataVersions(engine.clock(), this::hasWholeAppendOnlyFile);
     snapshots =
-        new SnapshotJobs(engine, functionStore, locks, disk, saveStatus, jobs, misconfGuard);
+        new SnapshotJobs(
+            engine, functionStore, locks, disk, saveStatus, jobs, misconfGuard, versions);
   }
 
   /** The online backups. */
@@ -120,9 +123,40 @@ public final class Persistence {
 
   /** As {@link #stayInMemory}, for a cluster node: its group's log replaces the files. */
   public void useGroupLog(boolean hasDirectory) {
+    reportUnusedSettings(hasDirectory);
     engine.config().put(Settings.APPENDONLY, false);
     stayInMemory();
     inMemory = !hasDirectory;
+  }
+
+  private void reportUnusedSettings(boolean hasDirectory) {
+    if (appendsAtStart) {
+      LOG.warn(
+          "appendonly yes writes no append-only file on a member of a replication group or a"
+              + " cluster: the Raft log has every write. Remove the setting once the data is"
+              + " imported");
+    }
+    if (hasDirectory && !engine.config().get(Settings.SAVE).isEmpty()) {
+      LOG.atLevel(isDefault(Settings.SAVE) ? Level.INFO : Level.WARN)
+          .log(
+              "save {} writes no snapshots on a member of a replication group or a cluster: the"
+                  + " Raft log has every write. For backups, schedule BGSAVE",
+              engine.config().text(Settings.SAVE));
+    }
+  }
+
+  /**
+   * Looks at the data files of a cluster node.
+   *
+   * @throws IOException if the node would ignore one; the one-line message contains it
+   */
+  public InitialData initialData() throws IOException {
+    return new InitialData(
+        engine,
+        this,
+        disk,
+        new DataDirectory(engine.config(), disk, locks, engine.limits()),
+        appendsAtStart);
   }
 
   private void saveIfScheduled() {
@@ -163,7 +197,7 @@ public final class Persistence {
   }
 
   /** The directory for temporary files; null if the server has none of its own. */
-  @Nullable Path directoryIfAny() {
+  public @Nullable Path directoryIfAny() {
     return lacksSaveTarget() ? null : locks.directory();
   }
 
@@ -190,12 +224,12 @@ public final class Persistence {
   }
 
   /**
-   * Loads the append-only file if it is on, else the snapshot, and starts to write files as
-   * configured. If the server {@linkplain #end ends} meanwhile, nothing is written, and the files
-   * stay locked until this returns. After a failure or such an end, clients get LOADING
-   * permanently.
+   * Loads the files that {@link DataDirectory} chooses, and starts to write files as configured. If
+   * the server {@linkplain #end ends} meanwhile, nothing is written, and the files stay locked
+   * until this returns. After a failure or such an end, clients get LOADING permanently.
    *
-   * @throws IOException if a file cannot be loaded; the one-line message contains it
+   * @throws IOException if a file cannot be loaded, or would be ignored; the one-line message
+   *     contains it
    */
   public void start() throws IOException {
     if (!stage.compareAndSet(Stage.NEW, Stage.STARTING)) {
@@ -206,10 +240,15 @@ public final class Persistence {
     appendOnly = aof;
     engine.loading().begin(engine.clock().millis());
     try {
-      if (appendsAtStart) {
-        startAppending(aof);
-      } else if (!backups.preload(bases())) {
-        loadIfAny();
+      DataDirectory found = new DataDirectory(engine.config(), disk, locks, engine.limits());
+      DataDirectory.Source source = found.forServer(appendsAtStart);
+      load(source, aof);
+      versions.loaded(found.highestVersion(), found.versionOf(source), engine.changes());
+      if (source == DataDirectory.Source.PRELOAD_FILE) {
+        versions.replaced();
+      }
+      if (appendsAtStart && stage.get() != Stage.ENDED) {
+        startAppending(aof, source == DataDirectory.Source.APPEND_ONLY_FILE);
       }
       if (!aof.isWanted()) { // the setting may have changed while loading
         aof.end();
@@ -237,27 +276,32 @@ public final class Persistence {
     return new AofBaseSnapshots(
         engine,
         functionStore,
-        snapshot -> jobs.cancelBy(snapshot::cancel),
+        snapshot -> {
+          jobs.cancelBy(snapshot::cancel);
+          snapshot.dataVersion(versions.next(snapshot.changes()));
+        },
         outcome -> lastLoad = outcome);
   }
 
-  private void startAppending(AppendOnlyFile aof) throws IOException {
-    boolean preloaded = backups.preload(bases());
-    boolean exists = !preloaded && aof.exists();
-    if (exists) {
-      long begin = System.nanoTime();
-      aof.load();
-      LOG.info("DB loaded from append only file: {} seconds", SnapshotSaver.seconds(begin));
-    } else if (!preloaded) {
-      loadIfAny();
+  private void load(DataDirectory.Source source, AppendOnlyFile aof) throws IOException {
+    long begin = System.nanoTime();
+    switch (source) {
+      case NOTHING -> LOG.debug("There is no snapshot at {}", file());
+      case SNAPSHOT -> load(RdbLoader.Kind.WHOLE);
+      case PRELOAD_FILE -> backups.preload(bases());
+      case APPEND_ONLY_FILE -> {
+        aof.load();
+        LOG.info("DB loaded from append only file: {} seconds", SnapshotSaver.seconds(begin));
+      }
     }
-    if (stage.get() == Stage.ENDED) {
-      return;
-    }
-    if (exists) {
+  }
+
+  private void startAppending(AppendOnlyFile aof, boolean isLoaded) throws IOException {
+    if (isLoaded) {
       aof.resume();
     } else {
       aof.startAnew();
+      versions.baseWritten();
     }
     saveStatus.changesPersisted(engine.changes());
   }
@@ -310,14 +354,6 @@ public final class Persistence {
     replacer.replace(
         flushes ? DataReplacer.Source.RELOAD : DataReplacer.Source.RELOAD_WITHOUT_FLUSH,
         () -> load(merges ? RdbLoader.Kind.MERGED : RdbLoader.Kind.WHOLE));
-  }
-
-  private void loadIfAny() throws IOException {
-    try {
-      load(RdbLoader.Kind.WHOLE);
-    } catch (NoSuchFileException e) {
-      LOG.debug("There is no snapshot at {}", file());
-    }
   }
 
   private void load(RdbLoader.Kind kind) throws IOException {
@@ -375,6 +411,11 @@ public final class Persistence {
   public boolean isAppending() {
     AppendOnlyFile aof = appendOnly;
     return aof != null && aof.isOn();
+  }
+
+  private boolean hasWholeAppendOnlyFile() {
+    AppendOnlyFile aof = appendOnly;
+    return aof != null && aof.isOn() && aof.isWanted() && !aof.lacksFirstBase();
   }
 
   /** Whether the append-only file is on, and useless until its first base is written. */

@@ -6,6 +6,7 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.Extension;
 import io.miniredis.server.engine.ReadGate;
+import io.miniredis.server.engine.client.ClusterRouting;
 import io.miniredis.server.engine.keyspace.Dataset;
 import io.miniredis.server.engine.keyspace.Snapshot;
 import io.miniredis.server.engine.keyspace.SnapshotProgress;
@@ -60,6 +61,8 @@ final class SnapshotFile implements AppendOnlyFile.Base {
 
   private volatile @Nullable String newerType; // of a value that needs Redis 8.8
   private int streamDatabase = NONE;
+  private long dataVersion;
+  private String group = "";
   private long checksum;
   private long unforced;
   private int database = NONE;
@@ -90,6 +93,9 @@ final class SnapshotFile implements AppendOnlyFile.Base {
               derivedData = engine.extensions().saveDerived();
 
               changes = engine.changes();
+              ClusterRouting cluster = engine.cluster();
+              group = cluster == null ? "" : cluster.groupId();
+              dataVersion = engine.config().get(Settings.APPENDONLY) ? 0 : engine.clock().millis();
               moment.run();
             });
     long took = engine.clock().nanos() - begin;
@@ -165,6 +171,13 @@ final class SnapshotFile implements AppendOnlyFile.Base {
   /** Names the database that the replication stream continues in. */
   void streamDatabase(int number) {
     streamDatabase = number;
+  }
+
+  /** Sets the {@linkplain DataVersions version} of the data. A member's is always the time. */
+  void dataVersion(long number) {
+    if (group.isEmpty()) {
+      dataVersion = number;
+    }
   }
 
   /** Lets a running {@link #write} fail soon. */
@@ -285,6 +298,10 @@ final class SnapshotFile implements AppendOnlyFile.Base {
     writer.writeAux("ctime", Long.toString(engine.clock().millis() / MILLIS));
     writer.writeAux("used-mem", Long.toString(engine.memory().used()));
     writer.writeAux("aof-base", isBase ? "1" : "0");
+    writer.writeAux(SnapshotHead.VERSION, Long.toString(dataVersion));
+    if (!group.isEmpty()) {
+      writer.writeAux(SnapshotHead.GROUP, group);
+    }
     if (streamDatabase != NONE) {
       writer.writeAux(SyncFileCheck.STREAM_DATABASE, Integer.toString(streamDatabase));
     }

@@ -21,7 +21,8 @@ record SnapshotJobs(
     Disk disk,
     SaveStatus status,
     PersistenceJobs jobs,
-    MisconfGuard misconfGuard) {
+    MisconfGuard misconfGuard,
+    DataVersions versions) {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotJobs.class);
 
   private enum Result {
@@ -44,7 +45,8 @@ record SnapshotJobs(
 
   private Result attempt() {
     try {
-      new SnapshotSaver(engine, functions, locks, disk, status, jobs).save(locks.snapshot());
+      new SnapshotSaver(engine, functions, locks, disk, status, jobs, versions::ofSnapshot)
+          .save(locks.snapshot());
       return Result.SAVED;
     } catch (SnapshotGivenUpException e) {
       return Result.GIVEN_UP;
@@ -95,6 +97,7 @@ record SnapshotJobs(
         aof.writeOnce();
       }
       LOG.info("Background AOF rewrite finished successfully: {} bytes", aof.baseSize());
+      versions.baseWritten();
       status.rewritten();
       return true;
     } catch (IOException | RuntimeException | Error e) {

@@ -8,6 +8,7 @@ import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,7 +19,8 @@ record SnapshotSaver(
     DataFileLocks locks,
     Disk disk,
     SaveStatus record,
-    PersistenceJobs jobs) {
+    PersistenceJobs jobs,
+    LongUnaryOperator versionAtChanges) {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotSaver.class);
   private static final double NANOS_PER_SECOND = 1e9;
 
@@ -32,6 +34,7 @@ record SnapshotSaver(
     Path fresh = TemporarySnapshots.of(file);
     try (SnapshotFile snapshot = SnapshotFile.beginAsRead(engine, functions, () -> {})) {
       jobs.cancelBy(snapshot::cancel);
+      snapshot.dataVersion(versionAtChanges.applyAsLong(snapshot.changes()));
       DataFiles.refuseDirectory(file);
       locks.lockSnapshot(file);
       disk.delete(fresh);

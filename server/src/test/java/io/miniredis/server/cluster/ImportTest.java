@@ -8,6 +8,7 @@ import io.miniredis.server.cluster.local.LocalNetwork;
 import io.miniredis.server.cluster.spi.ClusterProvider;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterLayout;
+import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.TestClient;
@@ -86,11 +87,13 @@ class ImportTest {
   }
 
   private ClusterNode join(TestServer server, ManualLog own) throws IOException {
+    server.engine().config().put(Settings.DIR, directory);
     NodeAddress self = new NodeAddress("127.0.0.1", server.port(), 0);
     return server
         .parts()
         .join(
-            ClusterLayout.founding(self, List.of(List.of(self)), directory.resolve("dump.rdb")),
+            ClusterLayout.founding(
+                self, List.of(List.of(self)), server.parts().persistence().initialData()),
             (config, address, all) ->
                 new ClusterProvider.Services(
                     own, new LocalNetwork().open(config, address, all).bus()));

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -162,11 +163,13 @@ class DataReplacerTest {
     ServerSnapshot snapshot = source.snapshot();
     source.close(); // it has locked the files
     Path seed = Files.copy(rdb, directory.resolve("seed.rdb"));
-    Files.delete(rdb);
+    if (way != Way.LOADAOF) { // a server does not start empty beside an append-only file
+      Files.delete(rdb);
+    }
     start(way == Way.RESET_WITH_SEED ? inMemory().load(seed) : builder());
     client.pipeline("FLUSHALL", "FUNCTION FLUSH");
     fill(server, "old", OLD_DATA);
-    Files.copy(seed, rdb);
+    Files.copy(seed, rdb, StandardCopyOption.REPLACE_EXISTING);
     return switch (way) {
       case FULL_SYNC -> prepareFullSync(snapshot);
       case RESET_WITH_SEED -> server::reset;

@@ -6,10 +6,11 @@ import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.engine.tracking.ClientSideCaching;
+import io.miniredis.server.persistence.InitialData;
 import java.io.IOException;
-import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** This node's copy of the {@link GroupState} that its group replicates. */
 public final class GroupStateCopy implements ReplicatedState {
@@ -21,15 +22,18 @@ public final class GroupStateCopy implements ReplicatedState {
   private final Runnable onCommitted;
   private final AtomicLong slotVersion = new AtomicLong();
   private volatile GroupState state;
+  private @Nullable InitialData unchecked;
 
   /**
    * @param unfounded the group before its founding
+   * @param files those of this node, which the group must know
    * @param onSlotsLost runs when slots may have left the group; like {@code onChange}, it must not
    *     block
    * @param onCommitted runs when this node has replayed a state, before any command sees it
    */
   public GroupStateCopy(
       GroupState unfounded,
+      @Nullable InitialData files,
       GossipState gossip,
       ClientSideCaching caching,
       Runnable onSlotsLost,
@@ -42,6 +46,7 @@ public final class GroupStateCopy implements ReplicatedState {
     this.onChange = onChange;
     this.onCommitted = onCommitted;
     state = unfounded;
+    unchecked = files;
   }
 
   GroupState get() {
@@ -78,11 +83,15 @@ public final class GroupStateCopy implements ReplicatedState {
     GroupState committed = GroupState.read(in);
     if (!committed.form.equals(unfounded.form)) {
       throw new IOException(
-          String.format(
-              Locale.ROOT,
-              "the members were bootstrapped with '%s', but this node has '%s'",
-              committed.form,
-              unfounded.form));
+          "the members were bootstrapped with '"
+              + committed.form
+              + "', but this node has '"
+              + unfounded.form
+              + "'. Correct its settings");
+    }
+    if (unchecked != null && committed.isFounded()) {
+      Founding.requireKnown(unchecked, committed);
+      unchecked = null;
     }
     gossip.learn(committed.metadata.merge(ClusterMetadata.of(committed.group)));
     set(committed);

@@ -12,8 +12,6 @@ import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.engine.client.CommitBarrier;
 import io.miniredis.server.engine.clock.Clock;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +26,7 @@ public final class GroupStateEditor {
   private final GossipState gossip;
   private final Heartbeats heartbeats;
   private final ReplicatedKeyspace keyspace;
+  private final Founding founding;
   private final Clock clock;
 
   public GroupStateEditor(
@@ -37,6 +36,7 @@ public final class GroupStateEditor {
       GossipState gossip,
       Heartbeats heartbeats,
       ReplicatedKeyspace keyspace,
+      Founding founding,
       Clock clock) {
     this.layout = layout;
     this.member = member;
@@ -44,6 +44,7 @@ public final class GroupStateEditor {
     this.gossip = gossip;
     this.heartbeats = heartbeats;
     this.keyspace = keyspace;
+    this.founding = founding;
     this.clock = clock;
   }
 
@@ -89,20 +90,11 @@ public final class GroupStateEditor {
   }
 
   private void found() throws IOException {
-    Path file = layout.initialData();
-    if (file != null && Files.exists(file)) {
-      if (layout.hasSlots()) {
-        LOG.warn("Importing {}; keys outside the slots {} are skipped", file, layout.slots());
-      } else {
-        LOG.info("Importing {}", file);
-      }
-      member.importFile(file, layout.hasSlots() ? keyspace::requireLinksWithinSlots : () -> {});
-    }
+    String id = ClusterIds.next(clock);
+    gossip.learn(founding.importData(id));
     update(
         state -> {
-          state.group =
-              new GroupInfo(
-                  ClusterIds.next(clock), 1, 0, SlotSet.EMPTY, layout.self(), member.members());
+          state.group = new GroupInfo(id, 1, 0, SlotSet.EMPTY, layout.self(), member.members());
           if (layout.cofounders().isEmpty()) {
             state.addSlots(layout.slots(), layout.epoch());
           } else {

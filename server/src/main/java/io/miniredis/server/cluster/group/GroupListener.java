@@ -5,6 +5,15 @@ import java.io.IOException;
 /** The events of a {@link GroupMember}, for the server that is built on it. */
 public interface GroupListener {
   /**
+   * Whether this node may serve, now that it is elected. All shards are locked. If not, {@link
+   * #prepareToServe} is called until it succeeds, or another node leads.
+   */
+  boolean mayServe();
+
+  /** Returns whether this node may serve now. It may wait for other nodes. */
+  boolean prepareToServe();
+
+  /**
    * This node is about to serve as the leader. All shards are locked. The listener may propose a
    * state, or import a file.
    */

@@ -7,6 +7,7 @@ import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.spi.CommittedEntry;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.spi.SpillBuffer;
 import io.miniredis.server.cluster.spi.StateMachine;
 import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.client.CommitBarrier;
@@ -15,12 +16,10 @@ import io.miniredis.server.engine.keyspace.ServerRole;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.persistence.InitialData;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -46,7 +45,6 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private static final byte[] NOTHING = {};
   private static final long ELECTION_MILLIS = 10_000;
   private static final long HANDOVER_MILLIS = 3000;
-  private static final long MAX_INITIAL_BYTES = 1L << 30;
 
   private final NodeAddress self;
   private final GroupLog log;
@@ -69,6 +67,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private volatile List<NodeAddress> members;
   private volatile boolean dirty;
   private volatile boolean hasServed;
+  private volatile boolean postponed; // elected, but the listener is not ready
   private volatile long appliedOffset;
   private boolean started; // whether the first entry of the leadership is committed
 
@@ -197,7 +196,11 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   /** Replaces the data of the followers by an RDB file. All shards are locked. */
   public void replicateDataset(byte[] rdb) {
-    requireServing().proposeDataset(ByteBuffer.wrap(rdb));
+    requireServing()
+        .proposeDataset(
+            rdb.length,
+            (from, to) -> ByteBuffer.wrap(rdb, (int) from, (int) (to - from)),
+            () -> {});
   }
 
   /** Runs work as the leader, with all shards locked, and waits for its commit. */
@@ -232,22 +235,22 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   }
 
   /**
-   * Replaces the keys of all members by an RDB file. For {@link GroupListener#beforeServing}.
+   * Replaces the keys of all members by the files of this one. For {@link
+   * GroupListener#beforeServing}.
    *
    * @param check refuses the loaded keys by a {@link CommandError}, before any is replicated
    */
-  public void importFile(Path file, Runnable check) throws IOException {
-    if (Files.size(file) > MAX_INITIAL_BYTES) {
-      throw new IOException(file + " exceeds 1 GB; import it with redis-cli --cluster import");
-    }
-    try (FileChannel in = FileChannel.open(file)) {
-      data.loadKeys(in);
-      check.run();
-      requireNonNull(leadership)
-          .proposeDataset(in.map(FileChannel.MapMode.READ_ONLY, 0, in.size()));
-    } catch (IOException | CommandError e) {
-      throw new IOException(file + " cannot be imported: " + e.getMessage(), e);
-    }
+  public void importData(InitialData files, Runnable check) throws IOException {
+    SpillBuffer rdb = data.importKeys(files, check);
+    requireNonNull(leadership).proposeDataset(rdb.size(), rdb::read, rdb);
+  }
+
+  /**
+   * Makes another member the leader, instead of serving. For {@link GroupListener#prepareToServe}.
+   */
+  public void passLeadership(NodeAddress successor) {
+    ClusterThreads.await(log.transferLeadership(successor));
+    ClusterThreads.await(() -> leader != null, HANDOVER_MILLIS);
   }
 
   /** Changes the members of the group as its leader, and waits for that. */
@@ -422,6 +425,11 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   }
 
   private void beginServing(Leadership own) throws IOException {
+    postponed = !listener.mayServe();
+    if (postponed) {
+      stepDown();
+      return;
+    }
     started = true;
     data.forceSelect();
     listener.beforeServing();
@@ -507,7 +515,10 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   /** Periodic work that may wait for locks. */
   public void maintain() {
-    if (term != 0 && leadership == null) {
+    if (term != 0
+        && leadership == null
+        && !failed.get()
+        && (!postponed || listener.prepareToServe())) {
       shards.exclusively(this::beginLeadership);
     }
     if (serving == null) {

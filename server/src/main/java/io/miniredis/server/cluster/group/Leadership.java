@@ -3,6 +3,9 @@ package io.miniredis.server.cluster.group;
 import io.miniredis.server.cluster.group.ReplicationEntry.Kind;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.engine.client.CommitBarrier;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,6 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One uninterrupted period in which a node leads its group. It turns the change log into entries,
@@ -25,9 +30,11 @@ import java.util.function.Supplier;
  * complete in order, since a read may have seen the effects of an earlier one. Few rounds are in
  * flight, so they grow under load.
  *
- * <p>The monitor is taken after the locks of shards and of the change log. Nothing blocks under it.
+ * <p>The monitor is taken after the locks of shards and of the change log. Nothing blocks under it,
+ * except that the import of a new group reads its temporary file.
  */
 public final class Leadership implements CommitBarrier {
+  private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
   private static final int MAX_PAYLOAD = GroupLog.MAX_ENTRY_BYTES - ReplicationEntry.HEADER_BYTES;
   private static final int MAX_ENTRIES_IN_FLIGHT = 8;
   private static final int MAX_WRITES_IN_FLIGHT = 1; // rounds; each costs every member an fsync
@@ -50,6 +57,7 @@ public final class Leadership implements CommitBarrier {
   private final Runnable onFailure;
   private final Deque<Round> rounds = new ArrayDeque<>();
   private final Deque<Unsent> unsent = new ArrayDeque<>();
+  private final Deque<Closeable> sources = new ArrayDeque<>(); // of unsent entries
   private Round open = new Round();
   private byte[] buffer = new byte[1024];
   private int length;
@@ -101,20 +109,52 @@ public final class Leadership implements CommitBarrier {
     closeRound(kind);
   }
 
-  /** Proposes an RDB file, which must not change. Each piece is copied only when it is sent. */
-  synchronized void proposeDataset(ByteBuffer file) {
+  /** The bytes of an RDB file, which must not change. */
+  interface Dataset {
+    /** Returns those from a position up to another. */
+    ByteBuffer read(long from, long to) throws IOException;
+  }
+
+  /**
+   * Proposes an RDB file of any size. Each piece is read only when it is sent.
+   *
+   * @param source is closed after the last piece, or at the end of the leadership
+   */
+  synchronized void proposeDataset(long size, Dataset file, Closeable source) {
     if (length > 0) {
       closeRound(Kind.EFFECTS);
     }
-    for (int at = 0; at < file.limit(); ) {
-      ByteBuffer piece = file.slice(at, Math.min(MAX_PAYLOAD, file.limit() - at));
-      at += piece.remaining();
-      Kind kind = at < file.limit() ? Kind.DATASET_PART : Kind.DATASET;
-      unsent.add(new Unsent(new ReplicationEntry(kind, id, ++created, piece)::toBytes, 0));
+    sources.add(source);
+    for (long at = 0; at < size; at += MAX_PAYLOAD) {
+      long from = at;
+      long to = Math.min(size, from + MAX_PAYLOAD);
+      Kind kind = to < size ? Kind.DATASET_PART : Kind.DATASET;
+      long sequence = ++created;
+      unsent.add(
+          new Unsent(
+              () -> new ReplicationEntry(kind, id, sequence, read(file, from, to)).toBytes(), 0));
     }
     lastChange = created;
     takeOpenRound();
     send();
+  }
+
+  private static ByteBuffer read(Dataset file, long from, long to) {
+    try {
+      return file.read(from, to);
+    } catch (IOException e) {
+      throw new UncheckedIOException("the temporary copy of the imported data is unreadable", e);
+    }
+  }
+
+  private void closeSources() {
+    while (!sources.isEmpty()) {
+      try {
+        sources.remove().close();
+      } catch (IOException e) {
+        LOG.debug("The temporary copy of the imported data cannot be closed", e);
+      }
+    }
   }
 
   private void write(byte[] bytes, int offset, int size) {
@@ -161,6 +201,9 @@ public final class Leadership implements CommitBarrier {
       proposed++;
       unsentBytes -= unsent.element().heapBytes;
       log.propose(term, unsent.remove().bytes.get(), this::fail);
+    }
+    if (ended || unsent.isEmpty()) {
+      closeSources();
     }
     overloaded = !ended && unsentBytes > maxUnsentBytes;
     heapBytes = ended ? 0 : unsentBytes;
@@ -261,6 +304,7 @@ public final class Leadership implements CommitBarrier {
     ended = true;
     overloaded = false;
     unsent.clear();
+    closeSources();
     unsentBytes = 0;
     heapBytes = 0;
     takeOpenRound();

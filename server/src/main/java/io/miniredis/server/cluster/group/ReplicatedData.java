@@ -9,6 +9,7 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.persistence.GroupSnapshot;
+import io.miniredis.server.persistence.InitialData;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -34,7 +35,7 @@ public final class ReplicatedData implements CommittedEntry.History {
   private final List<ByteBuffer> parts = new ArrayList<>();
   private final AtomicLong partBytes = new AtomicLong();
   private final AtomicLong offset = new AtomicLong();
-  private SpillBuffer dataset = new SpillBuffer(); // the heap has no room for the file and its keys
+  private SpillBuffer dataset; // the heap has no room for the file and its keys
   private long leadership;
   private long sequence;
   private volatile long snapshotOffset;
@@ -44,6 +45,7 @@ public final class ReplicatedData implements CommittedEntry.History {
     this.keyspace = keyspace;
     this.state = state;
     this.config = config;
+    dataset = keyspace.newSpillBuffer();
   }
 
   /** The bytes of all committed payloads; equal on members that are up to date. */
@@ -89,7 +91,7 @@ public final class ReplicatedData implements CommittedEntry.History {
   private void dropUnfinished() throws IOException {
     clearParts();
     dataset.close();
-    dataset = new SpillBuffer();
+    dataset = keyspace.newSpillBuffer();
   }
 
   private void addPart(ByteBuffer payload) {
@@ -126,9 +128,9 @@ public final class ReplicatedData implements CommittedEntry.History {
     keyspace.forceSelect();
   }
 
-  /** Replaces the keys by those of an RDB file, on the leader. */
-  void loadKeys(SeekableByteChannel file) throws IOException {
-    keyspace.load(file);
+  /** See {@link ReplicatedKeyspace#importKeys}. */
+  SpillBuffer importKeys(InitialData files, Runnable check) throws IOException {
+    return keyspace.importKeys(files, check);
   }
 
   /** Drops everything, and lets {@code source} pass a snapshot or entries to this object. */

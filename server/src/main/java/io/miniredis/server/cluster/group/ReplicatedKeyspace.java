@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.group;
 
+import io.miniredis.server.cluster.spi.SpillBuffer;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.KeyReader;
@@ -8,12 +9,15 @@ import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.persistence.DataReplacer;
 import io.miniredis.server.persistence.GroupSnapshot;
+import io.miniredis.server.persistence.InitialData;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.scripting.LazyScripting;
+import io.miniredis.server.value.bytes.HashSlot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +60,57 @@ public final class ReplicatedKeyspace {
             0,
             Call.REPLAY_TIME,
             (key, type) -> SlotLinks.requireSameSlot(key, reader.open(key).peek(1)));
+  }
+
+  /** Throws a {@link CommandError} for the first key of a cluster's node outside these slots. */
+  public void requireSlots(IntPredicate slots) {
+    engine
+        .databases()
+        .forEach(
+            0,
+            Call.REPLAY_TIME,
+            (key, type) -> {
+              if (!slots.test(HashSlot.of(key))) {
+                throw CommandError.of(
+                    "the key '"
+                        + key
+                        + "' belongs to another shard, and would be lost. Copy the file to a member of every shard");
+              }
+            });
+  }
+
+  /** A buffer for an RDB file, on the disk of the data if there is one. */
+  SpillBuffer newSpillBuffer() {
+    return new SpillBuffer(persistence::directoryIfAny);
+  }
+
+  /**
+   * Replaces keys and functions by those of a node's own files, on the leader.
+   *
+   * @param check refuses the loaded keys by a {@link CommandError}
+   * @return them as an RDB file for the other members; the caller closes it
+   */
+  SpillBuffer importKeys(InitialData files, Runnable check) throws IOException {
+    persistence
+        .replacer()
+        .replace(
+            DataReplacer.Source.RAFT_DATASET,
+            () -> {
+              dropEffects();
+              files.load();
+            });
+    check.run();
+    SpillBuffer rdb = newSpillBuffer();
+    try (GroupSnapshot snapshot = beginSnapshot()) {
+      if (snapshot == null) {
+        throw new IOException("another snapshot is being written; start the node again");
+      }
+      snapshot.writeTo(rdb, new byte[0]);
+      return rdb;
+    } catch (IOException | RuntimeException e) {
+      rdb.close();
+      throw e;
+    }
   }
 
   /** The source code of all function libraries. */

@@ -24,6 +24,8 @@ public final class ClusterRpc {
     READ_INDEX,
     COMMIT_METADATA,
     DESCRIBE,
+    DESCRIBE_FOUNDER,
+    REFUSE_FOUNDING,
     FAILOVER,
     RESIGN,
     REMOVE_MEMBER,

@@ -84,6 +84,11 @@ public final class SlotRouter implements ClusterRouting {
   }
 
   @Override
+  public String groupId() {
+    return view.state().group.id();
+  }
+
+  @Override
   public boolean hasSlots() {
     return view.hasSlots();
   }

@@ -8,8 +8,10 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,9 +21,23 @@ import org.jspecify.annotations.Nullable;
 public final class SpillBuffer implements WritableByteChannel {
   public static final int MAX_HEAP_BYTES = 256 << 10;
 
+  private final Supplier<@Nullable Path> directory;
   private byte[] bytes = {};
   private @Nullable FileChannel file;
   private long size;
+
+  /** Creates a buffer that spills into the system's temporary directory. */
+  public SpillBuffer() {
+    this(() -> null);
+  }
+
+  /**
+   * @param directory for the file; it gives null for the system's, which is often small or in
+   *     memory
+   */
+  public SpillBuffer(Supplier<@Nullable Path> directory) {
+    this.directory = directory;
+  }
 
   public long size() {
     return size;
@@ -44,9 +60,12 @@ public final class SpillBuffer implements WritableByteChannel {
   }
 
   private FileChannel spill() throws IOException {
+    Path place = directory.get();
     FileChannel opened =
         FileChannel.open(
-            Files.createTempFile("mini-redis-cluster", ".tmp"),
+            place == null
+                ? Files.createTempFile("mini-redis-cluster", ".tmp")
+                : Files.createTempFile(place, "temp-import-", ".tmp"),
             StandardOpenOption.READ,
             StandardOpenOption.WRITE,
             StandardOpenOption.DELETE_ON_CLOSE);

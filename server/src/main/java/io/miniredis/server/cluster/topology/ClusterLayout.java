@@ -4,11 +4,11 @@ import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.persistence.InitialData;
 import io.miniredis.server.settings.ConfigException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * @param seeds nodes to contact until the cluster is known
  * @param cofounders the other groups of {@code cluster-nodes}, whose settings may differ. The group
  *     takes its slots only when it knows theirs
- * @param initialData an RDB file that the group begins with if it exists
+ * @param initialData the files in its directory; null if it keeps its data in memory
  * @param hasSlots false for a group without {@code cluster-enabled}. Clients then see no slots,
  *     though its state names all of them
  */
@@ -34,20 +34,20 @@ public record ClusterLayout(
     long epoch,
     List<NodeAddress> seeds,
     List<List<NodeAddress>> cofounders,
-    @Nullable Path initialData,
+    @Nullable InitialData initialData,
     boolean hasSlots) {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterLayout.class);
   private static final int MAX_NAME_SECONDS = 120;
 
   /** The place of a member in a group without slots. */
   public static ClusterLayout withoutSlots(
-      NodeAddress self, List<NodeAddress> members, @Nullable Path initialData) {
+      NodeAddress self, List<NodeAddress> members, @Nullable InitialData initialData) {
     return new ClusterLayout(self, members, SlotSet.ALL, 1, members, List.of(), initialData, false);
   }
 
   /** The place of a node among groups that share all slots, and are known to agree on that. */
   public static ClusterLayout founding(
-      NodeAddress self, List<List<NodeAddress>> groups, @Nullable Path initialData) {
+      NodeAddress self, List<List<NodeAddress>> groups, @Nullable InitialData initialData) {
     int index = 0;
     while (!groups.get(index).contains(self)) {
       index++;
@@ -71,7 +71,7 @@ public record ClusterLayout(
    * @throws ConfigException if they are invalid, or do not name this node exactly once
    */
   public static ClusterLayout of(
-      Config config, String host, List<Integer> ports, @Nullable Path initialData) {
+      Config config, String host, List<Integer> ports, @Nullable InitialData initialData) {
     List<List<NodeAddress>> groups =
         config.get(Settings.CLUSTER_NODES).stream()
             .flatMap(words -> Stream.of(words.split(" +")))
@@ -101,13 +101,15 @@ public record ClusterLayout(
               announced.isEmpty() ? host : announced,
               own.get(0),
               busPort == 0 ? config.integer(Settings.CLUSTER_PORT) : busPort);
-      return new ClusterLayout(self, List.of(self), SlotSet.EMPTY, 0, join, List.of(), null, true);
+      return new ClusterLayout(
+          self, List.of(self), SlotSet.EMPTY, 0, join, List.of(), initialData, true);
     }
     NodeAddress self =
         findSelf(groups.stream().flatMap(List::stream).toList(), announced, own, busPort);
     ClusterLayout layout = founding(self, groups, initialData);
     if (!join.isEmpty()) {
-      return new ClusterLayout(self, layout.members, SlotSet.EMPTY, 0, join, List.of(), null, true);
+      return new ClusterLayout(
+          self, layout.members, SlotSet.EMPTY, 0, join, List.of(), initialData, true);
     }
     List<List<NodeAddress>> others =
         groups.stream().filter(group -> !group.contains(self)).toList();

@@ -31,6 +31,9 @@ public interface ClusterRouting {
   /** Whether keys have hash slots. Without them, every command counts as one without keys. */
   boolean hasSlots();
 
+  /** The id of this node's replication group or shard; empty until that is founded. */
+  String groupId();
+
   /**
    * Returns the error line for a command, or null if this node serves it.
    *

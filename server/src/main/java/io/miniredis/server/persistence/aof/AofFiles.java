@@ -127,11 +127,26 @@ final class AofFiles {
     }
   }
 
+  private Path temporaryManifest() {
+    return directory.resolve("temp-" + name + ".manifest");
+  }
+
+  /**
+   * Marks the files that follow as unfinished, until the first manifest replaces the mark. So a
+   * start can tell the leftovers of a crash from files that have lost their manifest.
+   */
+  void expectFirstManifest() throws IOException {
+    disk.append(temporaryManifest()).close();
+    disk.forceDirectory(directory);
+  }
+
   /** Replaces the manifest atomically and durably. */
   void writeManifest(AofManifest manifest) throws IOException {
-    Path fresh = directory.resolve("temp-" + name + ".manifest");
-    disk.delete(fresh);
+    Path fresh = temporaryManifest();
     try (Disk.Appender out = disk.append(fresh)) {
+      if (out.size() > 0) {
+        out.truncate(0);
+      }
       out.write(ByteBuffer.wrap(manifest.text().getBytes(StandardCharsets.UTF_8)));
       out.force();
     }
@@ -168,8 +183,10 @@ final class AofFiles {
   /** Deletes unfinished files of a crash. */
   void deleteTemporary() throws IOException {
     // another server's name may begin with ours
-    Pattern own =
-        Pattern.compile(Pattern.quote("temp-" + name) + "(-base|-changes|\\.incr|\\.manifest)");
+    Pattern own = Pattern.compile(Pattern.quote("temp-" + name) + "(-base|-changes|\\.incr)");
+    if (disk.exists(manifestFile()) && disk.exists(temporaryManifest())) {
+      disk.delete(temporaryManifest());
+    }
     for (String file : disk.list(directory)) {
       if (own.matcher(file).matches()) {
         disk.delete(directory.resolve(file));

@@ -245,6 +245,9 @@ public final class AppendOnlyFile {
     disk.makeDirectory(files.directory());
     files.deleteTemporary();
     AofManifest before = files.readManifest();
+    if (before == null) {
+      files.expectFirstManifest();
+    }
     manifest = before == null ? AofManifest.EMPTY : before;
     return files.nextChanges(manifest);
   }

@@ -5,7 +5,6 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.command.shared.ServerParts;
-import io.miniredis.server.engine.Engine;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -28,16 +27,16 @@ public final class RaftSnapshots {
   /** Loads an RDB file as a dataset that the log carries. */
   public static void applyDataset(ServerParts server, Path rdb) throws IOException {
     try (FileChannel in = FileChannel.open(rdb)) {
-      server.engine().shards().exclusively(() -> dataOf(server).loadKeys(in));
+      server.engine().shards().exclusively(() -> keyspaceOf(server).load(in));
     }
   }
 
   private static ReplicatedData dataOf(ServerParts server) {
-    Engine engine = server.engine();
-    return new ReplicatedData(
-        new ReplicatedKeyspace(engine, server.persistence(), server.scripting()),
-        new NoState(),
-        engine.config());
+    return new ReplicatedData(keyspaceOf(server), new NoState(), server.engine().config());
+  }
+
+  private static ReplicatedKeyspace keyspaceOf(ServerParts server) {
+    return new ReplicatedKeyspace(server.engine(), server.persistence(), server.scripting());
   }
 
   private static final class NoState implements ReplicatedState {

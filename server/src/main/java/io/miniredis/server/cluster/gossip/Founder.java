@@ -1,0 +1,39 @@
+package io.miniredis.server.cluster.gossip;
+
+import io.miniredis.server.cluster.rpc.WireReader;
+import io.miniredis.server.cluster.rpc.WireWriter;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What a member brings to the {@link Founding} of its group.
+ *
+ * @param file the path of the data that it would import; empty if it has none
+ * @param fingerprint of that file, or empty
+ * @param fingerprints of all its data files
+ * @param problem why it cannot choose a file, or empty
+ * @param users those of its configuration, as lines of ACL LIST by name
+ */
+record Founder(
+    NodeAddress address,
+    String file,
+    String fingerprint,
+    List<String> fingerprints,
+    String problem,
+    Map<String, String> users) {
+
+  boolean hasData() {
+    return !file.isEmpty();
+  }
+
+  void write(WireWriter out) {
+    out.text(file).text(fingerprint).list(fingerprints, out::text).text(problem);
+    out.map(users, (name, line) -> out.text(name).text(line));
+  }
+
+  static Founder read(NodeAddress address, WireReader in) {
+    return new Founder(
+        address, in.text(), in.text(), in.list(in::text), in.text(), in.map(in::text, in::text));
+  }
+}

@@ -1,0 +1,273 @@
+package io.miniredis.server.cluster.gossip;
+
+import io.miniredis.server.acl.User;
+import io.miniredis.server.acl.Users;
+import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.group.ReplicatedKeyspace;
+import io.miniredis.server.cluster.rpc.ClusterRpc;
+import io.miniredis.server.cluster.rpc.ClusterThreads;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.topology.ClusterLayout;
+import io.miniredis.server.cluster.topology.ClusterMetadata;
+import io.miniredis.server.cluster.topology.ClusterMetadata.Change;
+import io.miniredis.server.cluster.topology.GroupState;
+import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.persistence.InitialData;
+import io.miniredis.server.persistence.InitialData.DataFile;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives a new group the data that lies in the directories of its members, whichever of them wins
+ * the first election.
+ *
+ * <p>The leader of a group that is not founded serves nothing. It first asks every member for its
+ * files. If they conflict, all members exit. If only others have the data, it passes the leadership
+ * to one of them, which asks again. So nothing needs to be remembered, and a crash at any step only
+ * repeats it.
+ *
+ * <p>The group records the fingerprints of its founders' files. A member that later starts beside
+ * other data exits, since the group would ignore that.
+ */
+public final class Founding {
+  private static final Logger LOG = LoggerFactory.getLogger(Founding.class);
+  private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long RETRY_MILLIS = 200;
+
+  /** The record is stored as a shared setting of the group, under a name that no setting has. */
+  private static final String RECORD = " initial-data";
+
+  private final ClusterLayout layout;
+  private final GroupMember member;
+  private final GroupStateCopy copy;
+  private final GossipState gossip;
+  private final ClusterRpc rpc;
+  private final ReplicatedKeyspace keyspace;
+  private final Clock clock;
+  private final Founder self;
+  private volatile @Nullable FoundingPlan plan;
+  private volatile boolean otherShardsHaveFile;
+  private volatile long warnedNanos = System.nanoTime() - WARNING_NANOS;
+
+  /**
+   * @param users those of the configuration, before the node has learned others
+   */
+  public Founding(
+      ClusterLayout layout,
+      GroupMember member,
+      GroupStateCopy copy,
+      GossipState gossip,
+      ClusterRpc rpc,
+      ReplicatedKeyspace keyspace,
+      Users users,
+      Clock clock) {
+    this.layout = layout;
+    this.member = member;
+    this.copy = copy;
+    this.gossip = gossip;
+    this.rpc = rpc;
+    this.keyspace = keyspace;
+    this.clock = clock;
+    self = describe(layout, users);
+    rpc.handle(ClusterRpc.Request.DESCRIBE_FOUNDER, (in, out) -> self.write(out));
+    rpc.handle(
+        ClusterRpc.Request.REFUSE_FOUNDING,
+        (in, out) -> {
+          if (!copy.get().isFounded()) {
+            member.failed(in.text());
+          }
+        });
+  }
+
+  private static Founder describe(ClusterLayout layout, Users users) {
+    InitialData data = layout.initialData();
+    if (data == null) {
+      return new Founder(layout.self(), "", "", List.of(), "", Map.of());
+    }
+    DataFile source = data.source();
+    return new Founder(
+        layout.self(),
+        source == null ? "" : source.path().toString(),
+        source == null ? "" : source.fingerprint(),
+        data.files().stream().map(DataFile::fingerprint).toList(),
+        source != null && layout.slots().isEmpty() ? withoutSlots(source) : data.problem(),
+        users.all().stream()
+            .filter(user -> !users.isUnconfigured(user))
+            .collect(Collectors.toMap(User::name, User::toLine)));
+  }
+
+  /** The line for a node that has data, but joins a cluster without slots. */
+  public static String withoutSlots(DataFile file) {
+    return file.path()
+        + ": a shard that starts without slots cannot load this data. To found a cluster with it,"
+        + " set cluster-nodes and no cluster-join. Otherwise move it away, and add its keys with"
+        + " redis-cli --cluster import";
+  }
+
+  /** Whether an elected leader may serve. All shards are locked. */
+  public boolean isReady() {
+    boolean isAlone = member.members().size() == 1 && layout.cofounders().isEmpty();
+    return copy.get().isFounded()
+        || layout.initialData() == null
+        || plan != null
+        || (isAlone && prepare());
+  }
+
+  /** Whether this node has files that a new group would import. */
+  public boolean hasData() {
+    return self.hasData();
+  }
+
+  /** Forgets the answers of the members, which may restart with other files. */
+  public void leadershipLost() {
+    plan = null;
+  }
+
+  /** Asks the other members as their leader, and returns whether this node may serve now. */
+  public boolean prepare() {
+    if (copy.get().isFounded() || plan != null) {
+      return true;
+    }
+    try {
+      List<Founder> founders = new ArrayList<>();
+      for (NodeAddress node : member.members()) {
+        founders.add(ask(node));
+      }
+      return follow(new FoundingPlan(founders));
+    } catch (CommandError e) {
+      if (System.nanoTime() - warnedNanos >= WARNING_NANOS) {
+        warnedNanos = System.nanoTime();
+        LOG.warn("The first start needs all nodes, to compare their data: {}", e.getMessage());
+      }
+      ClusterThreads.sleep(RETRY_MILLIS);
+      return false;
+    }
+  }
+
+  private Founder ask(NodeAddress node) {
+    try {
+      return node.equals(self.address())
+          ? self
+          : Founder.read(node, rpc.call(node, ClusterRpc.Request.DESCRIBE_FOUNDER, out -> {}));
+    } catch (CommandError e) {
+      throw CommandError.of("no response from " + node.endpoint() + " (" + e.line() + ")");
+    }
+  }
+
+  private boolean follow(FoundingPlan next) {
+    String conflict = next.conflict();
+    if (conflict != null) {
+      refuse(conflict);
+      return false;
+    }
+    if (!self.hasData() && !next.holders().isEmpty()) {
+      NodeAddress holder = next.holders().get(0);
+      LOG.info("Passing the leadership to {}, which has the data to import", holder.endpoint());
+      member.passLeadership(holder);
+      return false;
+    }
+    otherShardsHaveFile = self.hasData() && layout.cofounders().stream().allMatch(this::hasFile);
+    plan = next;
+    return true;
+  }
+
+  private boolean hasFile(List<NodeAddress> shard) {
+    return shard.stream().anyMatch(node -> ask(node).fingerprint().equals(self.fingerprint()));
+  }
+
+  private void refuse(String reason) {
+    for (NodeAddress node : member.members()) {
+      try {
+        if (!node.equals(self.address())) {
+          rpc.call(node, ClusterRpc.Request.REFUSE_FOUNDING, out -> out.text(reason));
+        }
+      } catch (CommandError e) {
+        LOG.debug("{} has exited before its response", node, e);
+      }
+    }
+    member.failed(reason);
+  }
+
+  /**
+   * Imports the data of this node, if it has any. All shards are locked.
+   *
+   * @param group the id of the new group
+   * @return what its first state must add: the record of the files, and the users that came along
+   */
+  ClusterMetadata importData(String group) throws IOException {
+    FoundingPlan agreed = plan;
+    InitialData data = layout.initialData();
+    plan = null;
+    if (agreed == null || data == null) {
+      return ClusterMetadata.EMPTY;
+    }
+    if (self.hasData()) {
+      LOG.info("Importing {}", self.file());
+      try {
+        member.importData(data, this::checkKeys);
+      } catch (IOException | CommandError e) {
+        throw new IOException(self.file() + " cannot be imported: " + e.getMessage(), e);
+      }
+    }
+    Map<String, Change> users = new HashMap<>();
+    agreed.users().forEach((name, line) -> users.put(name, new Change(clock.micros(), line)));
+    users.keySet().removeAll(gossip.metadata().users().keySet());
+    if (!users.isEmpty()) {
+      LOG.warn(
+          "Replicating {} users, which only some members have in their configuration. From now"
+              + " on, change them with ACL SETUSER",
+          users.size());
+    }
+    Change record = new Change(0, String.join(" ", agreed.fingerprints()));
+    return new ClusterMetadata(Map.of(), Set.of(), users, Map.of(group + RECORD, record));
+  }
+
+  private void checkKeys() {
+    if (!layout.hasSlots()) {
+      return;
+    }
+    keyspace.requireLinksWithinSlots();
+    if (!otherShardsHaveFile) {
+      keyspace.requireSlots(layout.slots()::contains);
+    } else if (!layout.cofounders().isEmpty()) {
+      LOG.info("Every shard has this file; this one keeps the slots {}", layout.slots());
+    }
+  }
+
+  /**
+   * Checks that a founded group knows the files of a member.
+   *
+   * @throws IOException for a file that it has neither begun with nor written
+   */
+  static void requireKnown(InitialData data, GroupState state) throws IOException {
+    Change record = state.metadata.settings().get(state.group.id() + RECORD);
+    for (DataFile file : data.files()) {
+      if (record == null) { // an earlier version has founded the group
+        LOG.warn("Ignoring {}: the Raft log has the data", file.path());
+      } else if (file.group().equals(state.group.id())) {
+        LOG.info(
+            "{} is a backup, and is not loaded: the Raft log has the data. To restore it, start all"
+                + " members without their directory raft",
+            file.path());
+      } else if (List.of(record.line().split(" ")).contains(file.fingerprint())) {
+        LOG.info("{} is no longer needed: the Raft log has the data", file.path());
+      } else {
+        throw new IOException(
+            file.path()
+                + " has other data than the Raft log, which began without it. To keep the data of"
+                + " the log, move this file away. To load it instead, stop all members, and move"
+                + " the directory raft away on each");
+      }
+    }
+  }
+}

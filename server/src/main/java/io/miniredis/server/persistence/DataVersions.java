@@ -1,0 +1,75 @@
+package io.miniredis.server.persistence;
+
+import io.miniredis.server.engine.clock.Clock;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Numbers snapshots and the bases of the append-only file, so that a start can tell whether its
+ * snapshot has changes that the append-only file lacks: it then has the higher version.
+ *
+ * <p>The times of the files cannot tell: a copy loses them, and every shutdown writes a snapshot
+ * after the last append. A version is a time in milliseconds, so that the files of different
+ * servers compare too, but it never falls below one that lies in the directory.
+ *
+ * <p>For the thread that starts the server, and then for one {@linkplain PersistenceJobs job} at a
+ * time.
+ */
+final class DataVersions {
+  private final Clock clock;
+  private final BooleanSupplier isAppending;
+  private volatile long highest;
+  private volatile long ofBase;
+  private volatile long ofData;
+  private volatile long changes; // the server's count when the data had that version
+
+  /**
+   * @param isAppending whether the append-only file is on, and has all data
+   */
+  DataVersions(Clock clock, BooleanSupplier isAppending) {
+    this.isAppending = isAppending;
+    this.clock = clock;
+  }
+
+  /**
+   * Continues from the files of the start.
+   *
+   * @param highest of all files in the directory
+   * @param loaded of the data that was loaded
+   */
+  void loaded(long highest, long loaded, long changes) {
+    this.highest = highest;
+    this.changes = changes;
+    ofBase = loaded;
+    ofData = loaded;
+  }
+
+  /** The data is that of no file here, so the next snapshot gets a new version. */
+  void replaced() {
+    changes = -1;
+  }
+
+  /**
+   * The version of a snapshot: that of the append-only file if this has all its changes too.
+   * Otherwise it stays while the server's count of changes does.
+   */
+  long ofSnapshot(long changesNow) {
+    if (isAppending.getAsBoolean()) {
+      return ofBase;
+    }
+    return changesNow == changes ? ofData : next(changesNow);
+  }
+
+  /** A version above all others, as a new base has. */
+  long next(long changesNow) {
+    long next = Math.max(clock.millis(), highest + 1);
+    highest = next;
+    changes = changesNow;
+    ofData = next;
+    return next;
+  }
+
+  /** The manifest now lists the base that got the last version. */
+  void baseWritten() {
+    ofBase = ofData;
+  }
+}

@@ -1,0 +1,151 @@
+package io.miniredis.server.persistence;
+
+import io.miniredis.server.engine.Engine;
+import io.miniredis.server.persistence.DataDirectory.Source;
+import io.miniredis.server.persistence.aof.AofImport;
+import io.miniredis.server.persistence.aof.AppendOnlyFile;
+import io.miniredis.server.persistence.aof.StoredAof;
+import io.miniredis.server.persistence.disk.DataException;
+import io.miniredis.server.persistence.disk.Disk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The data files that a member of a replication group or a shard has found beside its Raft log, at
+ * its start. A new group imports one of them. A founded group must know them all: it has begun with
+ * them, or written them itself.
+ */
+public final class InitialData {
+  private static final int BUFFER_BYTES = 256 << 10;
+
+  /**
+   * A snapshot, or an append-only file with all its parts.
+   *
+   * @param fingerprint equal for copies; it has no blank
+   * @param group the id of the group that wrote it, or empty
+   */
+  public record DataFile(Path path, String fingerprint, String group) {}
+
+  private final Engine engine;
+  private final Persistence persistence;
+  private final Disk disk;
+  private final boolean hasRaftLog;
+  private final Map<Source, DataFile> files = new EnumMap<>(Source.class);
+  private Source source = Source.NOTHING;
+  private String problem = "";
+
+  InitialData(
+      Engine engine, Persistence persistence, Disk disk, DataDirectory found, boolean appends)
+      throws IOException {
+    this.engine = engine;
+    this.persistence = persistence;
+    this.disk = disk;
+    found.checkForMember(appends);
+    hasRaftLog = found.hasRaftLog();
+    if (found.snapshot != null && found.hasSnapshotData()) {
+      add(Source.SNAPSHOT, found.snapshotFile, List.of(found.snapshotFile), found.snapshot.group());
+    }
+    if (found.aof != null && found.hasAppendOnlyData()) {
+      add(Source.APPEND_ONLY_FILE, found.aof.path(), found.aof.parts(), "");
+    }
+    Path preload = persistence.backups().preloadFile();
+    if (preload != null) {
+      add(Source.PRELOAD_FILE, preload, partsOf(preload), "");
+    }
+    try {
+      source = found.forFounder(appends);
+    } catch (DataException e) {
+      problem = String.valueOf(e.getMessage()); // it matters only if the group is not founded yet
+    }
+  }
+
+  private List<Path> partsOf(Path file) throws IOException {
+    String name = String.valueOf(file.getFileName());
+    StoredAof aof =
+        AofImport.isManifest(name)
+            ? StoredAof.find(
+                disk, file.resolveSibling(""), name.substring(0, name.lastIndexOf('.')))
+            : null;
+    return aof == null ? List.of(file) : aof.parts();
+  }
+
+  private void add(Source kind, Path path, List<Path> parts, String group) throws IOException {
+    CRC32C checksum = new CRC32C();
+    long bytes = 0;
+    for (Path part : parts) {
+      try (SeekableByteChannel in = disk.read(part)) {
+        bytes += in.size();
+        if (part.toString().endsWith(".rdb") && endsWithChecksum(in)) {
+          in.position(in.size() - Long.BYTES); // a restart does not read a large backup
+        }
+        ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+        while (in.read(buffer.clear()) > 0) {
+          checksum.update(buffer.flip());
+        }
+      } catch (NoSuchFileException e) {
+        throw DataException.missing(part);
+      }
+    }
+    files.put(kind, new DataFile(path, bytes + "-" + Long.toHexString(checksum.getValue()), group));
+  }
+
+  private static boolean endsWithChecksum(SeekableByteChannel in) throws IOException {
+    ByteBuffer end = ByteBuffer.allocate(Long.BYTES);
+    in.position(Math.max(0, in.size() - Long.BYTES)).read(end);
+    in.position(0);
+    return !end.hasRemaining() && end.getLong(0) != 0;
+  }
+
+  /** Whether the member had a Raft log before this start. */
+  public boolean hasRaftLog() {
+    return hasRaftLog;
+  }
+
+  /** All files that have data. */
+  public List<DataFile> files() {
+    return List.copyOf(files.values());
+  }
+
+  /** The file that this member would found its group with, or null. */
+  public @Nullable DataFile source() {
+    return files.get(source);
+  }
+
+  /** Why this member cannot choose among its files, in one line; empty if it can. */
+  public String problem() {
+    return problem;
+  }
+
+  /**
+   * Loads the {@link #source}, without changing it. The dataset is empty, and all shards are
+   * locked.
+   *
+   * @throws IOException if it is invalid, or does not fit the heap
+   */
+  public void load() throws IOException {
+    AppendOnlyFile.Bases bases =
+        new AofBaseSnapshots(engine, persistence.functionStore, begun -> {}, persistence::loaded);
+    DataFile file = source();
+    if (file == null) {
+      return;
+    }
+    if (source == Source.PRELOAD_FILE) {
+      persistence.backups().preload(bases);
+    } else if (source == Source.SNAPSHOT) {
+      persistence.loaded(
+          RdbLoader.load(engine, persistence.functionStore, disk, file.path, RdbLoader.Kind.BASE));
+    } else if (AofImport.isManifest(file.path.toString())) {
+      new AofImport(engine, bases).loadManifest(file.path);
+    } else {
+      new AofImport(engine, bases).load(file.path, true);
+    }
+  }
+}

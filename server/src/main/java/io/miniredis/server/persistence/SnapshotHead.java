@@ -1,0 +1,104 @@
+package io.miniredis.server.persistence;
+
+import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.rdb.RdbInput;
+import io.miniredis.server.persistence.rdb.RdbReader;
+import io.miniredis.server.persistence.rdb.RdbVisitor;
+import io.miniredis.server.persistence.rdb.RdbWriter;
+import io.miniredis.server.value.Value;
+import io.miniredis.server.value.ValueLimits;
+import io.miniredis.server.value.bytes.Slice;
+import java.io.IOException;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/** The fields of a snapshot before its data. Reading them takes no time, whatever its size. */
+final class SnapshotHead {
+  /** The field with the {@linkplain DataVersions version} of the data. */
+  static final String VERSION = "mini-redis-data-version";
+
+  /** The field with the id of the replication group or shard whose member wrote the file. */
+  static final String GROUP = "mini-redis-group";
+
+  private long version = -1;
+  private long createdSeconds;
+  private String group = "";
+  private boolean isEmpty;
+
+  private SnapshotHead() {}
+
+  /** Reads a file. One that is unreadable or no snapshot has no fields, and is not empty. */
+  static SnapshotHead read(Disk disk, Path file, ValueLimits limits) {
+    SnapshotHead head = new SnapshotHead();
+    try (SeekableByteChannel in = disk.read(file)) {
+      RdbInput input = new RdbInput(in, in.size());
+      new RdbReader(input, limits, true, head.new Fields()).read();
+      head.isEmpty = input.remaining() == 0;
+      return head;
+    } catch (IOException e) {
+      return head; // its data begins here, or damage that the loader reports
+    }
+  }
+
+  /** Whether the file has a version: those of Redis have none. */
+  boolean hasVersion() {
+    return version >= 0;
+  }
+
+  long version() {
+    return version;
+  }
+
+  /** When the file was written, in milliseconds since the epoch; 0 if it does not say. */
+  long createdMillis() {
+    return 1000 * createdSeconds;
+  }
+
+  /** The id of the group that wrote the file; empty for a single server. */
+  String group() {
+    return group;
+  }
+
+  /** Whether the file is intact, and has no key, function or index. */
+  boolean isEmpty() {
+    return isEmpty;
+  }
+
+  private final class Fields implements RdbVisitor {
+    @Override
+    public void aux(Slice name, Slice text) throws IOException {
+      String field = name.toString();
+      if (field.equals(VERSION) && text.isLong()) {
+        version = text.asLong();
+      } else if (field.equals("ctime") && text.isLong()) {
+        createdSeconds = text.asLong();
+      } else if (field.equals(GROUP)) {
+        group = text.toString();
+      } else if (field.startsWith(RdbWriter.EXTENSION)) {
+        throw dataBegins();
+      }
+    }
+
+    @Override
+    public void select(int database) throws IOException {
+      throw dataBegins();
+    }
+
+    @Override
+    public void function(Slice source) throws IOException {
+      throw dataBegins();
+    }
+
+    @Override
+    public void key(
+        Slice key, @Nullable Value value, Slice text, long expiry, long idleSeconds, int frequency)
+        throws IOException {
+      throw dataBegins();
+    }
+
+    private static IOException dataBegins() {
+      return new IOException("the head of the snapshot ends here");
+    }
+  }
+}

@@ -1,0 +1,309 @@
+package io.miniredis.server.persistence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.persistence.disk.DataException;
+import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.testing.TestLogs;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A start loads the data that lies in its directory, or fails with a line that names the file. */
+class DataDirectoryTest {
+  private static final String AOF = "appendonly yes";
+  private static final String NO_AOF = "appendonly no";
+
+  @TempDir Path directory;
+  @TempDir Path elsewhere;
+  private final List<LocalEngine> engines = new ArrayList<>();
+
+  @AfterEach
+  void close() {
+    engines.forEach(LocalEngine::close);
+  }
+
+  /**
+   * A cell has the value that the start loads, "-" for no data, or "!" and the name in its error.
+   * "+" adds a warning about a file that is left out.
+   */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # on disk                   | appendonly no | appendonly yes | founder, no   | founder, yes
+          nothing                     | -             | -              | -             | -
+          empty files                 | -             | -              | -             | -
+          snapshot                    | rdb           | rdb            | rdb           | rdb
+          aof                         | !.manifest    | aof            | aof           | aof
+          single file                 | !only.aof     | aof            | aof           | aof
+          aof, older snapshot         | rdb +         | aof            | aof           | aof
+          aof, empty snapshot         | - +           | aof            | aof           | aof
+          aof, once started without   | rdb +         | aof            | aof           | aof
+          aof, newer snapshot         | new +         | !dump.rdb      | new           | !dump.rdb
+          aof, newer copied snapshot  | new +         | !dump.rdb      | new           | !dump.rdb
+          aof turned on later         | rdb +         | aof            | aof           | aof
+          empty aof, copied snapshot  | rdb           | !dump.rdb      | rdb           | rdb
+          both of Redis               | - +           | aof            | !.manifest    | aof
+          no manifest                 | !.base.rdb    | !.base.rdb     | !.base.rdb    | !.base.rdb
+          no manifest, snapshot       | rdb +         | !.base.rdb     | !.base.rdb    | !.base.rdb
+          manifest in dir             | !.manifest    | !.manifest     | !.manifest    | !.manifest
+          manifest in dir, snapshot   | rdb +         | !.manifest     | !.manifest    | !.manifest
+          nested directory            | !.manifest    | !.manifest     | !.manifest    | !.manifest
+          hidden single file          | !only.aof     | !only.aof      | !only.aof     | !only.aof
+          other appenddirname         | !other        | !other         | !other        | !other
+          other appendfilename        | !other.aof    | !other.aof     | !other.aof    | !other.aof
+          single file of another name | !other.aof    | !other.aof     | !other.aof    | !other.aof
+          other dbfilename            | - +           | - +            | - +           | - +
+          renamed directory           | - +           | - +            | - +           | - +
+          files of other programs     | -             | -              | -             | -
+          raft log                    | !raft         | !raft          | -             | -
+          raft log, snapshot          | !raft         | !raft          | rdb           | rdb
+          raft never admitted         | -             | -              | -             | -
+          """)
+  void matrix(String onDisk, String no, String yes, String founderNo, String founderYes)
+      throws IOException {
+    prepare(onDisk);
+    Map<Path, String> files = contents(directory);
+
+    check(files, founderNo, () -> found(NO_AOF));
+    check(files, founderYes, () -> found(AOF));
+    check(files, no, () -> run(directory, List.of(NO_AOF), "GET k"));
+    check(files, yes, () -> run(directory, List.of(AOF), "GET k"));
+  }
+
+  private void prepare(String onDisk) throws IOException {
+    Path aofs = directory.resolve("appendonlydir");
+    Path manifest = aofs.resolve("appendonly.aof.manifest");
+    switch (onDisk) {
+      case "nothing" -> {}
+      case "empty files" -> run(AOF, "SAVE");
+      case "snapshot" -> run(NO_AOF, "SET k rdb", "SAVE");
+      case "aof" -> run(AOF, "SET k aof");
+      case "single file" -> singleFile("appendonly.aof");
+      case "aof, older snapshot" -> run(AOF, "SET k rdb", "SAVE", "SET k aof");
+      case "aof, empty snapshot" -> run(AOF, "SAVE", "SET k aof");
+      case "aof, once started without" -> {
+        prepare("aof, older snapshot");
+        run(NO_AOF, "SAVE");
+      }
+      case "aof, newer snapshot" -> {
+        prepare("aof, older snapshot");
+        run(NO_AOF, "SET k new", "SAVE");
+      }
+      case "aof, newer copied snapshot" -> {
+        prepare("aof");
+        run(elsewhere, List.of(AOF), "SET k new", "SAVE");
+        Files.copy(elsewhere.resolve("dump.rdb"), directory.resolve("dump.rdb"));
+      }
+      case "aof turned on later" -> {
+        prepare("snapshot");
+        run(AOF, "SET k aof");
+      }
+      case "empty aof, copied snapshot" -> {
+        run(elsewhere, List.of(NO_AOF), "SET k x", "SAVE", "SET k rdb", "SAVE");
+        run(AOF);
+        Files.copy(elsewhere.resolve("dump.rdb"), directory.resolve("dump.rdb"));
+      }
+      case "both of Redis" -> {
+        Files.createDirectory(aofs);
+        singleFile("appendonlydir/appendonly.aof.1.incr.aof");
+        Files.writeString(manifest, "file appendonly.aof.1.incr.aof seq 1 type i\n");
+        Files.writeString(
+            directory.resolve("dump.rdb"),
+            "REDIS0003\376\0\0\1a\1b\377",
+            StandardCharsets.ISO_8859_1);
+      }
+      case "no manifest", "no manifest, snapshot" -> {
+        prepare(onDisk.endsWith("snapshot") ? "aof, older snapshot" : "aof");
+        Files.delete(manifest);
+      }
+      case "manifest in dir", "manifest in dir, snapshot" -> {
+        prepare(onDisk.endsWith("snapshot") ? "aof, older snapshot" : "aof");
+        for (Path file : contents(aofs).keySet()) {
+          Files.move(file, directory.resolve(file.getFileName()));
+        }
+      }
+      case "nested directory" -> {
+        run(AOF);
+        run(elsewhere, List.of(AOF), "SET k aof");
+        Files.move(elsewhere.resolve("appendonlydir"), aofs.resolve("appendonlydir"));
+      }
+      case "hidden single file" -> {
+        run(AOF);
+        singleFile("appendonly.aof");
+      }
+      case "other appenddirname" -> run(directory, List.of(AOF, "appenddirname other"), "SET k 1");
+      case "other appendfilename" ->
+          run(directory, List.of(AOF, "appendfilename other.aof"), "SET k 1");
+      case "single file of another name" -> singleFile("other.aof");
+      case "other dbfilename" -> run("dbfilename other.rdb", "SET k 1", "SAVE");
+      case "renamed directory" -> {
+        prepare("aof");
+        Files.move(aofs, directory.resolve("appendonlydir.damaged"));
+      }
+      case "files of other programs" -> {
+        Files.writeString(directory.resolve("app.manifest"), "CACHE MANIFEST\n");
+        Files.writeString(directory.resolve("notes.aof"), "notes\n");
+      }
+      case "raft never admitted" -> Files.createDirectories(directory.resolve("raft/log"));
+      case "raft log" -> {
+        prepare("raft never admitted");
+        Files.writeString(directory.resolve("raft/member"), "format 1\n");
+      }
+      case "raft log, snapshot" -> {
+        prepare("snapshot");
+        prepare("raft log");
+      }
+      default -> throw new IllegalArgumentException(onDisk);
+    }
+  }
+
+  private interface Start {
+    String value() throws IOException;
+  }
+
+  private void check(Map<Path, String> files, String cell, Start start) throws IOException {
+    assertThat(contents(directory)).as("the starts so far have changed no file").isEqualTo(files);
+    TestLogs.takeWarnings();
+    if (cell.startsWith("!")) {
+      assertThatThrownBy(start::value)
+          .isInstanceOf(DataException.class)
+          .message()
+          .hasLineCount(1)
+          .startsWith(directory.toString())
+          .containsIgnoringCase("move")
+          .matches("[^ ]*\\Q" + cell.substring(1) + "\\E.*");
+      assertThat(contents(directory)).isEqualTo(files);
+    } else {
+      assertThat(start.value()).isEqualTo(cell.startsWith("-") ? "nil" : cell.split(" ")[0]);
+      assertThat(TestLogs.takeWarnings()).as(cell).hasSize(cell.endsWith("+") ? 1 : 0);
+    }
+  }
+
+  @Test
+  void aReplicaDecidesAsAnyServer() throws IOException {
+    prepare("raft log, snapshot");
+
+    assertThatThrownBy(() -> run("replicaof 127.0.0.1 1")).hasMessageContaining("Raft log");
+  }
+
+  @Test
+  void preloadFileOverridesAllButARaftLog() throws IOException {
+    prepare("manifest in dir, snapshot");
+    String preload = "preload-file rdb:dump.rdb";
+
+    assertThat(found(preload)).isEqualTo("rdb");
+    assertThat(run(preload, "GET k")).isEqualTo("rdb");
+    prepare("raft log");
+    assertThatThrownBy(() -> run(preload)).hasMessageContaining("Raft log");
+  }
+
+  @Test
+  void theFilesOfARunningServerAreItsOwn() throws IOException {
+    LocalEngine other = engine("dir " + directory, AOF, "dbfilename theirs.rdb");
+    Persistence running = other.persistenceOn(Disk.real());
+    running.prepare();
+    running.start();
+    other.client().send("SET k theirs");
+    running.flushAppendOnly();
+
+    assertThat(run(NO_AOF, "GET k")).isEqualTo("nil");
+    assertThatThrownBy(() -> found(AOF)).hasMessageContaining("another server is still writing");
+    assertThat(run(directory, List.of(AOF, "appenddirname own"), "GET k")).isEqualTo("nil");
+    running.disableSaveAtEnd();
+    running.end();
+  }
+
+  @Test
+  void aPowerCutDuringTheFirstRewriteLeavesNothingThatStopsTheStart() throws IOException {
+    Random random = new Random(Long.getLong("seed", 1));
+    CrashingDisk disk = new CrashingDisk();
+    run(disk, directory, List.of(NO_AOF), "SET k rdb", "SAVE");
+    List<Disk> images = new ArrayList<>();
+    disk.hook(() -> images.add(disk.image(random)));
+    run(disk, directory, List.of(AOF));
+
+    assertThat(images).hasSizeGreaterThan(5);
+    for (Disk image : images) {
+      assertThat(run(image, directory, List.of(AOF), "GET k")).isEqualTo("rdb");
+    }
+  }
+
+  private void singleFile(String name) throws IOException {
+    Files.writeString(directory.resolve(name), "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$3\r\naof\r\n");
+  }
+
+  private static Map<Path, String> contents(Path root) throws IOException {
+    Map<Path, String> files = new TreeMap<>();
+    try (Stream<Path> all = Files.walk(root)) {
+      for (Path file : all.filter(Files::isRegularFile).toList()) {
+        files.put(file, HexFormat.of().formatHex(Files.readAllBytes(file)));
+      }
+    }
+    return files;
+  }
+
+  /** The value that a member would found its group with. */
+  private String found(String setting) throws IOException {
+    LocalEngine local = engine("dir " + directory, setting);
+    local.persistenceOn(Disk.real()).initialData().load();
+    return local.client().send("GET k");
+  }
+
+  private String run(String setting, String... commands) throws IOException {
+    return run(directory, List.of(setting), commands);
+  }
+
+  private String run(Path dir, List<String> settings, String... commands) throws IOException {
+    return run(Disk.real(), dir, settings, commands);
+  }
+
+  private LocalEngine engine(String... settings) {
+    LocalEngine local = new LocalEngine(settings);
+    engines.add(local);
+    local.clock.advance(Duration.ofSeconds(engines.size()));
+    return local;
+  }
+
+  /** Runs a server, a second after the last one. Returns its last reply. */
+  private String run(Disk disk, Path dir, List<String> settings, String... commands)
+      throws IOException {
+    String[] all = Stream.concat(Stream.of("dir " + dir), settings.stream()).toArray(String[]::new);
+    LocalEngine local = engine(all);
+    Persistence persistence = local.persistenceOn(disk);
+    try {
+      persistence.prepare();
+      persistence.start();
+      String reply = "";
+      for (String command : commands) {
+        if (command.equals("SAVE")) {
+          assertThat(persistence.trySave()).isTrue();
+        } else {
+          reply = local.client().send(command);
+        }
+      }
+      return reply;
+    } finally {
+      persistence.disableSaveAtEnd();
+      persistence.end();
+    }
+  }
+}
