@@ -822,6 +822,12 @@ public final class Call extends Arguments {
     if (shard.observed || conditions.has(ServerConditions.LISTENED)) {
       keyChanges.notifyAll(
           buffer(), offset(arg), length(arg), keys.hash(arg), keys.database, event, keys.session);
+      if (conditions.has(ServerConditions.WRITABLE_REPLICA) && !isReplayed()) {
+        keyChanges.localWrites.changed(
+            keys.keyspace(arg),
+            keys.database,
+            new Slice().wrap(buffer(), offset(arg), length(arg)));
+      }
     }
   }
 

@@ -156,6 +156,9 @@ public final class CommandChecks {
       admission.evictForScript(call.bytes());
     }
     String noWrites = writeRefusal.line();
+    if (noWrites == null && spec.writesToQueue()) {
+      noWrites = writeRefusal.lineOfRole(true);
+    }
     if (noWrites != null
         && ((spec.refusedOnMisconf && writeRefusal.isDiskFailing())
             || row.is(CommandFlag.WRITE, call, session.transactionIfAny()))) {
@@ -266,13 +269,16 @@ public final class CommandChecks {
   /**
    * Repeats the checks of a replica under the command's locks: since {@link #refusal}, the server
    * may have become one, or have begun to load. Returns the error line, or null.
+   *
    */
   @Nullable String refusalOnReplica(CommandSpec spec, Call call) {
     if (!writeRefusal.followsMaster()) {
       return null;
     }
-    if (spec.writes) {
-      return WriteRefusal.READ_ONLY;
+    String readOnly =
+        spec.writes ? writeRefusal.lineOfRole(spec.writesToQueue()) : null;
+    if (readOnly != null) {
+      return readOnly;
     }
     return loading.isOn() && !spec.is(CommandFlag.LOADING, call) ? LoadingState.REPLY : null;
   }

@@ -263,7 +263,7 @@ final class DeclaredKeys {
    */
   void expireElements(int arg, boolean all) {
     int address = locate(arg);
-    if (address >= 0 && !conditions.has(ServerConditions.FROZEN)) {
+    if (address >= 0 && (spec.writes || !conditions.has(ServerConditions.FROZEN))) {
       locatedAt(arg, expireElements(arg, address, all));
     }
   }

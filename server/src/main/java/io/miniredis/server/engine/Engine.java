@@ -4,6 +4,7 @@ import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.acl.Users;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.DebugSwitches;
+import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.blocking.BlockedClient;
 import io.miniredis.server.engine.blocking.BlockedClients;
 import io.miniredis.server.engine.blocking.ObservedKeys;
@@ -32,6 +33,7 @@ import io.miniredis.server.engine.keyspace.DatabaseStats;
 import io.miniredis.server.engine.keyspace.Databases;
 import io.miniredis.server.engine.keyspace.Dataset;
 import io.miniredis.server.engine.keyspace.LoadingState;
+import io.miniredis.server.engine.keyspace.LocalWrites;
 import io.miniredis.server.engine.keyspace.LruLfuClock;
 import io.miniredis.server.engine.keyspace.QueueMetrics;
 import io.miniredis.server.engine.keyspace.ServerConditions;
@@ -102,6 +104,7 @@ public final class Engine {
   private final Durability durability = new Durability(pausedCommands::release);
   private final WriteRefusal writeRefusal;
   private final ReadGate readGate;
+  private final LocalWrites localWrites;
   private final ServerRole role;
   private @Nullable Snapshot<?> snapshot; // both guarded by the locks of all shards
   private volatile @Nullable ClusterRouting cluster;
@@ -175,6 +178,7 @@ public final class Engine {
     this.unblockedStats = new UnblockedStats(CommandTable.MAX_ROWS, live);
     KeyChanges keyChanges =
         new KeyChanges(conditions, changeLog, notifications, extensions, stats, this::cluster);
+    localWrites = keyChanges.localWrites;
     shards =
         new Shards(
             eventLoops,
@@ -362,6 +366,7 @@ public final class Engine {
             clock,
             config,
             conditions,
+            localWrites,
             slowCommandRecorder,
             stats,
             blocked::serveAndUnlock),
@@ -698,7 +703,21 @@ public final class Engine {
 
   /** Whether keys may be evicted: not while a script runs long, data is loaded or writes pause. */
   private boolean mayEvict() {
-    return !busy.isOn() && !loading.isOn() && !conditions.has(ServerConditions.FROZEN);
+    return !busy.isOn()
+        && !loading.isOn()
+        && (!conditions.has(ServerConditions.FROZEN) || evictsAsReplica());
+  }
+
+  /** Whether the server is a replica that applies {@code maxmemory} itself, and is not paused. */
+  public boolean evictsAsReplica() {
+    return !config.isOn(Settings.REPLICA_IGNORE_MAXMEMORY)
+        && writeRefusal.followsMaster()
+        && !conditions.has(ServerConditions.PAUSED);
+  }
+
+  /** The writes of clients on a writable replica. */
+  public LocalWrites localWrites() {
+    return localWrites;
   }
 
   /** Memory use and its limit. */

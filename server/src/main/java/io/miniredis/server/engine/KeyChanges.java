@@ -6,6 +6,7 @@ import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.client.ClusterRouting;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.keyspace.KeyspaceListener;
+import io.miniredis.server.engine.keyspace.LocalWrites;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shard;
 import io.miniredis.server.engine.keyspace.Shards;
@@ -36,6 +37,7 @@ final class KeyChanges implements KeyspaceListener {
     void swapping(int a, int b);
   }
 
+  final LocalWrites localWrites = new LocalWrites();
   private final ServerConditions conditions;
   private final ChangeLog changeLog;
   private final KeyspaceNotifications notifications;
@@ -243,12 +245,14 @@ final class KeyChanges implements KeyspaceListener {
     if (cluster != null) {
       cluster.flushed();
     }
+    localWrites.emptying(database);
     extensions.emptying(database);
   }
 
   @Override
   public void swapping(int a, int b, long now) {
     observedKeys.swapping(a, b, now);
+    localWrites.swapping(a, b);
     extensions.swapping(a, b);
   }
 }

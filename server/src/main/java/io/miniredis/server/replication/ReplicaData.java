@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -27,12 +28,14 @@ import org.slf4j.LoggerFactory;
  */
 final class ReplicaData {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaData.class);
+  private static final long WARNING_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final Engine engine;
   private final DataReplacer replacer;
   private final SyncSnapshots snapshots;
   private final ReplicaFeeds feeds;
   private final CommandReplay replay;
+  private long nextWarningNanos = System.nanoTime();
 
   ReplicaData(Engine engine, DataReplacer replacer, SyncSnapshots snapshots, ReplicaFeeds feeds) {
     this.engine = engine;
@@ -40,7 +43,28 @@ final class ReplicaData {
     this.snapshots = snapshots;
     this.feeds = feeds;
     replay = new CommandReplay(engine);
-    replay.followMaster();
+    replay.followMaster(this::skipsFailure);
+  }
+
+  /**
+   * A replica that has changed keys by itself goes on after a command that fails, as Redis does: a
+   * full synchronization would delete the writes of its clients.
+   */
+  private boolean skipsFailure(String error) {
+    if (error.startsWith("OOM ") || !(engine.localWrites().exist() || engine.evictsAsReplica())) {
+      return false;
+    }
+    engine.stats().unexpectedErrors.increment();
+    if (System.nanoTime() - nextWarningNanos >= 0) {
+      nextWarningNanos = System.nanoTime() + WARNING_PERIOD_NANOS;
+      LOG.warn(
+          "== CRITICAL == This replica is sending an error to its master: {} after processing the"
+              + " command '{}'. It is skipped, since this replica has changed or evicted keys;"
+              + " unexpected_error_replies counts such commands",
+          MasterConnection.quoted("-" + error),
+          replay.lastCommand().toLowerCase(Locale.ROOT));
+    }
+    return true;
   }
 
   SyncFile newFile() throws IOException {
@@ -124,6 +148,7 @@ final class ReplicaData {
     if (start != null) {
       feeds.beginHistory(start.id(), start.offset());
       replay.database(database);
+      engine.localWrites().clear();
     }
     replacer.end(DataReplacer.Source.MASTER);
   }
@@ -140,7 +165,14 @@ final class ReplicaData {
     if (failure.get() != null) {
       throw new UnusableDataException(failure.get());
     }
+    if (engine.evictsAsReplica()) {
+      evict();
+    }
     return ran;
+  }
+
+  private synchronized void evict() {
+    replay.evictIfOverLimit();
   }
 
   private @Nullable String applyLocked(ByteBuffer units) {

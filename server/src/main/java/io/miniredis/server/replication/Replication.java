@@ -48,6 +48,7 @@ public final class Replication implements ReplicationRole {
     snapshots = new SyncSnapshots(engine, scripting, persistence);
     feeds = new ReplicaFeeds(engine, snapshots, this::streamDatabase);
     engine.memory().includeWorking(feeds::bufferBytes);
+    engine.memory().includeWorking(engine.localWrites()::heapBytes);
     engine.serverCron().alsoAtEachTick(feeds::tick);
     engine.changeLog().onQueueAdded(feeds::queueAdded);
     engine.role().onChange(this::roleChanged);
@@ -120,6 +121,7 @@ public final class Replication implements ReplicationRole {
 
   private void promote() {
     link = null;
+    engine.localWrites().clear();
     if (feeds.backlog.isActive()) {
       feeds.rename(ServerIdentity.randomId());
       feeds.follow();

@@ -189,7 +189,7 @@ final class RedisLibrary {
     if ((spec.is(CommandFlag.WRITE) || spec.is(CommandFlag.MAY_REPLICATE)) && runner.isReadOnly()) {
       return "ERR Write commands are not allowed from read-only scripts.";
     }
-    String noWrites = spec.is(CommandFlag.WRITE) ? runner.refusalOfWrites() : null;
+    String noWrites = spec.is(CommandFlag.WRITE) ? runner.refusalOfWrite(spec) : null;
     if (noWrites != null) {
       return noWrites;
     }

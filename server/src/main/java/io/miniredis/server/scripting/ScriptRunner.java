@@ -182,8 +182,12 @@ final class ScriptRunner {
   /**
    * The error line for a write while the disk fails, or null. A program that has written continues.
    */
-  @Nullable String refusalOfWrites() {
-    return wrote || running().isReplayed() ? null : writeRefusal.line();
+  @Nullable String refusalOfWrite(CommandSpec spec) {
+    if (running().isReplayed()) {
+      return null;
+    }
+    String line = wrote ? null : writeRefusal.line();
+    return line == null && spec.writesToQueue() ? writeRefusal.lineOfRole(true) : line;
   }
 
   /** Whether this replica has lost its master, and must not show its data. */

@@ -117,7 +117,7 @@ final class CompatibilityDoc {
         ## Redis's test suite
 
         `integration-tests/redis-suite` runs the suite of October 2024 against this server and against the suite's own `redis-server`, without the tests
-        that need a cluster, those tagged `slow`, and the fuzzer. It also leaves out the units `psync2*`, `replication-buffer`, `failover` and `integration/shutdown`.
+        that need a cluster, those tagged `slow`, and the fuzzer. It also leaves out the units `psync2*`, `replication-buffer` and `failover`.
         A test is not counted if Redis 8.8 replies otherwise than it expects. The second row lacks the tests that read the replication stream.
 
         | mode | `redis-server` passes | counted | this server passes |

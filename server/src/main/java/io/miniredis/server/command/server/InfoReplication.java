@@ -119,7 +119,7 @@ final class InfoReplication {
       text.put("master_link_down_since_seconds", link.downSeconds());
     }
     text.put("slave_priority", config.integer(Settings.REPLICA_PRIORITY))
-        .put("slave_read_only", 1)
+        .put("slave_read_only", config.isOn(Settings.REPLICA_READ_ONLY) ? 1 : 0)
         .put("replica_announced", config.isOn(Settings.REPLICA_ANNOUNCED) ? 1 : 0);
   }
 }

@@ -60,8 +60,8 @@ final class InfoStats {
         .put("latest_fork_usec", engine.snapshotProgress().lastMomentMicros())
         .put("total_forks", engine.snapshotProgress().moments())
         .put("migrate_cached_sockets", outbound.size())
+        .put("slave_expires_tracked_keys", engine.localWrites().expiring())
         .zeros(
-            "slave_expires_tracked_keys",
             "active_defrag_hits",
             "active_defrag_misses",
             "active_defrag_key_hits",

@@ -38,24 +38,33 @@ public interface ReplicationSettings {
           .alias("slave-serve-stale-data")
           .with(EFFECTIVE);
 
-  /** Reject writes on a replica; this server always does. */
+  /**
+   * Reject writes on a replica. Writes to queues, and in a replication group or a cluster, are
+   * always rejected.
+   */
   Setting<Boolean> REPLICA_READ_ONLY =
-      REPLICATION.bool("replica-read-only", true).alias("slave-read-only");
+      REPLICATION.bool("replica-read-only", true).alias("slave-read-only").with(EFFECTIVE);
 
   /** Free old data in the background at a full synchronization. */
   Setting<Boolean> REPLICA_LAZY_FLUSH =
-      REPLICATION.bool("replica-lazy-flush", false).alias("slave-lazy-flush");
+      REPLICATION
+          .bool("replica-lazy-flush", false)
+          .alias("slave-lazy-flush")
+          .ignoredSilently("the garbage collector frees old data");
 
   /** Leave eviction to the master. */
   Setting<Boolean> REPLICA_IGNORE_MAXMEMORY =
       REPLICATION
           .bool("replica-ignore-maxmemory", true)
           .alias("slave-ignore-maxmemory")
-          .ignoredSilently("a replica never evicts");
+          .with(EFFECTIVE);
 
   /** Keep running as a replica when the disk fails. */
   Setting<Boolean> REPLICA_IGNORE_DISK_WRITE_ERRORS =
-      REPLICATION.bool("replica-ignore-disk-write-errors", false);
+      REPLICATION
+          .bool("replica-ignore-disk-write-errors", false)
+          .ignoredSilently(
+              "a replica always keeps running, and reports the error to PING, INFO and WAITAOF");
 
   /** Priority for promotion by Sentinel; 0 is never. */
   Setting<Integer> REPLICA_PRIORITY =
@@ -104,7 +113,9 @@ public interface ReplicationSettings {
   Setting<String> REPL_DISKLESS_LOAD =
       REPLICATION
           .choice("repl-diskless-load", "disabled", "disabled", "on-empty-db", "swapdb")
-          .with(DENY_LOADING);
+          .with(DENY_LOADING)
+          .ignored(
+              "a replica always checks the snapshot in a temporary file, and keeps its data if that fails");
 
   /** Seconds between pings to replicas. */
   Setting<Integer> REPL_PING_REPLICA_PERIOD =
@@ -118,7 +129,10 @@ public interface ReplicationSettings {
       REPLICATION.integer("repl-timeout", 60, 1, Integer.MAX_VALUE).with(EFFECTIVE);
 
   /** Send to replicas in fewer, later packets. */
-  Setting<Boolean> REPL_DISABLE_TCP_NODELAY = REPLICATION.bool("repl-disable-tcp-nodelay", false);
+  Setting<Boolean> REPL_DISABLE_TCP_NODELAY =
+      REPLICATION
+          .bool("repl-disable-tcp-nodelay", false)
+          .ignored("it only trades delay for fewer packets");
 
   /** Bytes of recent writes kept for replicas that reconnect. */
   Setting<Long> REPL_BACKLOG_SIZE =
@@ -126,7 +140,9 @@ public interface ReplicationSettings {
 
   /** Bytes of writes kept for a replica during its full synchronization; 0 is the output limit. */
   Setting<Long> REPLICA_FULL_SYNC_BUFFER_LIMIT =
-      REPLICATION.memory("replica-full-sync-buffer-limit", 0, 0);
+      REPLICATION
+          .memory("replica-full-sync-buffer-limit", 0, 0)
+          .ignored("the master keeps these writes, within client-output-buffer-limit");
 
   /** Seconds to keep the backlog after the last replica has left; 0 is forever. */
   Setting<Long> REPL_BACKLOG_TTL = REPLICATION.number("repl-backlog-ttl", 3600, 0).with(EFFECTIVE);
@@ -135,7 +151,8 @@ public interface ReplicationSettings {
   Setting<String> PROPAGATION_ERROR_BEHAVIOR =
       REPLICATION
           .choice("propagation-error-behavior", "ignore", "ignore", "panic", "panic-on-replicas")
-          .ignored("a failed command is never skipped: a replica resynchronizes, and a load stops");
+          .ignored(
+              "after a failed command a load stops, and a replica without changes of its own resynchronizes");
 
   /** Send the snapshot to replicas on a second connection (Valkey). */
   Setting<Boolean> DUAL_CHANNEL_REPLICATION_ENABLED =

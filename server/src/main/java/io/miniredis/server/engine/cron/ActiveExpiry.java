@@ -6,6 +6,7 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.server.engine.keyspace.DatabaseShard;
+import io.miniredis.server.engine.keyspace.LocalWrites;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shard;
 import io.miniredis.server.engine.keyspace.Shards;
@@ -24,6 +25,7 @@ public final class ActiveExpiry {
   private final Clock clock;
   private final Config config;
   private final ServerConditions conditions;
+  private final LocalWrites localWrites;
   private final SlowCommandRecorder slowCommandRecorder;
   private final ServerStats stats;
   private final LongConsumer serveAndUnlock;
@@ -38,6 +40,7 @@ public final class ActiveExpiry {
       Clock clock,
       Config config,
       ServerConditions conditions,
+      LocalWrites localWrites,
       SlowCommandRecorder slowCommandRecorder,
       ServerStats stats,
       LongConsumer serveAndUnlock) {
@@ -47,6 +50,7 @@ public final class ActiveExpiry {
     this.clock = clock;
     this.config = config;
     this.conditions = conditions;
+    this.localWrites = localWrites;
     this.slowCommandRecorder = slowCommandRecorder;
     this.serveAndUnlock = serveAndUnlock;
   }
@@ -66,7 +70,7 @@ public final class ActiveExpiry {
    */
   public long nextExpiry() {
     if (!expires()) {
-      return Long.MAX_VALUE;
+      return expiresLocalWrites() ? localWrites.nextExpiry() : Long.MAX_VALUE;
     }
     long next = Long.MAX_VALUE;
     for (Shard shard : shards.array()) {
@@ -101,6 +105,9 @@ public final class ActiveExpiry {
         lags = clock.nanos() > end;
       }
     }
+    while (!lags && expireLocalWrite(now)) {
+      lags = clock.nanos() > end;
+    }
     lastSliceEndNanos = clock.nanos();
     stats.expiryNanos.add(lastSliceEndNanos - begin);
     stats.expiryTimeCaps.add(lags && slice == MAX_SLICE_NANOS ? 1 : 0);
@@ -131,6 +138,24 @@ public final class ActiveExpiry {
     return more;
   }
 
+  private boolean expiresLocalWrites() {
+    return enabled && !conditions.has(ServerConditions.PAUSED | ServerConditions.LOADING);
+  }
+
+  /** Expires a key that a client has written to this replica. Returns false if none is due. */
+  private boolean expireLocalWrite(long now) {
+    long shard = expiresLocalWrites() ? localWrites.dueShard(shards, now) : 0;
+    if (shard == 0 || !shards.lockUnless(busy, shard)) {
+      return false;
+    }
+    try {
+      localWrites.expireFirst(shards, now);
+    } finally {
+      serveAndUnlock.accept(shard);
+    }
+    return true;
+  }
+
   /** Whether the last {@link #expireDue} ran out of time. */
   public boolean lags() {
     return lags;
@@ -143,6 +168,10 @@ public final class ActiveExpiry {
       while (more) {
         more = expireSome(i, clock.millis());
       }
+    }
+    boolean more = true;
+    while (more) {
+      more = expireLocalWrite(clock.millis());
     }
   }
 }

@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,7 @@ public final class CommandReplay {
   private final Prefetcher prefetcher;
   private final long[] nextKeys = new long[Prefetcher.MAX];
   private final long[] noElements = new long[Prefetcher.MAX];
+  private Predicate<String> skipsFailure = error -> false;
   private int transactionWrites; // since MULTI; negative outside a transaction
 
   public CommandReplay(Engine engine) {
@@ -74,8 +76,18 @@ public final class CommandReplay {
     }
   }
 
-  /** Takes the commands as a master's: they count in the statistics, and may lack memory here. */
-  public void followMaster() {
+  /** Evicts keys while more than {@code maxmemory} is used. No shard may be locked. */
+  public void evictIfOverLimit() {
+    dispatcher.state().memory().credit().evictIfOverLimit();
+  }
+
+  /**
+   * Takes the commands as a master's: they count in the statistics, and may lack memory here.
+   *
+   * @param skipsFailure gets the error of a command, and tells whether {@link #runAll} goes on
+   */
+  public void followMaster(Predicate<String> skipsFailure) {
+    this.skipsFailure = skipsFailure;
     engine.countCommandsOf(dispatcher);
     dispatcher.state().memory().admission().limitReplay();
   }
@@ -221,6 +233,7 @@ public final class CommandReplay {
         boolean counts = transactionWrites >= 0 && !call.argIs(0, "SELECT");
         error = run(bytes, offsets, lengths, offsets.length);
         transactionWrites += counts && error == null ? 1 : 0;
+        error = error != null && skipsFailure.test(error) ? null : error;
       }
     }
     return error;

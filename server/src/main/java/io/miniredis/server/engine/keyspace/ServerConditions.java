@@ -67,8 +67,11 @@ public final class ServerConditions {
   /** An extension listens to changes of keys; this holds no command back. */
   public static final int INDEXED = 1 << 20;
 
+  /** Clients may write to this replica of a master. */
+  public static final int WRITABLE_REPLICA = 1 << 24;
+
   /** The conditions under which every change of a key has listeners. */
-  public static final int LISTENED = TRACKED | NOTIFIED | INDEXED;
+  public static final int LISTENED = TRACKED | NOTIFIED | INDEXED | WRITABLE_REPLICA;
 
   /** The conditions that can hold a command back, or need a special treatment of it. */
   public static final int HOLDING =

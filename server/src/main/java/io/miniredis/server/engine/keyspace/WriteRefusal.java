@@ -12,6 +12,9 @@ public final class WriteRefusal {
   public static final String NO_REPLICAS = "NOREPLICAS Not enough good replicas to write.";
 
   public static final String READ_ONLY = "READONLY You can't write against a read only replica.";
+  private static final String NO_QUEUES =
+      "READONLY You can't write to a queue on a replica: only a master runs its timers.";
+
   private static final String MASTER_DOWN =
       "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.";
   private static final String HALF_TRANSACTION =
@@ -30,6 +33,7 @@ public final class WriteRefusal {
     this.conditions = conditions;
     config.follow(Settings.MIN_REPLICAS_TO_WRITE, replicas -> update());
     config.follow(Settings.MIN_REPLICAS_MAX_LAG, seconds -> update());
+    config.follow(Settings.REPLICA_READ_ONLY, isOn -> update());
   }
 
   /** Sets the error line of a failing disk; null if the disk works. */
@@ -69,9 +73,24 @@ public final class WriteRefusal {
       return line;
     }
     if (followsMaster()) {
-      return READ_ONLY;
+      return lineOfRole(false);
     }
     return lacksReplicas() ? NO_REPLICAS : null;
+  }
+
+  /**
+   * The error line for a write that this server refuses as the replica of a master, or null.
+   *
+   * @param toQueue whether it is a command of the job queue, which a writable replica refuses too
+   */
+  public @Nullable String lineOfRole(boolean toQueue) {
+    if (!followsMaster()) {
+      return null;
+    }
+    if (config.isOn(Settings.REPLICA_READ_ONLY)) {
+      return READ_ONLY;
+    }
+    return toQueue ? NO_QUEUES : null;
   }
 
   /** Whether the disk is the reason, which health checks are to notice too. */
@@ -103,5 +122,7 @@ public final class WriteRefusal {
   /** Evaluates the reasons again. */
   public void update() {
     conditions.update(ServerConditions.WRITES_REFUSED, () -> line() != null);
+    conditions.update(
+        ServerConditions.WRITABLE_REPLICA, () -> followsMaster() && lineOfRole(false) == null);
   }
 }

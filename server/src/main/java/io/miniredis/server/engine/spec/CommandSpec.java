@@ -282,6 +282,11 @@ public final class CommandSpec {
     return group;
   }
 
+  /** Whether it changes a job queue. */
+  public boolean writesToQueue() {
+    return writes && group == CommandGroup.QUEUE;
+  }
+
   /** The number of arguments with the name; negative: at least so many. */
   public int arity() {
     return arity;
