@@ -270,13 +270,14 @@ public final class CommandChecks {
    * Repeats the checks of a replica under the command's locks: since {@link #refusal}, the server
    * may have become one, or have begun to load. Returns the error line, or null.
    *
+   * <p>EXEC checks the role once for all its writes, so that REPLICAOF cuts no transaction in half.
    */
   @Nullable String refusalOnReplica(CommandSpec spec, Call call) {
     if (!writeRefusal.followsMaster()) {
       return null;
     }
     String readOnly =
-        spec.writes ? writeRefusal.lineOfRole(spec.writesToQueue()) : null;
+        spec.writes && !call.isNested() ? writeRefusal.lineOfRole(spec.writesToQueue()) : null;
     if (readOnly != null) {
       return readOnly;
     }

@@ -214,6 +214,8 @@ public final class MasterLink {
   // ---- the thread
 
   private void run() {
+    // Only now, with the locks: the stream gets all of a transaction that has run REPLICAOF.
+    data.runIf(() -> !stopped, feeds::unfollow);
     while (!stopped) {
       if (isHeld()) {
         pause(WAIT_MILLIS);

@@ -104,9 +104,11 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
   /** Stops adding the writes of this server to the stream. */
   void unfollow() {
     if (follows) {
-      changeLog.commit(); // the earlier commands of a transaction
       follows = false;
       engine.unfollow(this);
+      if (!changeLog.isOn()) {
+        changeLog.unit().clear(); // the earlier commands of a transaction, which nobody commits
+      }
     }
   }
 
@@ -466,7 +468,7 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
       pingNanos = now;
     } else if (now - pingNanos
             >= config.integer(Settings.REPL_PING_REPLICA_PERIOD) * NANOS_PER_SECOND
-        && !engine.pausedCommands().isOn()) {
+        && !engine.conditions().has(ServerConditions.FROZEN)) {
       pingNanos = now;
       add(PING, 0, PING.length);
     }

@@ -106,7 +106,6 @@ public final class Replication implements ReplicationRole {
   }
 
   private void follow(String host, int port) {
-    feeds.unfollow();
     engine.role().linkIsUp(false);
     engine.role().becomeReplica();
     if (data == null) {

@@ -84,9 +84,15 @@ class MasterLinkTest extends ReplicationTestBase {
   }
 
   @Test
-  void aWriteAfterReplicaofInTheSameTransactionIsRefused() {
-    assertThat(run(server(), "MULTI", "REPLICAOF 127.0.0.1 " + master.port(), "SET k v", "EXEC"))
-        .isEqualTo("[+OK " + READ_ONLY + "]");
+  void aWriteAfterReplicaofInTheSameTransactionRunsAndTheMastersDataReplacesIt() {
+    MiniRedis former = server();
+    MiniRedis promoted = replicaOf(former);
+    run(promoted, "REPLICAOF NO ONE");
+
+    assertThat(run(former, "MULTI", "REPLICAOF 127.0.0.1 " + promoted.port(), "SET k v", "EXEC"))
+        .isEqualTo("[+OK +OK]");
+
+    awaitInStep(former, promoted);
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.miniredis.server.config.DebugSwitches;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.Extensions;
+import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.persistence.Persistence;
@@ -29,16 +30,19 @@ final class DebugPersistence {
       CommandError.of("ERR DEBUG RELOAD only supports the MERGE, NOFLUSH and NOSAVE options.");
 
   private final Extensions extensions;
+  private final ChangeLog changeLog;
   private final DebugSwitches debugSwitches;
   private final Persistence persistence;
   private final ClusterMode cluster;
 
   private DebugPersistence(
       Extensions extensions,
+      ChangeLog changeLog,
       DebugSwitches debugSwitches,
       Persistence persistence,
       ClusterMode cluster) {
     this.extensions = extensions;
+    this.changeLog = changeLog;
     this.debugSwitches = debugSwitches;
     this.persistence = persistence;
     this.cluster = cluster;
@@ -48,7 +52,11 @@ final class DebugPersistence {
     Engine engine = server.engine();
     DebugPersistence debugPersistence =
         new DebugPersistence(
-            engine.extensions(), engine.debugSwitches(), server.persistence(), server.cluster());
+            engine.extensions(),
+            engine.changeLog(),
+            engine.debugSwitches(),
+            server.persistence(),
+            server.cluster());
     return List.of(
         new DebugSubcommand("AOF-FLUSH-SLEEP", 1, 1, debugPersistence::delayWrites),
         new DebugSubcommand("SET-SKIP-CHECKSUM-VALIDATION", 1, 1, debugPersistence::skipChecksums),
@@ -94,6 +102,7 @@ final class DebugPersistence {
 
   private void loadAppendOnly(Call call) {
     cluster.refuseWithLog("DEBUG LOADAOF");
+    changeLog.commit(); // the earlier writes of a transaction, which the files must have
     try {
       persistence.reloadAppendOnly();
     } catch (IOException e) {

@@ -10,6 +10,7 @@ import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.blocking.WatchedKeys;
 import io.miniredis.server.engine.client.Transaction;
+import io.miniredis.server.engine.keyspace.WriteRefusal;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -31,8 +32,11 @@ public final class TransactionCommands {
 
   private final WatchedKeys watchedKeys;
   private final ClusterMode cluster;
+  private final WriteRefusal writeRefusal;
 
-  private TransactionCommands(WatchedKeys watchedKeys, ClusterMode cluster) {
+  private TransactionCommands(
+      WatchedKeys watchedKeys, ClusterMode cluster, WriteRefusal writeRefusal) {
+    this.writeRefusal = writeRefusal;
     this.cluster = cluster;
     this.watchedKeys = watchedKeys;
   }
@@ -40,7 +44,7 @@ public final class TransactionCommands {
   public static List<CommandDefinition> all(ServerParts server) {
     Engine engine = server.engine();
     TransactionCommands transactionCommands =
-        new TransactionCommands(engine.watchedKeys(), server.cluster());
+        new TransactionCommands(engine.watchedKeys(), server.cluster(), engine.writeRefusal());
     return List.of(
         command(DISCARD, transactionCommands::discard),
         command(EXEC, transactionCommands::exec),
@@ -85,7 +89,8 @@ public final class TransactionCommands {
    *
    * <p>Checked in this order: that MULTI was called; that every command could be queued (else
    * EXECABORT); that no watched key has changed or expired (else a nil array, and no command runs);
-   * in a group, that the heap has room to replicate it (else EXECABORT).
+   * on a replica, that it may write (else EXECABORT); in a group, that the heap has room to
+   * replicate it (else EXECABORT).
    */
   void exec(Call call) {
     if (!call.session().isInTransaction()) {
@@ -102,12 +107,26 @@ public final class TransactionCommands {
         call.reply().nilArray();
         return;
       }
+      if (writeRefusal.followsMaster()) {
+        refuseWritesOfReplica(transaction);
+      }
       if (cluster.hasLog() && transaction.anyIs(CommandFlag.WRITE)) {
         reserveEffects(call, transaction);
       }
       call.transaction().runQueued();
     } finally {
       transaction.end();
+    }
+  }
+
+  /** The role counts once, here: a transaction that changes it runs to its end. */
+  private void refuseWritesOfReplica(Transaction transaction) {
+    for (int i = 0; i < transaction.size(); i++) {
+      CommandSpec spec = transaction.command(i).spec();
+      String line = spec.writes ? writeRefusal.lineOfRole(spec.writesToQueue()) : null;
+      if (line != null) {
+        throw CommandError.of("EXECABORT Transaction discarded because of: " + line);
+      }
     }
   }
 
