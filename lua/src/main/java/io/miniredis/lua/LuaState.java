@@ -3,6 +3,7 @@ package io.miniredis.lua;
 import static io.miniredis.lua.Nil.NIL;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -121,9 +122,10 @@ public final class LuaState {
     kept.add(function);
   }
 
-  /** Releases a function of {@link #keep}. */
-  public void drop(LuaFunction function) {
-    kept.remove(function);
+  /** Releases functions of {@link #keep}, between two runs. */
+  public void drop(Collection<LuaFunction> functions) {
+    functions.forEach(kept::remove);
+    memory.dropped(functions);
   }
 
   Set<LuaFunction> kept() {
@@ -235,12 +237,11 @@ public final class LuaState {
   }
 
   /**
-   * Updates {@link #keptBytes} between two runs. It costs nothing unless much was allocated.
-   *
-   * @param dropped whether functions were forgotten
+   * Updates {@link #keptBytes} between two runs. It costs nothing unless much was allocated or
+   * dropped.
    */
-  public void measureKept(boolean dropped) {
-    memory.measureKept(dropped);
+  public void measureKept() {
+    memory.measureKept();
   }
 
   /** The approximate heap size of the program's values. */

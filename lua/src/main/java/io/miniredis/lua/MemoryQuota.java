@@ -1,6 +1,7 @@
 package io.miniredis.lua;
 
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
@@ -23,6 +24,7 @@ final class MemoryQuota {
   private static final long MIN_STEP = 1 << 20;
   private static final int MIN_STEPS = 16; // measurements between zero and the limit
   private static final int VISITS = 512;
+  private static final int STALE_SHARE = 8; // at most an eighth of the kept bytes may be garbage
 
   private final LuaState rt;
   private final long limit;
@@ -30,6 +32,7 @@ final class MemoryQuota {
   private long left; // bytes until the next measurement
   private volatile long kept; // by the program between its runs, when that was last measured
   private boolean wasMeasured; // since then
+  private long dropped; // bytes since then
   private long charged; // bytes in total
   private long window = CLOSED; // value of charged when the running builtin function began
 
@@ -81,10 +84,21 @@ final class MemoryQuota {
     return kept;
   }
 
-  /** Measures the values that outlive a run, if enough was allocated or may have been dropped. */
-  void measureKept(boolean dropped) {
-    if (wasMeasured || (dropped && kept > 0)) {
+  /**
+   * Notes that functions are no longer kept. It visits only their own values, so dropping all
+   * functions one by one takes linear time.
+   */
+  void dropped(Collection<LuaFunction> functions) {
+    if (kept > 0) {
+      dropped += reachableBytes(new ArrayDeque<>(functions));
+    }
+  }
+
+  /** Measures the values that outlive a run, if enough was allocated or dropped. */
+  void measureKept() {
+    if (wasMeasured || dropped > kept / STALE_SHARE) {
       wasMeasured = false;
+      dropped = 0;
       long bytes = measured();
       kept = bytes < MIN_STEP ? 0 : bytes;
     }
@@ -99,7 +113,7 @@ final class MemoryQuota {
     long step = Math.max(MIN_STEP, limit / MIN_STEPS);
     left = step; // leaves some memory for the error's handler
     wasMeasured = true;
-    long most = Math.min(limit, room.getAsLong() + kept);
+    long most = Math.min(limit - kept, room.getAsLong()) + kept;
     long all = unreachable <= most ? inUse() + unreachable : unreachable;
     if (all > most) {
       throw LuaError.plain("not enough memory");
@@ -108,14 +122,18 @@ final class MemoryQuota {
   }
 
   private long measured() {
-    Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     Deque<Object> rest = new ArrayDeque<>();
     rest.add(rt.globals());
     rest.addAll(rt.kept());
     for (LuaThread t = rt.current(); t != null; t = t.resumer) {
       rest.add(t);
     }
-    long sum = rt.heldBytes();
+    return rt.heldBytes() + reachableBytes(rest);
+  }
+
+  private long reachableBytes(Deque<Object> rest) {
+    Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    long sum = 0;
     int visits = 0;
     for (Object o = rest.poll(); o != null; o = rest.poll()) {
       if (seen.add(o)) {

@@ -83,11 +83,11 @@ final class LibraryLoader {
   /** Releases the functions of a library. */
   void forget(FunctionLibrary library) {
     forget(library.byName());
-    rt.measureKept(true);
+    rt.measureKept();
   }
 
   private void forget(Map<String, LibraryFunction> functions) {
-    functions.values().forEach(function -> rt.drop(function.function));
+    rt.drop(functions.values().stream().map(function -> function.function).toList());
   }
 
   private LuaFunction compile(LibraryHeader header, LuaString code) {

@@ -132,7 +132,7 @@ final class ScriptRunner {
       scriptWatchdog.end();
       rt.unwatch();
       this.call = null;
-      rt.measureKept(false);
+      rt.measureKept();
     }
     converter.write(call.reply(), protocol == 3, value);
   }
