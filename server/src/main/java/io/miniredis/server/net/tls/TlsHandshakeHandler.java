@@ -10,6 +10,7 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLException;
@@ -21,6 +22,9 @@ import org.slf4j.LoggerFactory;
  * The TLS handshake of one connection. It allocates nothing for a peer that has not begun a
  * handshake. After the handshake it adds the connection to the pipeline, and stays there to handle
  * TLS errors.
+ *
+ * <p>Only the peer's time counts for the time limit: its timer stands still while the handshake
+ * waits for a worker, or runs there.
  */
 final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(TlsHandshakeHandler.class);
@@ -34,7 +38,9 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
   private final AtomicBoolean hasPlace = new AtomicBoolean(true);
   private volatile @Nullable ChannelHandlerContext ctx;
   private volatile long silentSince = System.nanoTime(); // since when the server waits for the peer
-  private volatile boolean working;
+  private volatile int tasks; // that workers have; changed by the event loop
+  private volatile boolean abandoned;
+  private long nanosLeft = TimeUnit.MILLISECONDS.toNanos(TlsHandshakes.LIMIT_MILLIS);
   private @Nullable ScheduledFuture<?> limit;
   private @Nullable SslHandler tls;
   private boolean done;
@@ -51,13 +57,22 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void handlerAdded(ChannelHandlerContext ctx) {
     this.ctx = ctx;
+    startTimer(ctx);
+    all.began(this, ctx.channel());
+  }
+
+  private void startTimer(ChannelHandlerContext ctx) {
     limit =
         ctx.executor()
-            .schedule(
-                () -> refuse("the handshake timed out"),
-                TlsHandshakes.LIMIT_MILLIS,
-                TimeUnit.MILLISECONDS);
-    all.began(this, ctx.channel());
+            .schedule(() -> refuse("the handshake timed out"), nanosLeft, TimeUnit.NANOSECONDS);
+  }
+
+  private void stopTimer() {
+    if (limit != null) {
+      nanosLeft = limit.getDelay(TimeUnit.NANOSECONDS);
+      limit.cancel(false);
+      limit = null;
+    }
   }
 
   @Override
@@ -72,7 +87,7 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
       refuse("plaintext connection on the TLS port");
       return;
     }
-    SslHandler handler = new SslHandler(context.accept(), this::work);
+    SslHandler handler = new SslHandler(context.accept(), task -> work(ctx, task));
     handler.setHandshakeTimeoutMillis(0); // TlsHandshakes has its own time limit
     handler.setCloseNotifyFlushTimeoutMillis(CLOSE_MILLIS);
     tls = handler;
@@ -80,22 +95,42 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
     ctx.pipeline().fireChannelRead(message);
   }
 
-  private void work(Runnable task) {
-    working = true;
+  /** Gives a task to a worker, which drops it if the connection has ended meanwhile. */
+  void work(ChannelHandlerContext ctx, Runnable task) {
+    tasks = tasks + 1;
+    stopTimer();
     all.work(
         () -> {
+          if (abandoned) {
+            return;
+          }
           try {
             task.run();
           } finally {
-            silentSince = System.nanoTime();
-            working = false;
+            afterWork(ctx);
           }
         });
   }
 
+  private void afterWork(ChannelHandlerContext ctx) {
+    try {
+      ctx.executor()
+          .execute(
+              () -> {
+                silentSince = System.nanoTime();
+                tasks = tasks - 1;
+                if (tasks == 0 && !done) {
+                  startTimer(ctx);
+                }
+              });
+    } catch (RejectedExecutionException e) {
+      // the server is shutting down
+    }
+  }
+
   /** Whether the server has waited longer than that for the peer. */
   boolean isStalled(long nanos) {
-    return !working && System.nanoTime() - silentSince > nanos;
+    return tasks == 0 && System.nanoTime() - silentSince > nanos;
   }
 
   /** Closes the connection, and frees its slot at once. */
@@ -149,6 +184,7 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
       return;
     }
     end();
+    abandoned = true;
     if (c.channel().isActive()) {
       admission.refused(c.channel(), why);
     }
@@ -179,10 +215,7 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
 
   private void end() {
     done = true;
-    if (limit != null) {
-      limit.cancel(false);
-      limit = null;
-    }
+    stopTimer();
     all.ended(this);
   }
 
@@ -194,6 +227,7 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void handlerRemoved(ChannelHandlerContext ctx) {
+    abandoned = true;
     if (!done) {
       end();
     }

@@ -27,7 +27,7 @@ import javax.net.ssl.SSLSession;
 public final class TlsHandshakes implements AutoCloseable {
   static final int MAX_HANDSHAKES = 512;
   static final long GRACE_MILLIS = 1000;
-  static final long LIMIT_MILLIS = 10_000; // for one handshake
+  static final long LIMIT_MILLIS = 10_000; // for the peer's part of one handshake
 
   private static final long LOOK_MILLIS = 100;
   private static final long IDLE_SECONDS = 10; // after which idle threads end

@@ -7,15 +7,20 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.testing.TestCertificates;
 import io.miniredis.server.testing.TestCertificates.Issued;
 import io.miniredis.server.tls.TlsContext;
+import io.miniredis.testkit.Await;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.AfterEach;
@@ -116,6 +121,61 @@ class TlsHandshakeHandlerTest {
     assertThat(door.refused).containsExactly("the handshake timed out");
     assertThat(door.left).isEqualTo(1);
     channel.finishAndReleaseAll();
+  }
+
+  /** Keeps all workers busy until the result is completed. */
+  private CompletableFuture<Void> occupyWorkers() {
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
+      handshakes.work(end::join);
+    }
+    return end;
+  }
+
+  private static void work(EmbeddedChannel channel, Runnable task) {
+    ChannelHandlerContext ctx = channel.pipeline().context(TlsHandshakeHandler.class);
+    ((TlsHandshakeHandler) ctx.handler()).work(ctx, task);
+  }
+
+  /** Waits until the workers have ended, with all the tasks that they have. */
+  private void awaitWorkers() {
+    CountDownLatch last = new CountDownLatch(1);
+    handshakes.work(last::countDown);
+    Await.latch(last);
+    handshakes.close();
+  }
+
+  @Test
+  void theWaitForAWorkerDoesNotCountForTheTimeLimit() {
+    EmbeddedChannel channel = connect();
+    CompletableFuture<Void> busy = occupyWorkers();
+    channel.advanceTimeBy(4, TimeUnit.SECONDS);
+    work(channel, () -> {});
+    channel.advanceTimeBy(1, TimeUnit.MINUTES);
+    channel.runPendingTasks();
+    busy.complete(null);
+    awaitWorkers();
+    channel.runPendingTasks();
+
+    channel.advanceTimeBy(5_999, TimeUnit.MILLISECONDS);
+    channel.runPendingTasks();
+    assertThat(channel.isOpen()).isTrue();
+    channel.advanceTimeBy(1, TimeUnit.MILLISECONDS);
+    channel.runPendingTasks();
+    assertThat(door.refused).containsExactly("the handshake timed out");
+  }
+
+  @Test
+  void theWorkOfAClosedHandshakeIsDropped() {
+    EmbeddedChannel channel = connect();
+    CompletableFuture<Void> busy = occupyWorkers();
+    AtomicBoolean ran = new AtomicBoolean();
+    work(channel, () -> ran.set(true));
+    channel.close();
+    channel.runPendingTasks();
+    busy.complete(null);
+    awaitWorkers();
+    assertThat(ran).isFalse();
   }
 
   @Test
