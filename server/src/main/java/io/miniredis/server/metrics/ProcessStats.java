@@ -1,9 +1,13 @@
 package io.miniredis.server.metrics;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The process's resource usage from Linux's {@code /proc}; elsewhere the JVM's own figures, or 0.
@@ -35,6 +39,22 @@ public record ProcessStats(double userSeconds, double systemSeconds) {
   public static long residentBytes() {
     long bytes = bytes("/proc/self/status", "VmRSS:");
     return bytes > 0 ? bytes : Runtime.getRuntime().totalMemory();
+  }
+
+  /**
+   * Reads the limit of open files, which the JVM has raised to the hard limit; Long.MAX_VALUE if
+   * there is none.
+   */
+  public static long maxOpenFiles() {
+    Matcher line =
+        Pattern.compile("Max open files +(\\d{1,18}) ").matcher(text("/proc/self/limits"));
+    if (line.find()) {
+      return Long.parseLong(line.group(1));
+    }
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+            && unix.getMaxFileDescriptorCount() > 0
+        ? unix.getMaxFileDescriptorCount()
+        : Long.MAX_VALUE;
   }
 
   /** The machine's memory. */

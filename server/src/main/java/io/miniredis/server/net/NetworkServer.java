@@ -8,6 +8,7 @@ import io.miniredis.server.console.ConsoleConnection;
 import io.miniredis.server.engine.CommandDispatcher;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.faults.Faults;
+import io.miniredis.server.metrics.ProcessStats;
 import io.miniredis.server.net.faults.FaultInjector;
 import io.miniredis.server.net.tls.CertificateCommonName;
 import io.miniredis.server.net.tls.TlsHandshakes;
@@ -42,6 +43,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +82,7 @@ public final class NetworkServer implements AutoCloseable {
    */
   public NetworkServer(Engine engine, Transport wanted) {
     this.engine = engine;
+    OpenFileLimit.enforce(engine.config(), engine.dispatchers().size(), ProcessStats::maxOpenFiles);
     NettyWarmup.await();
     this.transport = NettyTransport.of(wanted);
     List<CommandDispatcher> dispatchers = engine.dispatchers();
@@ -113,7 +116,8 @@ public final class NetworkServer implements AutoCloseable {
             new TcpListener(tcp(new Accepted(), Settings.MAX_NEW_CONNECTIONS_PER_CYCLE)),
             new TcpListener(tcp(new AcceptedTls(), Settings.MAX_NEW_TLS_CONNECTIONS_PER_CYCLE)),
             new UnixListener(
-                accepting(new Accepted(), listener -> {}).channel(transport.unixServerChannel()),
+                accepting(new Accepted(), this::paceUnixSocket)
+                    .channel(transport.unixServerChannel()),
                 transport.unixAddress()));
     engine.clientEviction().setOffHeapLimit(ConnectionOutput.MAX_UNREAD);
     EventExecutor first = loops.next();
@@ -151,6 +155,7 @@ public final class NetworkServer implements AutoCloseable {
             new ChannelInitializer<>() {
               @Override
               protected void initChannel(Channel listener) {
+                listener.pipeline().addLast(new AcceptFailureHandler(handshakes::hasPaused));
                 setUpListener.accept(listener);
                 pauseWhileDelayed(listener);
               }
@@ -177,6 +182,12 @@ public final class NetworkServer implements AutoCloseable {
         .option(ChannelOption.RECVBUF_ALLOCATOR, acceptor)
         .channel(transport.serverChannel())
         .option(ChannelOption.SO_REUSEADDR, true); // Netty sets TCP_NODELAY by itself
+  }
+
+  /** Connections that wait for their setup, or for their refusal, hold descriptors. */
+  private void paceUnixSocket(Channel listener) {
+    IntSupplier batch = () -> engine.config().integer(Settings.MAX_NEW_CONNECTIONS_PER_CYCLE);
+    listener.pipeline().addLast(new AcceptBackpressure(batch, channel -> false));
   }
 
   static void executeIfOpen(EventExecutor loop, Runnable task) {
@@ -271,7 +282,8 @@ public final class NetworkServer implements AutoCloseable {
    */
   public void listenForReplicationGroup(Supplier<@Nullable ClusterNode> node, boolean freePorts)
       throws IOException {
-    new ReplicationGroupPorts(engine, node, tls, new Accepted(), new AcceptedTls(), rejectionLog)
+    new ReplicationGroupPorts(
+            engine, node, tls, new Accepted(), new AcceptedTls(), this::acquireSlot, rejectionLog)
         .open(
             accepted -> new TcpListener(tcp(accepted, Settings.MAX_NEW_CONNECTIONS_PER_CYCLE)),
             freePorts);

@@ -16,8 +16,8 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,13 +34,12 @@ final class ReplicationGroupPorts {
   private final ChannelHandler plain;
   private final ChannelHandler secure;
   private final RejectionLog rejections;
-
-  /** Relayed connections and Sentinel clients. They have a {@code maxclients} of their own. */
-  private final AtomicInteger connections = new AtomicInteger();
+  private final BooleanSupplier acquireSlot;
 
   /**
    * @param node null until the server has joined its group
    * @param plain serves a connection as the ordinary port does; {@code secure} as that for TLS
+   * @param acquireSlot takes one of the {@code maxclients} slots, or counts a rejection
    */
   ReplicationGroupPorts(
       Engine engine,
@@ -48,7 +47,9 @@ final class ReplicationGroupPorts {
       TlsContextHolder tls,
       ChannelHandler plain,
       ChannelHandler secure,
+      BooleanSupplier acquireSlot,
       RejectionLog rejections) {
+    this.acquireSlot = acquireSlot;
     this.engine = engine;
     this.config = engine.config();
     this.node = node;
@@ -105,7 +106,7 @@ final class ReplicationGroupPorts {
     if (!admit(channel, joined, hasPassword)) {
       return;
     }
-    channel.closeFuture().addListener(closed -> connections.decrementAndGet());
+    channel.closeFuture().addListener(closed -> engine.sessionRegistry().leave());
     TlsContext context = tls.context();
     if (context != null && joined.endpoints().usesTls()) {
       channel.pipeline().addLast(new SslHandler(context.accept()));
@@ -128,7 +129,7 @@ final class ReplicationGroupPorts {
                   config.sourceAddress(),
                   serveHere,
                   line -> refuse(channel, joined, line),
-                  connections::decrementAndGet));
+                  engine.sessionRegistry()::leave));
     }
   }
 
@@ -138,21 +139,25 @@ final class ReplicationGroupPorts {
         hasOwnPassword
             ? null
             : AdmissionControl.refusal(config, engine.users(), channel.remoteAddress());
-    if (connections.incrementAndGet() > config.number(Settings.MAXCLIENTS)) {
-      refusal = AdmissionControl.TOO_MANY;
-    }
     if (refusal != null) {
-      connections.decrementAndGet();
       refuse(channel, joined, refusal);
+      return false;
+    }
+    if (!acquireSlot.getAsBoolean()) {
+      close(channel, joined, AdmissionControl.TOO_MANY);
       return false;
     }
     KeepAlive.set(channel, config.integer(Settings.TCP_KEEPALIVE));
     return true;
   }
 
-  /** With TLS the line is logged, since sending it would need a handshake. */
   private void refuse(Channel channel, ClusterNode joined, String line) {
     engine.stats().connectionsRejected.increment();
+    close(channel, joined, line);
+  }
+
+  /** With TLS the line is logged, since sending it would need a handshake. */
+  private void close(Channel channel, ClusterNode joined, String line) {
     if (joined.endpoints().usesTls()) {
       rejections.log(channel, line.substring(1));
       channel.close();

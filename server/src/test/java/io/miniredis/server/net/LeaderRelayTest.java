@@ -105,6 +105,17 @@ class LeaderRelayTest {
   }
 
   @Test
+  void relayedAndOrdinaryClientsShareMaxclients() {
+    group = fixture.start();
+    group.node(1).execute("CONFIG", "SET", "maxclients", "1");
+
+    assertThat(through(1).send("PING")).isEqualTo("+PONG");
+    try (TestClient ordinary = new TestClient("127.0.0.1", group.node(1).port())) {
+      assertThat(ordinary.read()).isEqualTo(AdmissionControl.TOO_MANY);
+    }
+  }
+
+  @Test
   @Tag("external")
   void aClientOfAnotherMachineDoesNotBecomeALocalOne() throws IOException {
     String host = OutsideAddress.of(Inet4Address.class).getHostAddress();

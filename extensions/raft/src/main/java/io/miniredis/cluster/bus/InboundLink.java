@@ -32,6 +32,7 @@ final class InboundLink extends Link {
     if (!MessageDigest.isEqual(payload, bus.security.proof(false, transcript))) {
       throw new IOException(WRONG_SECRET);
     }
+    bus.authenticated(channel);
     send(channel, 0, bus.security.proof(true, transcript));
     return true;
   }

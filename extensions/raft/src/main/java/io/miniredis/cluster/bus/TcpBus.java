@@ -8,8 +8,10 @@ import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.net.AcceptFailureHandler;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -28,8 +30,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -51,6 +55,7 @@ public final class TcpBus implements ClusterBus {
   private static final int REQUEST_MILLIS = 5000;
   private static final int CONNECT_MILLIS = 2000;
   private static final int EXPIRY_MILLIS = 100;
+  static final int MAX_HANDSHAKES = 48; // of inbound connections
 
   private record Route(NodeAddress node, BusService service) {}
 
@@ -68,6 +73,7 @@ public final class TcpBus implements ClusterBus {
   private final Map<BusService, Function<byte[], CompletableFuture<byte[]>>> handlers =
       new ConcurrentHashMap<>();
   private final Map<Route, OutboundLink> links = new HashMap<>();
+  private final Set<Channel> handshakes = new LinkedHashSet<>(); // of the bus thread
   private volatile Consumer<NodeAddress> disconnectListener = node -> {};
   private volatile boolean quarantined = true;
   private volatile boolean closed;
@@ -121,9 +127,9 @@ public final class TcpBus implements ClusterBus {
         new ServerBootstrap()
             .group(loop)
             .channel(NioServerSocketChannel.class)
+            .handler(new AcceptFailureHandler(listener -> false))
             .childOption(ChannelOption.SO_KEEPALIVE, true)
-            .childHandler(
-                pipeline(channel -> new InboundLink(this, channel.remoteAddress().getAddress())))
+            .childHandler(pipeline(this::accept))
             .bind(address)
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
@@ -161,6 +167,23 @@ public final class TcpBus implements ClusterBus {
       return own;
     }
     return bind.endsWith("*") ? new InetSocketAddress(port) : new InetSocketAddress(bind, port);
+  }
+
+  /** Strangers must not use up the descriptors, so the oldest unfinished handshake gives way. */
+  private Link accept(NioSocketChannel channel) {
+    handshakes.add(channel);
+    channel.closeFuture().addListener(closed -> handshakes.remove(channel));
+    if (handshakes.size() > MAX_HANDSHAKES) {
+      Channel oldest = handshakes.iterator().next();
+      handshakes.remove(oldest);
+      oldest.close();
+    }
+    return new InboundLink(this, channel.remoteAddress().getAddress());
+  }
+
+  /** Notes that a peer has proved that it belongs to the cluster. */
+  void authenticated(Channel channel) {
+    handshakes.remove(channel);
   }
 
   private ChannelInitializer<NioSocketChannel> pipeline(Function<NioSocketChannel, Link> link) {

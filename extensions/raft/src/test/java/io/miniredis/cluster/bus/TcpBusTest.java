@@ -93,6 +93,24 @@ class TcpBusTest {
   }
 
   @Test
+  void silentStrangersHoldFewDescriptorsAndLockNoNodeOut() throws IOException {
+    echo(address, secret("same"));
+    List<Socket> strangers = new ArrayList<>();
+    try {
+      for (int i = 0; i <= TcpBus.MAX_HANDSHAKES; i++) {
+        strangers.add(new Socket(address.host(), address.busPort()));
+      }
+      assertThat(ask(secret("same"), MESSAGE)).isEqualTo(MESSAGE);
+      strangers.get(0).setSoTimeout(1000); // well before the time limit of a handshake
+      assertThat(strangers.get(0).getInputStream().read()).isEqualTo(-1);
+    } finally {
+      for (Socket stranger : strangers) {
+        stranger.close();
+      }
+    }
+  }
+
+  @Test
   void aStrangerGetsNoByte() throws IOException {
     TcpBus bus = echo(address, new Config());
     try (Socket stranger = new Socket(address.host(), address.busPort())) {
