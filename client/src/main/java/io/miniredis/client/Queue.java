@@ -67,6 +67,7 @@ public final class Queue<T> {
    * Creates the queue. Does nothing if it exists with these options.
    *
    * @throws QueueCommandException if it was created with other options, or the key has another type
+   * @throws QueueShutDownException if the queue is shut down and has no job left to deliver
    */
   public void create(QueueOptions options) {
     await(async.create(options));

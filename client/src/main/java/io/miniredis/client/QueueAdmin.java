@@ -41,6 +41,7 @@ public final class QueueAdmin<T> {
   /**
    * Stops the delivery of jobs until {@link #resume}. Puts and acknowledgements continue.
    *
+   * @throws QueueShutDownException if the queue is shut down and has no job left to deliver
    * @throws NoSuchQueueException if the queue does not exist
    */
   public void pause() {
@@ -50,7 +51,8 @@ public final class QueueAdmin<T> {
   /**
    * Resumes the delivery of jobs.
    *
-   * @throws QueueShutDownException if the queue is shut down and not paused: a shutdown is final
+   * @throws QueueShutDownException if the queue is shut down, unless it is paused with jobs left: a
+   *     shutdown is final
    * @throws NoSuchQueueException if the queue does not exist
    */
   public void resume() {
