@@ -17,8 +17,9 @@ import java.util.function.Consumer;
  * Files in memory, behind a write cache that a power failure loses in part. This is the one model
  * of what survives a crash; the tests' implementations of the server's {@code Disk} delegate to it.
  *
- * <p>A file's content is durable after its fsync, and its name after the fsync of its directory.
- * {@link WriteBack} says which later changes may survive. It is safe for several threads.
+ * <p>A file's content is durable after its fsync, and its name after the fsync of its directory. So
+ * is the name of a new directory, which takes all its files along if it is lost. {@link WriteBack}
+ * says which later changes may survive. It is safe for several threads.
  */
 public final class SimulatedDisk {
   /** The order in which the cache reaches the disk without an fsync. */
@@ -42,6 +43,8 @@ public final class SimulatedDisk {
   private final Map<Path, Inode> names = new TreeMap<>();
   private final Map<Path, Inode> syncedNames = new TreeMap<>();
   private final List<Consumer<Map<Path, Inode>>> journal = new ArrayList<>();
+  private final Set<Path> directories = new TreeSet<>();
+  private final Set<Path> unsyncedDirectories = new TreeSet<>();
 
   /** An empty disk. */
   public SimulatedDisk(WriteBack writeBack) {
@@ -118,6 +121,13 @@ public final class SimulatedDisk {
     return created;
   }
 
+  /** Creates a directory if necessary. Directories that nobody creates are durable. */
+  public synchronized void createDirectory(Path directory) {
+    if (directories.add(directory) && files().stream().noneMatch(f -> f.startsWith(directory))) {
+      unsyncedDirectories.add(directory);
+    }
+  }
+
   /** Adds a file whose name and content are durable already. */
   public synchronized void add(Path file, byte[] content) {
     Inode inode = new Inode(content.clone());
@@ -164,6 +174,7 @@ public final class SimulatedDisk {
         writeEntry(file, syncedNames);
       }
     }
+    unsyncedDirectories.removeIf(child -> directory.equals(child.getParent()));
     journal.clear();
   }
 
@@ -177,6 +188,11 @@ public final class SimulatedDisk {
       for (Path file : allNames()) {
         if (random.nextBoolean()) {
           writeEntry(file, entries);
+        }
+      }
+      for (Path directory : unsyncedDirectories) {
+        if (random.nextBoolean()) {
+          entries.keySet().removeIf(file -> file.startsWith(directory));
         }
       }
     }

@@ -57,6 +57,19 @@ class SimulatedDiskTest {
     assertThat(outcomes(disk)).contains("a=\0", "b=");
   }
 
+  @Test
+  void aNewDirectoryIsDurableOnlyAfterTheFsyncOfItsParent() throws IOException {
+    SimulatedDisk disk = new SimulatedDisk(ANY_ORDER);
+    Path inner = DIRECTORY.resolve("inner");
+    disk.createDirectory(inner);
+    append(disk, inner.resolve("a"), "x").fsync();
+    disk.fsyncDirectory(inner);
+    assertThat(outcomes(disk)).containsOnly("", "a=x");
+
+    disk.fsyncDirectory(DIRECTORY);
+    assertThat(outcomes(disk)).containsOnly("a=x");
+  }
+
   @ParameterizedTest
   @EnumSource
   void aRenameLeavesTheOldOrTheNewContent(SimulatedDisk.WriteBack order) throws IOException {

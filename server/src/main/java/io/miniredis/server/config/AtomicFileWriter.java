@@ -34,25 +34,13 @@ public final class AtomicFileWriter {
     } finally {
       Files.deleteIfExists(fresh);
     }
-    forceDirectory(directory);
+    DirectorySync.force(directory);
   }
 
   private static void copyPermissions(Path from, Path to) throws IOException {
     PosixFileAttributeView view = Files.getFileAttributeView(from, PosixFileAttributeView.class);
     if (view != null && Files.exists(from)) {
       Files.setPosixFilePermissions(to, view.readAttributes().permissions());
-    }
-  }
-
-  /**
-   * Fsyncs the directory, so that the rename survives a crash. Skipped on systems that cannot open
-   * a directory.
-   */
-  private static void forceDirectory(Path directory) throws IOException {
-    if (java.io.File.separatorChar == '/') {
-      try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-        channel.force(true);
-      }
     }
   }
 }

@@ -146,7 +146,9 @@ class CrashingDisk implements Disk {
   }
 
   @Override
-  public void makeDirectory(Path directory) {}
+  public void createDirectory(Path directory) {
+    files.createDirectory(directory);
+  }
 
   @Override
   public void rename(Path from, Path to) throws IOException {

@@ -127,11 +127,10 @@ public final class RaftGroupLog implements GroupLog {
     if (RaftLogStorage.hasEntries(disk, logDirectory) || !disk.list(snapshotDirectory).isEmpty()) {
       throw missing(memberFile);
     }
+    disk.makeDirectory(directory);
     disk.makeDirectory(logDirectory);
     disk.makeDirectory(snapshotDirectory);
     RaftLogStorage.create(disk, logDirectory);
-    disk.forceDirectory(directory);
-    disk.forceDirectory(config.get(Settings.DIR));
   }
 
   private static IOException missing(Path part) {

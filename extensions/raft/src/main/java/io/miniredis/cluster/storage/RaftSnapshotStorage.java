@@ -68,7 +68,6 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
   public synchronized boolean init(@Nullable Void none) {
     try {
       disk.makeDirectory(directory);
-      disk.forceDirectory(directory.resolveSibling(""));
       List<Long> indexes =
           disk.list(directory).stream()
               .filter(name -> name.matches(JRAFT_SNAPSHOT_PREFIX + "[1-9]\\d{0,17}"))

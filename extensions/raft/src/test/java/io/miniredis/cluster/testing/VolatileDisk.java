@@ -134,8 +134,8 @@ public final class VolatileDisk implements Disk {
   }
 
   @Override
-  public void makeDirectory(Path directory) throws IOException {
-    real.makeDirectory(directory);
+  public void createDirectory(Path directory) throws IOException {
+    real.createDirectory(directory);
   }
 
   @Override

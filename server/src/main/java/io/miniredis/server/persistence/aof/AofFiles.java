@@ -72,7 +72,6 @@ final class AofFiles {
       return;
     }
     LOG.info("Moving {} to the append-only directory {}", oldFile(), directory);
-    disk.makeDirectory(directory);
     writeManifest(manifest);
     disk.rename(oldFile(), directory.resolve(name));
     disk.forceDirectory(directory);

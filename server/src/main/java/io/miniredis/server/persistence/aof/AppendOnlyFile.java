@@ -139,6 +139,8 @@ public final class AppendOnlyFile {
 
   /** Appends to the {@linkplain #load loaded} files. Must be called before clients are served. */
   public void resume() throws IOException {
+    disk.makeDirectory(files.directory()); // a copy or a killed server may have left it unsynced
+    disk.forceDirectory(files.directory());
     files.deleteTemporary();
     files.adoptOldFile(manifest);
     manifest = files.deleteOld(manifest);
@@ -187,6 +189,7 @@ public final class AppendOnlyFile {
     Disk.Appender file = files.begin(next);
     AofManifest extended = manifest.withChanges(next);
     try {
+      disk.forceDirectory(files.directory()); // a crash must not leave the manifest without it
       files.writeManifest(extended);
     } catch (IOException e) {
       file.close();

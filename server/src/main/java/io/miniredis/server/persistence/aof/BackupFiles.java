@@ -73,7 +73,6 @@ public final class BackupFiles {
     files.markEnd(changes);
     disk.forceDirectory(files.directory());
     files.writeManifest(AofManifest.EMPTY.withChanges(changes).withBase(base, changes.number()));
-    disk.forceDirectory(files.directory().resolveSibling(""));
     writer = null;
   }
 

@@ -58,8 +58,14 @@ public interface Disk {
   /** The names of a directory's files; empty if it does not exist. */
   List<String> list(Path directory) throws IOException;
 
-  /** Creates a directory if necessary. */
-  void makeDirectory(Path directory) throws IOException;
+  /** Creates a directory if necessary. A crash may lose it, unlike {@link #makeDirectory}. */
+  void createDirectory(Path directory) throws IOException;
+
+  /** Creates a directory if necessary, durably. Its parent must exist. */
+  default void makeDirectory(Path directory) throws IOException {
+    createDirectory(directory);
+    forceDirectory(directory.resolveSibling(""));
+  }
 
   /** Renames a file atomically, replacing an existing one. */
   void rename(Path from, Path to) throws IOException;

@@ -2,9 +2,9 @@ package io.miniredis.server.persistence.disk;
 
 import static java.util.Objects.requireNonNull;
 
+import io.miniredis.server.config.DirectorySync;
 import io.miniredis.server.config.FileErrors;
 import java.io.Closeable;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -136,7 +136,7 @@ final class FileDisk implements Disk {
   }
 
   @Override
-  public void makeDirectory(Path directory) throws IOException {
+  public void createDirectory(Path directory) throws IOException {
     try {
       Files.createDirectories(directory);
     } catch (IOException e) {
@@ -165,11 +165,7 @@ final class FileDisk implements Disk {
 
   @Override
   public void forceDirectory(Path directory) throws IOException {
-    if (File.separatorChar == '/') { // Windows cannot open a directory
-      try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-        channel.force(true);
-      }
-    }
+    DirectorySync.force(directory);
     completedOperations.increment();
   }
 }
