@@ -14,7 +14,7 @@ esac
 case $1 in
   redis-server | valkey-server | mini-redis | redis-stack-server)
     case ${2-} in
-      check-rdb | check-aof | -h | --help | -v | --version) ;;
+      check-rdb | check-aof | redis-check-* | -h | --help | -v | --version) ;;
       *)
         # Redis Stack's file, unless the command names another one.
         if [ -f /redis-stack.conf ] && [[ ${2--} == -* ]]; then

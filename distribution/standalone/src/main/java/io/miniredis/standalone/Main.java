@@ -1,20 +1,15 @@
 package io.miniredis.standalone;
 
 import io.miniredis.server.MiniRedis;
-import io.miniredis.server.command.Commands;
 import io.miniredis.server.config.CommandLine;
 import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.engine.stats.RedisVersion;
-import io.miniredis.server.persistence.AofCheck;
-import io.miniredis.server.persistence.RdbCheck;
 import io.miniredis.server.settings.ConfigException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** The entry point of the standalone server. */
 public final class Main {
@@ -54,13 +49,10 @@ public final class Main {
     Locale.setDefault(Locale.ROOT); // for the libraries, whose calls the build does not check
     PROPERTIES.forEach(System.getProperties()::putIfAbsent);
     Security.setProperty("networkaddress.cache.negative.ttl", "1"); // its name may appear late
-    if (args.length > 0 && args[0].equals("check-rdb")) {
-      checkRdb(args);
-      return;
-    }
-    if (args.length > 0 && args[0].equals("check-aof")) {
-      checkAof(args);
-      return;
+    if (args.length > 0 && FileChecks.isProgram(args[0])) {
+      boolean succeeded = FileChecks.run(List.of(args), versionLine());
+      System.out.flush();
+      Runtime.getRuntime().halt(succeeded ? 0 : FAILURE);
     }
     try {
       CommandLine line = CommandLine.parse(List.of(args));
@@ -83,47 +75,6 @@ public final class Main {
         "Redis server v=%s sha=00000000:0 malloc=jvm bits=64 build=mini-redis-%s",
         RedisVersion.TEXT,
         MiniRedis.version());
-  }
-
-  /** Runs {@code check-rdb}. The exit status is 0 if the file is intact, else 1. */
-  private static void checkRdb(String[] args) {
-    if (args.length != 2) {
-      System.err.println("usage: mini-redis check-rdb FILE");
-      Runtime.getRuntime().halt(FAILURE);
-    }
-    if (!RdbCheck.check(Path.of(args[1]), System.out::println)) {
-      System.out.flush();
-      Runtime.getRuntime().halt(FAILURE);
-    }
-  }
-
-  /** Runs {@code check-aof}. The exit status is 0 if all files are intact, else 1. */
-  private static void checkAof(String[] args) {
-    AofCheck.Task task = aofTask(args);
-    if (task == null) {
-      System.err.println(
-          "usage: mini-redis check-aof [--fix | --truncate-to-timestamp SECONDS] FILE");
-      Runtime.getRuntime().halt(FAILURE);
-      return;
-    }
-    Path file = Path.of(args[args.length - 1]);
-    if (!AofCheck.check(file, Commands.table(), task, System.out::println)) {
-      System.out.flush();
-      Runtime.getRuntime().halt(FAILURE);
-    }
-  }
-
-  private static AofCheck.@Nullable Task aofTask(String[] args) {
-    if (args.length == 2) {
-      return AofCheck.Task.check();
-    }
-    if (args.length == 3 && args[1].equals("--fix")) {
-      return AofCheck.Task.fix();
-    }
-    boolean truncates = args.length == 4 && args[1].equals("--truncate-to-timestamp");
-    return truncates && args[2].matches("[0-9]{1,18}")
-        ? AofCheck.Task.truncate(Long.parseLong(args[2]))
-        : null;
   }
 
   private static void fail(String why) {

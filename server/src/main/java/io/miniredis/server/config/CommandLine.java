@@ -80,6 +80,7 @@ public record CommandLine(
       check-rdb FILE     describes a snapshot and where it is damaged (exit status 1)
       check-aof FILE     the same for an append-only file, or for all files of a manifest;
                          --fix writes the intact part of a damaged file to FILE.fixed
+      redis-check-aof    in place of check-aof: as Redis's program, whose --fix truncates the file
 
     Examples:
       mini-redis

@@ -1,11 +1,14 @@
 package io.miniredis.server.persistence;
 
+import io.miniredis.server.config.DirectorySync;
 import io.miniredis.server.engine.CommandTable;
+import io.miniredis.server.persistence.aof.AofDamage;
 import io.miniredis.server.persistence.aof.AofFileCheck;
+import io.miniredis.server.persistence.aof.AofTail;
 import io.miniredis.server.persistence.disk.DataFiles;
+import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -19,8 +22,6 @@ import java.util.function.Consumer;
  * part of a damaged one goes into a new file beside it.
  */
 public final class AofCheck {
-  private static final String MANIFEST = ".manifest";
-
   /**
    * The options of the check.
    *
@@ -45,7 +46,7 @@ public final class AofCheck {
       return new Task(false, seconds);
     }
 
-    private boolean truncates() {
+    boolean truncates() {
       return until != FOR_EVER;
     }
   }
@@ -70,13 +71,11 @@ public final class AofCheck {
   public static boolean check(Path file, CommandTable commands, Task task, Consumer<String> lines) {
     AofCheck check = new AofCheck(commands, task, lines);
     try {
-      return file.toString().endsWith(MANIFEST)
+      return AofFileCheck.isManifest(file)
           ? check.manifest(file)
-          : check.file(file, true, false);
+          : check.file(AofFileCheck.Named.alone(file));
     } catch (NoSuchFileException e) {
       lines.accept(e.getFile() + " does not exist");
-    } catch (FileAlreadyExistsException e) {
-      lines.accept(e.getFile() + " already exists and is not overwritten");
     } catch (IOException e) {
       lines.accept(e.getMessage());
     }
@@ -85,46 +84,42 @@ public final class AofCheck {
 
   private boolean manifest(Path file) throws IOException {
     List<AofFileCheck.Named> files = AofFileCheck.files(file);
-    List<String> names = files.stream().map(AofFileCheck.Named::name).toList();
+    List<String> names = files.stream().map(f -> f.path().getFileName().toString()).toList();
     lines.accept(file + ": " + String.join(", ", names));
     boolean whole = true;
-    for (int i = 0; i < files.size(); i++) {
-      boolean isLast = isNothingIn(file, names.subList(i + 1, names.size()));
-      whole &= file(file.resolveSibling(names.get(i)), isLast, files.get(i).isMarked());
+    for (AofFileCheck.Named named : files) {
+      whole &= file(named);
     }
     return whole;
   }
 
-  private static boolean isNothingIn(Path manifest, List<String> names) throws IOException {
-    for (String name : names) {
-      Path file = manifest.resolveSibling(name);
-      if (Files.exists(file) && Files.size(file) > 0) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private boolean file(Path file, boolean isLast, boolean isMarked) throws IOException {
+  private boolean file(AofFileCheck.Named named) throws IOException {
+    Path file = named.path();
     try (FileChannel channel = DataFiles.open(file)) {
       if (file.toString().endsWith(".rdb")) {
         return RdbCheck.check(file, lines);
       }
-      if (AofFileCheck.hasSnapshot(channel) && !RdbCheck.checkPreamble(file, channel, lines)) {
+      if (AofFileCheck.hasSnapshot(channel)
+          && RdbCheck.checkPreamble(file, channel, lines) != RdbCheck.Verdict.VALID) {
         return false;
       }
       lines.accept(file + ": " + channel.size() + " bytes");
-      AofFileCheck.Outcome outcome = AofFileCheck.read(channel, commands, task.until);
+      AofFileCheck.Outcome outcome =
+          AofFileCheck.read(
+              channel, named.isMarked(), name -> commands.find(name) != null, task.until);
       outcome.counts().forEach((name, n) -> lines.accept("  " + name + ": " + n));
-      if (outcome.problem() != null) {
-        reportDamage(channel, file, outcome);
+      AofDamage damage = outcome.damage();
+      if (damage != null) {
+        reportDamage(channel, named, damage);
         return false;
       }
-      if (!outcome.isLater() && !isLast && isMarked && !outcome.isMarked()) {
+      if (named.lacksEnd(outcome)) {
         lines.accept("DAMAGED: " + file + ": the file is truncated");
         return false;
       }
-      return outcome.isLater() ? truncate(channel, file, outcome.end(), isLast) : whole(file);
+      return outcome.isLater()
+          ? truncate(channel, file, outcome.end(), named.isLast())
+          : whole(file);
     }
   }
 
@@ -136,16 +131,20 @@ public final class AofCheck {
     return true;
   }
 
-  private void reportDamage(FileChannel channel, Path file, AofFileCheck.Outcome outcome)
+  private void reportDamage(FileChannel channel, AofFileCheck.Named named, AofDamage damage)
       throws IOException {
-    lines.accept("DAMAGED: " + file + ", byte " + outcome.problemAt() + ": " + outcome.problem());
-    lines.accept(
-        outcome.end()
-            + " bytes before that are complete commands, "
-            + (channel.size() - outcome.end())
-            + " are not");
+    Path file = named.path();
+    long end = damage.intactEnd();
+    lines.accept("DAMAGED: " + file + ", byte " + damage.offset() + ": " + damage.problem());
+    lines.accept("The first " + end + " bytes are intact, " + (channel.size() - end) + " follow");
+    if (!named.isLast()) {
+      lines.accept(
+          "Later files depend on this one. Remove them from the manifest before you shorten it");
+    } else if (damage.kind() != AofDamage.Kind.CORRUPT) {
+      lines.accept("A crash leaves such an end. A start removes it, with aof-load-truncated yes");
+    }
     if (task.fixes) {
-      Path fixed = copy(channel, file, outcome.end(), ".fixed");
+      Path fixed = copy(channel, file, end, ".fixed");
       lines.accept("The intact part is in " + describeCopy(fixed));
     }
   }
@@ -176,10 +175,13 @@ public final class AofCheck {
     return copy + " (" + Files.size(copy) + " bytes). To use it, rename it to the original file.";
   }
 
-  /** Copies the first bytes of a file to a new one beside it. */
-  private static Path copy(FileChannel from, Path file, long length, String ending)
-      throws IOException {
+  /** Copies the first bytes of a file to a new one beside it. An earlier copy is renamed. */
+  private Path copy(FileChannel from, Path file, long length, String ending) throws IOException {
     Path copy = file.resolveSibling(file.getFileName() + ending);
+    if (Files.exists(copy)) {
+      Path earlier = Files.move(copy, AofTail.unusedName(Disk.real(), copy));
+      lines.accept("The earlier " + copy + " is now " + earlier);
+    }
     try (FileChannel to =
         FileChannel.open(copy, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW)) {
       long at = 0;
@@ -187,7 +189,11 @@ public final class AofCheck {
         at += from.transferTo(at, length - at, to);
       }
       to.force(true);
+    } catch (IOException e) {
+      Files.deleteIfExists(copy); // a part of it would pass for the whole
+      throw new IOException(copy + " cannot be written: " + e.getMessage(), e);
     }
+    DirectorySync.force(copy.toAbsolutePath().resolveSibling(""));
     return copy;
   }
 }

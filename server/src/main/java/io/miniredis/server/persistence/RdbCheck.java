@@ -26,6 +26,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks a snapshot ({@code check-rdb}): describes its contents, and where it is damaged. */
 public final class RdbCheck implements RdbVisitor {
+  /** The result of a check. */
+  public enum Verdict {
+    VALID,
+    /** The file is intact, but a start refuses it because of the types of some keys. */
+    UNSUPPORTED,
+    DAMAGED
+  }
+
   private final Consumer<String> lines;
   private final Map<String, Long> types = new TreeMap<>();
   private final Map<Integer, Long> databases = new TreeMap<>();
@@ -34,6 +42,7 @@ public final class RdbCheck implements RdbVisitor {
   private long keys;
   private long expiring;
   private long functions;
+  private long unsupported;
   private String lastKey = "";
 
   private RdbCheck(Consumer<String> lines) {
@@ -44,9 +53,14 @@ public final class RdbCheck implements RdbVisitor {
    * Checks a file.
    *
    * @param lines receives the report line by line
-   * @return whether the file is intact
+   * @return whether the file is intact, and this server supports all its keys
    */
   public static boolean check(Path file, Consumer<String> lines) {
+    return verdict(file, lines) == Verdict.VALID;
+  }
+
+  /** Checks a file as {@link #check} does. A file that cannot be read counts as damaged. */
+  public static Verdict verdict(Path file, Consumer<String> lines) {
     try (FileChannel channel = DataFiles.open(file)) {
       lines.accept(file + ": " + channel.size() + " bytes");
       return new RdbCheck(lines).read(file, channel, true);
@@ -55,35 +69,43 @@ public final class RdbCheck implements RdbVisitor {
     } catch (IOException e) {
       lines.accept(e.getMessage());
     }
-    return false;
+    return Verdict.DAMAGED;
   }
 
   /**
    * Checks the snapshot at the beginning of an append-only file. Leaves the channel positioned
    * after it.
    */
-  static boolean checkPreamble(Path file, FileChannel channel, Consumer<String> lines)
+  static Verdict checkPreamble(Path file, FileChannel channel, Consumer<String> lines)
       throws IOException {
     lines.accept(file + " begins with a snapshot");
     return new RdbCheck(lines).read(file, channel, false);
   }
 
-  private boolean read(Path file, FileChannel channel, boolean isAll) throws IOException {
-    boolean whole = false;
+  private Verdict read(Path file, FileChannel channel, boolean isAll) throws IOException {
+    Verdict verdict = Verdict.DAMAGED;
     try {
       RdbInput in = new RdbInput(channel, channel.size());
-      new RdbReader(in, new ValueLimits(), true, this).read();
+      RdbReader reader = new RdbReader(in, new ValueLimits(), true, this);
+      reader.read();
       if (isAll && in.remaining() > 0) {
         throw in.corrupt("there are " + in.remaining() + " bytes after the end of the data");
       }
       channel.position(in.offset());
-      whole = true;
-      lines.accept(isAll ? "The file is valid." : "The snapshot is valid.");
+      if (!reader.hasChecksum()) {
+        lines.accept("RDB file was saved with checksum disabled: no check performed.");
+      }
+      verdict = unsupported == 0 ? Verdict.VALID : Verdict.UNSUPPORTED;
+      lines.accept(
+          (isAll ? "The file" : "The snapshot")
+              + (unsupported == 0
+                  ? " is valid."
+                  : " is intact, but loads only with rdb-skip-unsupported-keys yes."));
     } catch (RdbException e) {
       damage(new DataException(file, e));
     }
     sum();
-    return whole;
+    return verdict;
   }
 
   private void damage(DataException e) {
@@ -136,6 +158,7 @@ public final class RdbCheck implements RdbVisitor {
 
   @Override
   public void unsupportedKey(Slice key, RdbException problem) {
+    unsupported++;
     lines.accept("This server does not support " + problem.getMessage());
   }
 

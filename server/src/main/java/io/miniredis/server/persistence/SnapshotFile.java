@@ -73,7 +73,13 @@ final class SnapshotFile implements AppendOnlyFile.Base {
     this.engine = engine;
     this.isBase = isBase;
     hasChecksum = engine.config().get(Settings.RDBCHECKSUM);
-    syncsIncrementally = engine.config().get(Settings.RDB_SAVE_INCREMENTAL_FSYNC);
+    syncsIncrementally =
+        engine
+            .config()
+            .get(
+                isBase
+                    ? Settings.AOF_REWRITE_INCREMENTAL_FSYNC
+                    : Settings.RDB_SAVE_INCREMENTAL_FSYNC);
     compresses = engine.config().get(Settings.RDBCOMPRESSION);
     out = new RdbOutput(compresses);
     writer = new RdbWriter(out);

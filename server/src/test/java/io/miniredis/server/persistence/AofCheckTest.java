@@ -48,8 +48,10 @@ class AofCheckTest {
     Path fixed = directory.resolve("x.aof.fixed");
     assertThat(Files.readString(fixed)).isEqualTo(SET + DEL);
     assertThat(check(fixed, false)).isTrue();
-    assertThat(check(file, true)).isFalse();
-    assertThat(lines).last().asString().contains("already exists");
+
+    assertThat(check(file("x.aof", SET + damage), true)).as("a second incident").isFalse();
+    assertThat(Files.readString(fixed)).isEqualTo(SET);
+    assertThat(Files.readString(directory.resolve("x.aof.fixed.1"))).isEqualTo(SET + DEL);
   }
 
   private boolean truncate(Path file, long seconds) {

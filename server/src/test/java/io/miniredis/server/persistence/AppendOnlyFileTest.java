@@ -332,7 +332,8 @@ class AppendOnlyFileTest {
     assertThat(Files.readAllLines(file("appendonly.aof.1.incr.aof")))
         .filteredOn(line -> line.startsWith("#TS"))
         .containsExactly("#TS:1700000000", "#TS:1700000002");
-    assertThat(Files.readString(file("appendonly.aof.1.incr.aof"))).startsWith("#TS:1700000000");
+    assertThat(Files.readString(file("appendonly.aof.1.incr.aof")))
+        .containsPattern("^#B\\w+\r\n#TS:1700000000");
     assertThat(digest(client(start()))).isEqualTo(digest);
   }
 
@@ -507,7 +508,7 @@ class AppendOnlyFileTest {
           StandardOpenOption.APPEND);
     }
     assertThat(files()).hasSize(3);
-    Files.writeString(changes, Files.readString(changes).replaceFirst("foreign", "damaged"));
+    Files.writeString(changes, Files.readString(changes).replaceFirst("INCR", "DECR"));
     assertThatThrownBy(() -> start()).hasMessageContaining("checksum");
   }
 

@@ -27,7 +27,7 @@ class CrashingDisk implements Disk {
   private volatile boolean broken;
 
   CrashingDisk() {
-    this(new SimulatedDisk(SimulatedDisk.WriteBack.IN_ORDER));
+    this(new SimulatedDisk(SimulatedDisk.WriteBack.ANY_ORDER));
   }
 
   private CrashingDisk(SimulatedDisk files) {

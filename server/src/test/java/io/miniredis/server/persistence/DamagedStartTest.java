@@ -129,8 +129,8 @@ class DamagedStartTest {
     digests.add(client.send("DEBUG", "DIGEST"));
     if (isLastFile) {
       long size = Files.size(data().resolve("appendonly.aof.3.incr.aof"));
-      // without the checksum at its end
-      complete.put(size - (size == 0 ? 0 : 20), digests.size() - 1);
+      // without the fsync mark at its end
+      complete.put(size - (size == 0 ? 0 : 36), digests.size() - 1);
     }
   }
 

@@ -119,9 +119,9 @@ class FullDiskTest {
     assertThat(afterKill("DBSIZE")).isEqualTo(":200");
   }
 
-  /** The write stops before, in and after the command, and in its checksum. */
+  /** The write stops before and in the header, in and after the command, and in its checksum. */
   @ParameterizedTest
-  @ValueSource(ints = {0, 10, 27, 30})
+  @ValueSource(ints = {0, 10, 27, 39, 42})
   void aFailedWriteIsContinuedWhenItFits(int room) throws IOException {
     startWithRoom(room);
     send("SET a 1");
@@ -167,14 +167,16 @@ class FullDiskTest {
 
   @Test
   void aServerStartsOnAFullDisk() throws IOException {
-    startWithRoom(27); // for the command, but not for its checksum
+    startWithRoom(39); // for the header and the command, but not for its checksum
     send("SET a 1");
     assertThat(persistence.end()).isFalse();
     LocalEngine again = new LocalEngine("appendonly yes", "save ");
     Persistence loaded = again.persistenceOn(disk);
     loaded.start();
-    assertThat(again.client().send("GET a")).isEqualTo("1");
+    assertThat(again.client().send("DBSIZE")).as("all that is verified").isEqualTo(":200");
+    assertThat(TestLogs.takeWarnings()).anyMatch(line -> line.contains("could not be kept"));
     disk.capacity += 100;
+    assertThat(again.client().send("SET a 1")).isEqualTo("+OK");
     assertThat(loaded.end()).isTrue();
     again.close();
     assertThat(afterKill("GET a")).isEqualTo("1");

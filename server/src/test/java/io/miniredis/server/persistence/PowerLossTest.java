@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
+import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,7 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Power failures at any moment, also during a rewrite: the remaining files have the state of one
- * moment, which is not before the last acknowledged command.
+ * moment, which is not before the last acknowledged command. Bytes without an fsync may be missing
+ * or zeros in any order, and so may new files and directories.
  */
 class PowerLossTest {
   private static final Path DIRECTORY = Path.of("data");
@@ -154,6 +156,7 @@ class PowerLossTest {
         sent,
         torn);
     assertThat(images).hasSizeGreaterThan(COMMANDS / 4);
+    assertThat(TestLogs.takeWarnings()).anyMatch(line -> line.contains("has zeros"));
   }
 
   @ParameterizedTest
@@ -299,7 +302,7 @@ class PowerLossTest {
     disk.hook(() -> {});
     int again = 0;
     for (Image image : images) {
-      String first = loaded(image.disk);
+      String first = loaded(image.disk.image(random)); // a copy, so that the damage stays
       List<CrashingDisk> second = new ArrayList<>();
       image.disk.hook(() -> second.add(image.disk.image(random)));
       LocalEngine left = new LocalEngine();
@@ -309,6 +312,7 @@ class PowerLossTest {
       }
       next.load();
       next.resume();
+      second.add(image.disk.image(random));
       next.end();
       image.disk.hook(() -> {});
       for (CrashingDisk twice : second) {

@@ -160,7 +160,8 @@ class RedisImageReplacementTest {
               "redis-cli -n 2 --scan --pattern 'k*' | grep k",
               "redis-cli -t 5 -r 2 -i 0.01 ping",
               "redis-benchmark -n 1 -t ping -q",
-              "cd /data && redis-cli save && redis-check-rdb dump.rdb")) {
+              "cd /data && redis-cli save && redis-check-rdb dump.rdb",
+              "cd /tmp && echo '*1' >x.aof && echo y | redis-check-aof --fix x.aof && [ ! -s x.aof ]")) {
         var result = service.execInContainer("sh", "-c", program);
         assertThat(result.getExitCode()).as("%s: %s", program, result).isZero();
       }

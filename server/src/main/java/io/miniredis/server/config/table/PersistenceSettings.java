@@ -47,7 +47,10 @@ public interface PersistenceSettings {
   Setting<Boolean> RDBCHECKSUM = PERSISTENCE.bool("rdbchecksum", true).with(IMMUTABLE, EFFECTIVE);
 
   /** Delete snapshots that were written for replicas only. */
-  Setting<Boolean> RDB_DEL_SYNC_FILES = PERSISTENCE.bool("rdb-del-sync-files", false);
+  Setting<Boolean> RDB_DEL_SYNC_FILES =
+      PERSISTENCE
+          .bool("rdb-del-sync-files", false)
+          .ignoredSilently("such files are always deleted");
 
   /** Fsync a snapshot incrementally while it is written. */
   Setting<Boolean> RDB_SAVE_INCREMENTAL_FSYNC =
@@ -126,16 +129,19 @@ public interface PersistenceSettings {
   Setting<Long> AUTO_AOF_REWRITE_MIN_SIZE =
       PERSISTENCE.memory("auto-aof-rewrite-min-size", 64L << 20, 0).with(EFFECTIVE);
 
-  /** Start although the end of the append-only file is missing. */
+  /** Start although a crash has left the end of the append-only file incomplete or zeroed. */
   Setting<Boolean> AOF_LOAD_TRUNCATED =
       PERSISTENCE.bool("aof-load-truncated", true).with(EFFECTIVE);
 
-  /** Bytes at the end of the append-only file that may be damaged at the start. */
+  /** Start without a corrupt end of the append-only file of fewer bytes than this. */
   Setting<Long> AOF_LOAD_CORRUPT_TAIL_MAX_SIZE =
-      PERSISTENCE.memory("aof-load-corrupt-tail-max-size", 0, 0);
+      PERSISTENCE.memory("aof-load-corrupt-tail-max-size", 0, 0).with(EFFECTIVE);
 
   /** Begin a rewritten append-only file with a snapshot. */
-  Setting<Boolean> AOF_USE_RDB_PREAMBLE = PERSISTENCE.bool("aof-use-rdb-preamble", true);
+  Setting<Boolean> AOF_USE_RDB_PREAMBLE =
+      PERSISTENCE
+          .bool("aof-use-rdb-preamble", true)
+          .ignored("the base is always a snapshot, with the same data");
 
   /** Write timestamps into the append-only file. */
   Setting<Boolean> AOF_TIMESTAMP_ENABLED =
@@ -143,7 +149,7 @@ public interface PersistenceSettings {
 
   /** Fsync a rewritten file incrementally while it is written. */
   Setting<Boolean> AOF_REWRITE_INCREMENTAL_FSYNC =
-      PERSISTENCE.bool("aof-rewrite-incremental-fsync", true);
+      PERSISTENCE.bool("aof-rewrite-incremental-fsync", true).with(EFFECTIVE);
 
   /** Keep append-only files that are no longer needed. */
   Setting<Boolean> AOF_DISABLE_AUTO_GC =

@@ -11,16 +11,20 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads the files of a manifest in order. The last one may end in an incomplete command after a
- * crash, which is cut off. Anything else is damage.
+ * Loads the files of a manifest in order. A crash may have damaged the end of the last one (see
+ * {@link AofDamage}), which is then cut off and kept in a file aside. Other damage fails the load.
  */
 final class AofFilesLoader {
   private static final Logger LOG = LoggerFactory.getLogger(AofFilesLoader.class);
   private static final String SNAPSHOT = ".rdb";
+  private static final String UNEXPECTED_END =
+      "Unexpected end of file reading the append only file, which ends with an incomplete"
+          + " command. check-aof --fix writes a file without it";
 
   private final Engine engine;
   private final Disk disk;
@@ -30,7 +34,7 @@ final class AofFilesLoader {
   private final List<AofManifest.Entry> unmarked = new ArrayList<>();
 
   /**
-   * @param cuts whether to truncate a file with an incomplete end; otherwise it stays as it is
+   * @param cuts whether to truncate a file with a damaged end; otherwise it stays as it is
    */
   AofFilesLoader(Engine engine, Disk disk, AppendOnlyFile.Bases bases, boolean cuts) {
     this.engine = engine;
@@ -44,9 +48,9 @@ final class AofFilesLoader {
    * The state in which loaded files are continued.
    *
    * @param unmarked the files that need an end mark before another follows them
-   * @param checksum of the last file's bytes that no checksum line covers
+   * @param hasFsyncMark whether the last file ends with an fsync mark
    */
-  record Tail(List<AofManifest.Entry> unmarked, long checksum) {}
+  record Tail(List<AofManifest.Entry> unmarked, boolean hasFsyncMark) {}
 
   /**
    * Loads all files. The dataset must be empty.
@@ -59,12 +63,14 @@ final class AofFilesLoader {
     if (manifest.base() != null) {
       all.add(0, manifest.base());
     }
-    long checksum = 0;
+    boolean hasFsyncMark = false;
     for (int i = 0; i < all.size(); i++) {
       AofManifest.Entry entry = all.get(i);
-      boolean isLast = isNothingIn(files, all.subList(i + 1, all.size()));
-      AofLoader.Outcome outcome = load(files.path(entry), isLast);
-      checksum = outcome.tailChecksum();
+      List<AofManifest.Entry> later = all.subList(i + 1, all.size());
+      // a base is fsynced before the manifest lists it
+      boolean isLast = entry.equals(manifest.base()) ? later.isEmpty() : isNothingIn(files, later);
+      AofLoader.Outcome outcome = load(files.path(entry), isLast, entry.isMarked());
+      hasFsyncMark = outcome.hasFsyncMark();
       if (entry.isMarked() && !outcome.isMarked()) {
         if (!isLast) {
           throw new DataException(
@@ -73,7 +79,7 @@ final class AofFilesLoader {
         unmarked.add(entry);
       }
     }
-    return new Tail(unmarked, checksum);
+    return new Tail(unmarked, hasFsyncMark);
   }
 
   /**
@@ -92,53 +98,112 @@ final class AofFilesLoader {
   /**
    * Loads one file.
    *
-   * @param isLast whether the file may end in an incomplete command
+   * @param isLast whether a crash may have damaged its end
+   * @param isOurs whether the manifest says that this server has written to it
    */
-  AofLoader.Outcome load(Path file, boolean isLast) throws IOException {
+  AofLoader.Outcome load(Path file, boolean isLast, boolean isOurs) throws IOException {
     AofLoader.Outcome outcome;
+    AofDamage damage;
+    long size;
     try (SeekableByteChannel in = disk.read(file)) {
       boolean isWhole = file.toString().endsWith(SNAPSHOT);
       if (isWhole || AofFileCheck.hasSnapshot(in)) {
         bases.load(in, file, isWhole);
       }
-      outcome = commands.load(in, file);
+      size = in.size();
+      long start = in.position();
+      // a pass of its own, since a checksum follows its commands
+      damage = isLast ? AofDamage.find(in, isOurs) : null;
+      if (damage != null && excuse(damage, size) == null) {
+        throw refusal(file, damage, size);
+      }
+      outcome = commands.load(in.position(start), file, damage == null ? size : damage.intactEnd());
     } catch (AofReader.FormatException e) {
-      throw new DataException(
-          file,
-          e.offset(),
-          "Bad file format reading the append only file: "
-              + e.getMessage()
-              + ". check-aof --fix writes a file with the intact part");
+      throw new DataException(file, e.offset(), badFormat(String.valueOf(e.getMessage())));
     } catch (NoSuchFileException e) {
       throw DataException.missing(file);
     } catch (OutOfMemoryError e) {
       throw LoadLimit.exceeded(engine.memory(), file);
     }
-    if (outcome.cutOff()) {
-      cut(file, outcome.end(), isLast);
+    if (damage != null) {
+      cut(file, damage, size);
+    } else if (outcome.cutOff() && !isLast) {
+      throw new DataException(file, outcome.end(), UNEXPECTED_END);
     }
     LOG.info("{}: {} commands replayed", file.getFileName(), outcome.commands());
     return outcome;
   }
 
-  private void cut(Path file, long end, boolean isLast) throws IOException {
-    if (!isLast || !engine.config().isOn(Settings.AOF_LOAD_TRUNCATED)) {
-      throw new DataException(
-          file,
-          end,
-          "Unexpected end of file reading the append only file, which ends with an incomplete"
-              + " command. check-aof --fix writes a file without it");
+  /** The name of the setting that allows a load without the damaged end; null if none does. */
+  private @Nullable String excuse(AofDamage damage, long size) {
+    if (damage.kind() != AofDamage.Kind.CORRUPT
+        && engine.config().isOn(Settings.AOF_LOAD_TRUNCATED)) {
+      return Settings.AOF_LOAD_TRUNCATED.name();
+    }
+    long limit = engine.config().get(Settings.AOF_LOAD_CORRUPT_TAIL_MAX_SIZE);
+    return damage.kind() != AofDamage.Kind.CUT_OFF && size - damage.intactEnd() < limit
+        ? Settings.AOF_LOAD_CORRUPT_TAIL_MAX_SIZE.name()
+        : null;
+  }
+
+  private static String badFormat(String problem) {
+    return "Bad file format reading the append only file: "
+        + problem
+        + ". check-aof --fix writes a file with the intact part";
+  }
+
+  private static DataException refusal(Path file, AofDamage damage, long size) {
+    long rest = size - damage.intactEnd();
+    String setting =
+        damage.kind() == AofDamage.Kind.CORRUPT
+            ? "aof-load-corrupt-tail-max-size " + (rest + 1)
+            : "aof-load-truncated yes";
+    return new DataException(
+        file,
+        damage.offset(),
+        (damage.kind() == AofDamage.Kind.CUT_OFF ? UNEXPECTED_END : badFormat(damage.problem()))
+            + "; or set "
+            + setting
+            + " to start without the last "
+            + rest
+            + " bytes");
+  }
+
+  private void cut(Path file, AofDamage damage, long size) throws IOException {
+    AofTail tail = new AofTail(disk, file, damage.intactEnd());
+    String fate = "were skipped";
+    if (cuts) {
+      fate = keepAside(tail, damage);
+      tail.cut();
     }
     LOG.warn(
-        "{} ends with an incomplete command, which was skipped, after {} bytes."
-            + " AOF loaded anyway because aof-load-truncated is enabled",
+        "{} {}. The {} bytes from byte {} on {}. AOF loaded anyway because {} is enabled",
         file,
-        end);
-    if (cuts) {
-      try (Disk.Appender out = disk.append(file)) {
-        out.truncate(end);
-        out.force();
+        switch (damage.kind()) {
+          case CUT_OFF -> "ends with an incomplete command or batch";
+          case UNSYNCED_ZEROS -> "has zeros after its last known fsync, as after a power failure";
+          case CORRUPT -> "has a corrupt AOF file tail: " + damage.problem();
+        },
+        size - tail.offset(),
+        tail.offset(),
+        fate,
+        excuse(damage, size));
+  }
+
+  /** Returns what became of the bytes, for the log. */
+  private static String keepAside(AofTail tail, AofDamage damage) throws DataException {
+    try {
+      return "were moved to " + tail.keepAside();
+    } catch (IOException e) {
+      if (damage.kind() == AofDamage.Kind.CORRUPT) { // it may hold durable changes
+        throw new DataException(
+            tail.file(),
+            tail.offset(),
+            "the corrupt tail cannot be copied to a file beside it ("
+                + e.getMessage()
+                + "). Make room, and start again");
       }
+      return "were removed, and could not be kept (" + e.getMessage() + ")"; // a full disk starts
     }
   }
 }

@@ -55,6 +55,6 @@ public final class AofImport {
    * @param last whether the file may end in an incomplete command
    */
   public void load(Path file, boolean last) throws IOException {
-    new AofFilesLoader(engine, disk, bases, false).load(file, last);
+    new AofFilesLoader(engine, disk, bases, false).load(file, last, false);
   }
 }

@@ -34,18 +34,18 @@ final class AofLoader {
    * @param end the offset after the last complete command or transaction
    * @param cutOff whether an incomplete one follows
    * @param isMarked whether the file has an end mark
-   * @param tailChecksum the checksum of the bytes that no checksum line covers
+   * @param hasFsyncMark whether it ends with an fsync mark
    */
-  record Outcome(long commands, long end, boolean cutOff, boolean isMarked, long tailChecksum) {}
+  record Outcome(long commands, long end, boolean cutOff, boolean isMarked, boolean hasFsyncMark) {}
 
   /**
-   * Replays a file to its end.
+   * Replays a file up to an offset.
    *
    * @throws AofReader.FormatException if the file is damaged, or a command fails
    * @throws io.miniredis.server.persistence.disk.DataException if the data does not fit the heap
    */
-  Outcome load(SeekableByteChannel in, Path file) throws IOException {
-    AofReader reader = new AofReader(in, BUFFER);
+  Outcome load(SeekableByteChannel in, Path file, long end) throws IOException {
+    AofReader reader = new AofReader(in, BUFFER, end);
     long commands = 0;
     while (true) {
       Step step = runExclusively(() -> loadBatch(reader, file));
@@ -58,7 +58,7 @@ final class AofLoader {
         before += reader.offset();
         boolean cutOff = step.end == AofReader.Next.CUT_OFF;
         return new Outcome(
-            commands, reader.offset(), cutOff, reader.isAtMarkedEnd(), reader.tailChecksum());
+            commands, reader.offset(), cutOff, reader.isAtMarkedEnd(), reader.isAtFsyncMark());
       }
     }
   }

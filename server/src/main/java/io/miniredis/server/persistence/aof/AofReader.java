@@ -11,9 +11,19 @@ import java.util.regex.Pattern;
 
 /**
  * Reads an append-only file unit by unit: a command, or a transaction from MULTI to EXEC. Comment
- * lines between them begin with {@code #}: {@code #TS:} with a timestamp in seconds, as Redis
- * writes them; our checksums of all bytes since the previous one; and our end mark of a file that
- * another follows.
+ * lines between them begin with {@code #}, and Redis skips them:
+ *
+ * <ul>
+ *   <li>{@code #TS:} a timestamp in seconds, as Redis writes it.
+ *   <li>{@code #B} begins a batch, with the number of bytes up to its checksum.
+ *   <li>{@code #F} is a batch without commands. It says how many bytes of the file are fsynced.
+ *   <li>{@code #C} ends a batch with its checksum. In files of earlier versions, which have no
+ *       {@code #B}, a batch begins after the previous checksum.
+ *   <li>{@code #E} ends a file that another follows.
+ * </ul>
+ *
+ * <p>Commands outside of batches are Redis's, and nothing verifies them. A unit is returned before
+ * the checksum of its batch is read.
  *
  * <p>The buffer holds a whole unit. A large one may come when the heap is full, so the buffer grows
  * little beyond it, is never copied, and shrinks afterwards.
@@ -24,7 +34,7 @@ final class AofReader {
     UNIT,
     /** The file ends between units. */
     END,
-    /** The file ends within a unit. */
+    /** The file ends within a unit or a batch. */
     CUT_OFF,
     /** The next unit is later than requested. */
     LATER
@@ -51,6 +61,12 @@ final class AofReader {
   private static final String TIMESTAMP = "#TS:";
   static final int CHECKSUM_LINE = 2 + 16 + 2;
 
+  static final int HEADER_LINE = 2 + 8 + 2;
+  private static final String HEADER = "#B";
+  private static final String FSYNC_MARK = "#F";
+  private static final int FSYNC_MARK_DIGITS = 12;
+  private static final long NONE = -1;
+
   private static final Pattern LATER_CHECKSUM = Pattern.compile("\n#C[0-9a-f]{16}\r\n");
   private static final Pattern TIMESTAMP_FORM = Pattern.compile("#TS:[0-9]{1,18}\r\n");
 
@@ -73,6 +89,9 @@ final class AofReader {
 
   private int summed; // the checksum contains the bytes before this
   private long checksum;
+  private long verified; // file offset at which the bytes of the next checksum begin
+  private long batchEnd = NONE; // file offset at which that checksum is due
+  private long fsyncMarkEnd = NONE; // file offset after the last fsync mark
 
   private int[] offsets = new int[64];
   private int[] lengths = new int[64];
@@ -90,9 +109,15 @@ final class AofReader {
    * @param bufferSize also the size of one read, which the JDK copies through a direct buffer
    */
   AofReader(SeekableByteChannel in, int bufferSize) throws IOException {
+    this(in, bufferSize, in.size());
+  }
+
+  /** Reads as if the file ended at an offset. */
+  AofReader(SeekableByteChannel in, int bufferSize, long size) throws IOException {
     this.in = in;
-    size = in.size();
+    this.size = size;
     base = in.position();
+    verified = base;
     usualCapacity = bufferSize;
     buffer = new byte[bufferSize];
   }
@@ -114,11 +139,14 @@ final class AofReader {
    */
   Next next() throws IOException {
     while (true) {
+      if (isInBatch() && offset() > batchEnd) {
+        leaveBatch();
+      }
       if (from > usualCapacity / 4) {
         compact();
       }
       if (!has(from, 1)) {
-        return Next.END;
+        return isInBatch() ? Next.CUT_OFF : Next.END;
       }
       boolean isUnit = buffer[from] != '#';
       int end = isUnit ? unit() : annotation(from);
@@ -137,12 +165,25 @@ final class AofReader {
   }
 
   /**
+   * Handles a unit that reaches beyond its batch. Either a corrupt length has swallowed the
+   * checksum, or Redis has continued a batch that a crash had cut off.
+   */
+  private void leaveBatch() throws FormatException {
+    int at = (int) (batchEnd - base);
+    if (buffer[at] == '#' && buffer[at + 1] == 'C') {
+      throw new FormatException(unit, "a length is corrupt");
+    }
+    batchEnd = NONE;
+  }
+
+  /**
    * Reports an incomplete unit at the end of the file. If a checksum line follows, the unit is
-   * complete but has a corrupt length.
+   * complete but has a corrupt length. A batch that is too short may have such lines in its values.
    */
   private Next cutOff() throws IOException {
     ByteBuffer window = ByteBuffer.allocate(SCANNED_BYTES);
-    in.position(base + Math.max(from, summed));
+    boolean isShort = isInBatch() && size < batchEnd + CHECKSUM_LINE;
+    in.position(Math.max(base + Math.max(from, summed), isShort ? size - CHECKSUM_LINE - 1 : 0));
     while (in.read(window) >= 0) {
       String text = new String(window.array(), 0, window.position(), StandardCharsets.ISO_8859_1);
       if (LATER_CHECKSUM.matcher(text).find()) {
@@ -158,9 +199,29 @@ final class AofReader {
     return markedEnd == offset();
   }
 
-  /** The checksum of the bytes between the last checksum line and {@link #offset}. */
-  long tailChecksum() {
-    return Crc64.update(checksum, buffer, summed, Math.max(0, from - summed));
+  /** Whether an fsync mark was the last thing read. */
+  boolean isAtFsyncMark() {
+    return fsyncMarkEnd == offset();
+  }
+
+  /** Whether a batch has begun, and its checksum has not been read. */
+  boolean isInBatch() {
+    return batchEnd != NONE;
+  }
+
+  /** The file offset at which the checksum of the current batch is due; -1 outside of one. */
+  long batchEnd() {
+    return batchEnd;
+  }
+
+  /** The file offset at which the bytes of the next checksum begin. */
+  long verified() {
+    return verified;
+  }
+
+  /** The file offset after the last unit that is not in an unfinished batch. */
+  long wholeEnd() {
+    return isInBatch() ? verified : offset();
   }
 
   /** The file offset of the last unit. */
@@ -328,6 +389,9 @@ final class AofReader {
       if (!has(at, 1)) {
         return CUT;
       }
+      if (buffer[at] == 0 || (at > start && buffer[at - 1] == '\r')) {
+        expect(at, '\n');
+      }
       if (buffer[at++] == '\n') {
         break;
       }
@@ -338,12 +402,34 @@ final class AofReader {
     String line = new String(buffer, start, at - start, StandardCharsets.ISO_8859_1);
     if (line.startsWith(CHECKSUM)) {
       check(line, start, at);
+    } else if (base + start == batchEnd && !TIMESTAMP_FORM.matcher(line).matches()) {
+      throw new FormatException(base + start, "a checksum was expected");
+    } else if (start == from && isHexLine(line, HEADER, HEADER_LINE - 4)) {
+      beginBatch(base + at + HexFormat.fromHexDigitsToLong(line, 2, HEADER_LINE - 2));
+    } else if (start == from && isHexLine(line, FSYNC_MARK, FSYNC_MARK_DIGITS)) {
+      beginBatch(base + at);
+      fsyncMarkEnd = batchEnd + CHECKSUM_LINE;
     } else if (line.equals(END_MARK)) {
       markedEnd = base + at;
     } else if (until != Long.MAX_VALUE && TIMESTAMP_FORM.matcher(line).matches()) {
       isLater = Long.parseLong(line.substring(TIMESTAMP.length()).strip()) > until;
     }
     return at;
+  }
+
+  private static boolean isHexLine(String line, String prefix, int digits) {
+    boolean matches = line.startsWith(prefix) && line.length() == digits + 4;
+    for (int i = 2; matches && i < digits + 2; i++) {
+      matches = HexFormat.isHexDigit(line.charAt(i));
+    }
+    return matches;
+  }
+
+  private void beginBatch(long end) {
+    checksum = 0;
+    summed = from;
+    verified = offset();
+    batchEnd = end;
   }
 
   private void check(String line, int start, int end) throws FormatException {
@@ -353,6 +439,22 @@ final class AofReader {
     }
     checksum = 0;
     summed = end;
+    batchEnd = NONE;
+    if (start == from) { // a file cannot end within a transaction
+      verified = base + end;
+    }
+  }
+
+  /** Formats the first line of a batch with so many further bytes before its checksum. */
+  static String headerLine(int length) {
+    return HEADER + HexFormat.of().toHexDigits(length) + "\r\n";
+  }
+
+  /** Formats the lines which say that so many bytes of the file are fsynced. */
+  static String fsyncMark(long bytes) {
+    String line = FSYNC_MARK + HexFormat.of().toHexDigits(bytes, FSYNC_MARK_DIGITS) + "\r\n";
+    return line
+        + checksumLine(Crc64.of(line.getBytes(StandardCharsets.US_ASCII), 0, line.length()));
   }
 
   /** Formats the timestamp line for the following commands. */
@@ -381,7 +483,8 @@ final class AofReader {
       grow(end);
     }
     while (to < end) {
-      int n = in.read(ByteBuffer.wrap(buffer, to, Math.min(buffer.length - to, usualCapacity)));
+      int room = (int) Math.min(Math.min(buffer.length - to, usualCapacity), size - base - to);
+      int n = in.read(ByteBuffer.wrap(buffer, to, room));
       if (n < 0) {
         return false;
       }

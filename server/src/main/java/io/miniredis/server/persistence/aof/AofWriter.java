@@ -30,8 +30,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Collects changes, and writes and fsyncs them on a thread of its own (group commit). Each batch
- * ends with a checksum. Where replies do not wait for the fsync, an event loop writes the batch
- * itself before it replies.
+ * begins with its length and ends with a checksum, and a mark follows each fsync: see {@link
+ * AofReader} and {@link AofDamage}. Where replies do not wait for the fsync, an event loop writes
+ * the batch itself before it replies.
  *
  * <p>Positions count the bytes appended so far, across all writers. To wait until a change is
  * durable, wait for the position after it.
@@ -69,10 +70,14 @@ final class AofWriter implements ChangeLog.Follower {
   private static final int MAX_BATCH = Integer.MAX_VALUE - 64;
   private static final byte[] NO_BYTES = {};
 
-  /** A batch of changes, and the file that follows it. Only a large unit has an offset. */
-  private record Part(byte[] bytes, int offset, int length, Disk.@Nullable Appender nextFile) {
+  /**
+   * A batch of changes, and the file that follows it. It begins with room for its header, unless it
+   * is a large unit. Only that has an offset.
+   */
+  private record Part(
+      byte[] bytes, int offset, int length, boolean isUnit, Disk.@Nullable Appender nextFile) {
     Part(byte[] bytes, int length, Disk.@Nullable Appender nextFile) {
-      this(bytes, 0, length, nextFile);
+      this(bytes, 0, length, false, nextFile);
     }
   }
 
@@ -111,6 +116,7 @@ final class AofWriter implements ChangeLog.Follower {
   private volatile long written;
   private volatile long durable; // position up to which the file is fsynced
   private volatile long fileSize;
+  private volatile long wholeBatches; // bytes of the file before a batch that is being written
   private volatile long safeSince; // everything appended before this time is durable
   private volatile boolean late; // safeSince is too long ago
   private volatile long timesLate;
@@ -164,16 +170,21 @@ final class AofWriter implements ChangeLog.Follower {
     taken = first;
     durable = first;
     fileSize = file.size();
+    wholeBatches = fileSize;
     lastForce = clock.nanos();
     safeSince = lastForce;
     thread = new Thread(this::run, "mini-redis-aof");
     thread.setDaemon(true);
   }
 
-  /** Writes a comment line before all changes. Must be called before {@link #start}. */
-  void beginWith(String line) {
-    unwritten.add(Output.of(line, null));
-    wake();
+  /**
+   * Notes in the file that all of it is fsynced, which the caller has seen to. Must be called
+   * before {@link #start}.
+   */
+  void markDurably() throws IOException {
+    if (writeFsyncMark(fileSize)) {
+      file.force();
+    }
   }
 
   void start() {
@@ -206,7 +217,7 @@ final class AofWriter implements ChangeLog.Follower {
 
   /** Makes a large unit a batch of its own: a full heap has no room for a copy. */
   private void keep(byte[] bytes, int offset, int length) {
-    Part unit = new Part(bytes, offset, length, null);
+    Part unit = new Part(bytes, offset, length, true, null);
     if (filled > 0) {
       ended.add(new Part(Arrays.copyOf(filling, filled), filled, null));
       filled = 0;
@@ -234,6 +245,9 @@ final class AofWriter implements ChangeLog.Follower {
     }
     long second = clock.millis() / MILLIS;
     if (second > lastTimestamp) {
+      if (filled > 0) { // a file that is truncated at a timestamp must end with a whole batch
+        endBatch(new byte[FIRST_CAPACITY]);
+      }
       lastTimestamp = second;
       byte[] line = AofReader.timestampLine(second).getBytes(StandardCharsets.US_ASCII);
       collect(line, 0, line.length);
@@ -241,9 +255,10 @@ final class AofWriter implements ChangeLog.Follower {
   }
 
   private void collect(byte[] bytes, int offset, int length) {
-    if (length > filling.length - filled) {
-      makeRoom(length);
+    if (length + AofReader.HEADER_LINE > filling.length - filled) {
+      makeRoom(length + AofReader.HEADER_LINE);
     }
+    filled = Math.max(filled, AofReader.HEADER_LINE);
     System.arraycopy(bytes, offset, filling, filled, length);
     filled += length;
   }
@@ -251,16 +266,19 @@ final class AofWriter implements ChangeLog.Follower {
   private void makeRoom(int length) {
     long needed = (long) filled + length;
     if (needed > MAX_BATCH) {
-      // allocate first: memory may be short
-      byte[] next = new byte[Math.max(length, FIRST_CAPACITY)];
-      ended.add(new Part(filling, filled, null));
-      filling = next;
-      filled = 0;
+      endBatch(new byte[Math.max(length, FIRST_CAPACITY)]);
     } else {
       byte[] larger = newBuffer((int) Math.min(MAX_BATCH, Math.max(needed, 2L * filling.length)));
       System.arraycopy(filling, 0, larger, 0, filled);
       filling = larger;
     }
+  }
+
+  /** The caller allocates the next buffer first, since memory may be short. */
+  private void endBatch(byte[] next) {
+    ended.add(new Part(filling, filled, null));
+    filling = next;
+    filled = 0;
   }
 
   private byte[] newBuffer(int capacity) {
@@ -546,6 +564,7 @@ final class AofWriter implements ChangeLog.Follower {
     if (hasGap) {
       throw new IOException("a change was lost because memory ran out");
     }
+    wholeBatches = fileSize;
     written = taken;
     if (stall != null) {
       stall = null;
@@ -579,7 +598,7 @@ final class AofWriter implements ChangeLog.Follower {
   private void prepare(Part part) {
     if (part.length > 0) {
       pause(TimeUnit.MICROSECONDS.toNanos(debug.aofFlushSleepMicros()));
-      prepareWithChecksum(part.bytes, part.offset, part.length);
+      prepareWithChecksum(part.bytes, part.offset, part.length, prepareHeader(part));
     }
     if (part.nextFile != null) {
       unwritten.add(Output.of(AofReader.END_MARK, part.nextFile));
@@ -590,8 +609,21 @@ final class AofWriter implements ChangeLog.Follower {
     }
   }
 
-  private void prepareWithChecksum(byte[] bytes, int offset, int length) {
-    Output line = Output.of(AofReader.checksumLine(Crc64.of(bytes, offset, length)), null);
+  /** Returns the checksum of the header if that is not among the part's bytes, else 0. */
+  private long prepareHeader(Part part) {
+    int length = part.isUnit ? part.length : part.length - AofReader.HEADER_LINE;
+    Output header = Output.of(AofReader.headerLine(length), null);
+    if (part.isUnit) {
+      unwritten.add(header);
+      return Crc64.of(header.array, 0, AofReader.HEADER_LINE);
+    }
+    System.arraycopy(header.array, 0, part.bytes, 0, AofReader.HEADER_LINE);
+    return 0;
+  }
+
+  private void prepareWithChecksum(byte[] bytes, int offset, int length, long before) {
+    long checksum = Crc64.update(before, bytes, offset, length);
+    Output line = Output.of(AofReader.checksumLine(checksum), null);
     int more = line.array.length;
     byte[] reusable = offset == 0 ? bytes : NO_BYTES; // other followers may keep a unit too
     if (more <= bytes.length - offset - length) { // saves a system call
@@ -622,6 +654,7 @@ final class AofWriter implements ChangeLog.Follower {
         file = next.nextFile;
         fileNumber++;
         fileSize = file.size();
+        wholeBatches = fileSize;
       }
     }
     return true;
@@ -665,13 +698,40 @@ final class AofWriter implements ChangeLog.Follower {
     AppendFsync policy = policy();
     long now = clock.nanos();
     if (durable != upTo && (last || isDue(policy, now))) {
+      long synced = wholeBatches;
       fsync();
+      if (writeFsyncMark(synced) && last) {
+        fsync();
+      }
       String event = policy == AppendFsync.ALWAYS ? "aof-fsync-always" : "aof-fsync";
       slowCommandRecorder.took(event, clock.nanos() - now);
       lastForce = begin;
       durable = upTo;
     }
     return durable == upTo;
+  }
+
+  /**
+   * Notes in the file how many of its bytes are fsynced. No change depends on that, so a full disk
+   * is no error. Returns whether the mark was written.
+   */
+  private boolean writeFsyncMark(long synced) {
+    Output mark = Output.of(AofReader.fsyncMark(synced), null);
+    writing.lock();
+    try {
+      if (synced > 0 && unwritten.isEmpty() && writeError == null) {
+        file.write(mark.bytes);
+      }
+    } catch (IOException e) {
+      LOG.debug("The fsync mark could not be written", e);
+      if (mark.bytes.position() > 0) {
+        unwritten.add(mark); // the next batch must not begin in the middle of it
+      }
+    } finally {
+      fileSize += mark.bytes.position();
+      writing.unlock();
+    }
+    return !mark.bytes.hasRemaining();
   }
 
   private boolean isDue(AppendFsync policy, long now) {

@@ -82,7 +82,7 @@ public final class AppendOnlyFile {
   private final AtomicBoolean serverIsEnding = new AtomicBoolean();
   private final FsyncWaiters fsyncWaiters = new FsyncWaiters();
   private volatile long lastPosition; // of the last writer
-  private AofFilesLoader.Tail tail = new AofFilesLoader.Tail(List.of(), 0);
+  private AofFilesLoader.Tail tail = new AofFilesLoader.Tail(List.of(), false);
 
   public AppendOnlyFile(Engine engine, Disk disk, Bases bases, Owner owner, Path directory) {
     this.engine = engine;
@@ -117,7 +117,8 @@ public final class AppendOnlyFile {
     }
     manifest = found;
     engine.loading().expect(files.bytes(found));
-    tail = new AofFilesLoader(engine, disk, bases, true).load(files, found);
+    // DEBUG LOADAOF must not cut what the writer is appending
+    tail = new AofFilesLoader(engine, disk, bases, !isOn()).load(files, found);
   }
 
   // ---- writing
@@ -159,8 +160,8 @@ public final class AppendOnlyFile {
             new WriterOwner(),
             file,
             lastPosition);
-    if (continues && tail.checksum() != 0) { // by the writer, so that a full disk allows the start
-      made.beginWith(AofReader.checksumLine(tail.checksum())); // the next checksum begins at 0
+    if (!tail.hasFsyncMark()) {
+      made.markDurably();
     }
     begin(made);
     complete = true;

@@ -50,6 +50,26 @@ public final class Crc64 {
     return update(0, a, offset, length);
   }
 
+  /**
+   * Finds the one changed byte that explains a wrong checksum, by running the checksum backwards.
+   *
+   * @param difference the XOR of the expected and the actual checksum; not 0
+   * @param length the number of bytes that the checksum covers
+   * @return the index of the byte, or -1 if several have changed
+   */
+  public static long changedByte(long difference, long length) {
+    long crc = difference;
+    for (long index = length - 1; index >= 0; index--) {
+      for (int bit = 0; bit < Byte.SIZE; bit++) {
+        crc = crc < 0 ? (crc ^ REFLECTED_POLYNOMIAL) << 1 | 1 : crc << 1;
+      }
+      if (crc >>> Byte.SIZE == 0) {
+        return index;
+      }
+    }
+    return -1;
+  }
+
   private static long[] table() {
     long[] table = new long[STEP * BYTE_VALUES];
     for (int b = 0; b < BYTE_VALUES; b++) {

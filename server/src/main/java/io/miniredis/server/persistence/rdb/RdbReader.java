@@ -33,6 +33,7 @@ public final class RdbReader {
   private final Slice key = new Slice();
   private byte[] heldKey = new byte[128];
   private int version;
+  private boolean hasChecksum;
 
   // attributes of the next key
   private byte @Nullable [] producers;
@@ -73,6 +74,11 @@ public final class RdbReader {
     }
   }
 
+  /** Whether the data that was read ends with a checksum. */
+  public boolean hasChecksum() {
+    return hasChecksum;
+  }
+
   private void readEnd() throws IOException {
     if (version < FIRST_VERSION_WITH_CHECKSUM) {
       return;
@@ -80,7 +86,8 @@ public final class RdbReader {
     long sum = in.checksum();
     long offset = in.offset();
     long expected = in.readLongLe();
-    if (checksChecksum && expected != 0 && expected != sum) {
+    hasChecksum = expected != 0;
+    if (checksChecksum && hasChecksum && expected != sum) {
       throw new RdbException(
           offset,
           "RDB CRC error: the checksum is "

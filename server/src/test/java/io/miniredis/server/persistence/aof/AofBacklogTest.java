@@ -48,7 +48,7 @@ class AofBacklogTest {
 
   @AfterEach
   void close() {
-    fsyncs.release();
+    fsyncs.release(2); // the changes, and the last fsync mark
     afterFsync.release(2);
     writer.close();
   }

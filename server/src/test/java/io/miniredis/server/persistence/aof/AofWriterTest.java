@@ -90,7 +90,7 @@ class AofWriterTest {
     unstarted.writeBeforeReplies();
 
     assertThat(unstarted.pending()).isZero();
-    assertThat(unstarted.fileSize()).isEqualTo(1 + AofReader.CHECKSUM_LINE);
+    assertThat(unstarted.fileSize()).isEqualTo(AofReader.HEADER_LINE + 1 + AofReader.CHECKSUM_LINE);
     endWithFailure();
   }
 

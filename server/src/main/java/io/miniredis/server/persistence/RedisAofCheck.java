@@ -1,0 +1,224 @@
+package io.miniredis.server.persistence;
+
+import io.miniredis.server.persistence.aof.AofDamage;
+import io.miniredis.server.persistence.aof.AofFileCheck;
+import io.miniredis.server.persistence.aof.AofTail;
+import io.miniredis.server.persistence.disk.DataFiles;
+import io.miniredis.server.persistence.disk.Disk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * {@code redis-check-aof}: checks and repairs an append-only file with the dialog and the results
+ * of Redis's program, for scripts that rely on them. Unlike {@link AofCheck}, it truncates in
+ * place, and accepts any command name. Unlike Redis's program, it verifies checksums, and keeps the
+ * removed bytes in a file aside.
+ */
+public final class RedisAofCheck {
+  private static final int BUFFER = 64 << 10;
+
+  private final AofCheck.Task task;
+  private final Consumer<String> lines;
+  private final Predicate<String> confirms;
+
+  /**
+   * @param lines receives the report line by line
+   * @param confirms shows a prompt, and returns whether the user agrees
+   */
+  public RedisAofCheck(AofCheck.Task task, Consumer<String> lines, Predicate<String> confirms) {
+    this.task = task;
+    this.lines = lines;
+    this.confirms = confirms;
+  }
+
+  /** Checks a file or manifest. Returns whether all files are valid now. */
+  public boolean check(Path file) {
+    try {
+      if (AofFileCheck.isManifest(file)) {
+        return manifest(file);
+      }
+      lines.accept("Start checking Old-Style AOF");
+      return file(AofFileCheck.Named.alone(file), "AOF ", file.toString());
+    } catch (NoSuchFileException e) {
+      lines.accept("Cannot open file " + e.getFile() + ": No such file or directory");
+    } catch (IOException e) {
+      lines.accept(e.getMessage());
+    }
+    return false;
+  }
+
+  private boolean manifest(Path manifest) throws IOException {
+    lines.accept("Start checking Multi Part AOF");
+    List<AofFileCheck.Named> files = AofFileCheck.files(manifest);
+    for (int i = 0; i < files.size(); i++) {
+      AofFileCheck.Named named = files.get(i);
+      if (named.isBase()) {
+        lines.accept("Start to check BASE AOF (" + format(named.path()) + " format).");
+      } else if (i == 0 || files.get(i - 1).isBase()) {
+        lines.accept("Start to check INCR files.");
+      }
+      String name = named.path().getFileName().toString();
+      if (!file(named, named.isBase() ? "BASE AOF " : "INCR AOF ", name)) {
+        return false;
+      }
+    }
+    lines.accept("All AOF files and manifest are valid");
+    return true;
+  }
+
+  private static String format(Path file) throws IOException {
+    try (FileChannel channel = DataFiles.open(file)) {
+      return AofFileCheck.hasSnapshot(channel) ? "RDB" : "RESP";
+    }
+  }
+
+  private boolean file(AofFileCheck.Named named, String kind, String name) throws IOException {
+    Path file = named.path();
+    AofFileCheck.Outcome outcome;
+    long size;
+    try (FileChannel channel = DataFiles.open(file)) {
+      size = channel.size();
+      if (!snapshot(file, channel)) {
+        return false;
+      }
+      long start = channel.position();
+      outcome = AofFileCheck.read(channel, named.isMarked(), command -> true, task.until());
+      if (size > 0 && (!task.truncates() || outcome.damage() != null)) {
+        analyze(channel, name, start, outcome);
+      }
+    }
+    if (outcome.damage() != null) {
+      return repair(named, name, size, outcome.end());
+    }
+    if (named.lacksEnd(outcome)) {
+      lines.accept(
+          "AOF " + name + " is not valid: its end is missing, and it is not the last file");
+      return false;
+    }
+    if (outcome.isLater()) {
+      return truncateToTimestamp(named, name, size, outcome.end());
+    }
+    if (task.truncates() && size > 0) {
+      lines.accept("Truncate nothing in AOF " + name + " to timestamp " + task.until());
+    }
+    lines.accept(kind + name + (size == 0 ? " is empty" : " is valid"));
+    return true;
+  }
+
+  /** Checks the snapshot that a file begins with or should begin with. */
+  private boolean snapshot(Path file, FileChannel channel) throws IOException {
+    if (!AofFileCheck.hasSnapshot(channel) && !file.toString().endsWith(".rdb")) {
+      return true;
+    }
+    boolean isSane = RdbCheck.checkPreamble(file, channel, lines) != RdbCheck.Verdict.DAMAGED;
+    lines.accept(
+        isSane
+            ? "RDB preamble is OK, proceeding with AOF tail..."
+            : "RDB preamble of AOF file is not sane, aborting.");
+    return isSane;
+  }
+
+  private void analyze(FileChannel channel, String name, long start, AofFileCheck.Outcome outcome)
+      throws IOException {
+    AofDamage damage = outcome.damage();
+    if (damage != null) {
+      lines.accept(
+          "AOF " + name + " format error at byte " + damage.offset() + ": " + damage.problem());
+    }
+    lines.accept(
+        "AOF analyzed: filename="
+            + name
+            + ", size="
+            + channel.size()
+            + ", ok_up_to="
+            + outcome.end()
+            + ", ok_up_to_line="
+            + lineNumber(channel, start, outcome.end())
+            + ", diff="
+            + (channel.size() - outcome.end()));
+  }
+
+  private static long lineNumber(FileChannel channel, long start, long end) throws IOException {
+    long line = 1;
+    ByteBuffer bytes = ByteBuffer.allocate(BUFFER);
+    for (long at = start; at < end && channel.read(bytes.clear(), at) > 0; ) {
+      for (bytes.flip(); bytes.hasRemaining() && at < end; at++) {
+        line += bytes.get() == '\n' ? 1 : 0;
+      }
+    }
+    return line;
+  }
+
+  private boolean repair(AofFileCheck.Named named, String name, long size, long end)
+      throws IOException {
+    if (!task.fixes()) {
+      lines.accept("AOF " + name + " is not valid. Use the --fix option to try fixing it.");
+      return false;
+    }
+    if (!named.isLast()) {
+      lines.accept("Failed to truncate AOF " + name + " because it is not the last file");
+      return false;
+    }
+    lines.accept(
+        "This will shrink the AOF "
+            + name
+            + " from "
+            + size
+            + " bytes, with "
+            + (size - end)
+            + " bytes, to "
+            + end
+            + " bytes");
+    if (!confirms.test("Continue? [y/N]: ")) {
+      lines.accept("Aborting...");
+      return false;
+    }
+    truncate(named.path(), size, end, "Successfully truncated AOF " + name);
+    return true;
+  }
+
+  private boolean truncateToTimestamp(AofFileCheck.Named named, String name, long size, long end)
+      throws IOException {
+    String target = name + " to timestamp " + task.until();
+    if (end == 0) {
+      lines.accept(
+          "AOF " + name + " has nothing before timestamp " + task.until() + ", aborting...");
+      return false;
+    }
+    if (!named.isLast()) {
+      lines.accept(
+          "Failed to truncate AOF "
+              + target
+              + " to offset "
+              + end
+              + " because it is not the last file.");
+      lines.accept("Remove the later files from the manifest first.");
+      return false;
+    }
+    truncate(named.path(), size, end, "Successfully truncated AOF " + target);
+    return true;
+  }
+
+  private void truncate(Path file, long size, long end, String success) throws IOException {
+    if (Files.size(file) != size) {
+      throw new IOException(file + " has changed meanwhile. Stop the server that writes it");
+    }
+    AofTail tail = new AofTail(Disk.real(), file.toAbsolutePath(), end);
+    String fate;
+    try {
+      fate = "are in " + tail.keepAside();
+    } catch (IOException e) {
+      fate = "could not be kept: " + e.getMessage(); // Redis's program works on a full disk
+    }
+    tail.cut();
+    lines.accept(success);
+    lines.accept("The removed bytes " + fate);
+  }
+}

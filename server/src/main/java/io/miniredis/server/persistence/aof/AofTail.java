@@ -1,0 +1,53 @@
+package io.miniredis.server.persistence.aof;
+
+import io.miniredis.server.persistence.disk.Disk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.Path;
+
+/** The bytes of an append-only file from an offset on, which a start or a repair removes. */
+public record AofTail(Disk disk, Path file, long offset) {
+  private static final int BUFFER = 64 << 10;
+
+  /** Returns the first of NAME.1, NAME.2, ... that does not exist. */
+  public static Path unusedName(Disk disk, Path name) {
+    for (int number = 1; ; number++) {
+      Path numbered = name.resolveSibling(name.getFileName() + "." + number);
+      if (!disk.exists(numbered)) {
+        return numbered;
+      }
+    }
+  }
+
+  /** Copies the bytes durably to a new file beside theirs, and returns that. */
+  public Path keepAside() throws IOException {
+    Path aside = unusedName(disk, file.resolveSibling(file.getFileName() + ".tail"));
+    try (SeekableByteChannel in = disk.read(file);
+        Disk.Appender out = disk.append(aside)) {
+      in.position(offset);
+      ByteBuffer bytes = ByteBuffer.allocate(BUFFER);
+      while (in.read(bytes.clear()) >= 0) {
+        out.write(bytes.flip());
+      }
+      out.force();
+    } catch (IOException e) {
+      try {
+        disk.delete(aside);
+      } catch (IOException second) {
+        e.addSuppressed(second);
+      }
+      throw e;
+    }
+    disk.forceDirectory(aside.resolveSibling(""));
+    return aside;
+  }
+
+  /** Truncates the file durably. */
+  public void cut() throws IOException {
+    try (Disk.Appender out = disk.append(file)) {
+      out.truncate(offset);
+      out.force();
+    }
+  }
+}
