@@ -169,10 +169,11 @@ final class ConnectionOutput {
     }
     PacedWrites.Reply message = handler.messageOf(reply);
     ChannelPromise promise = channel.newPromise();
+    Runnable ended = reply.ended(); // the reply itself would keep the chunks that are sent
     promise.addListener(
         sent -> {
           message.drop();
-          reply.ended().run();
+          ended.run();
         });
     reply.counted().run();
     unflushed = true;
