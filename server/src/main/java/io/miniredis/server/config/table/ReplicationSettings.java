@@ -38,10 +38,7 @@ public interface ReplicationSettings {
           .alias("slave-serve-stale-data")
           .with(EFFECTIVE);
 
-  /**
-   * Reject writes on a replica. Writes to queues, and in a replication group or a cluster, are
-   * always rejected.
-   */
+  /** Reject writes on a replica. Queues, replication groups and clusters always reject them. */
   Setting<Boolean> REPLICA_READ_ONLY =
       REPLICATION.bool("replica-read-only", true).alias("slave-read-only").with(EFFECTIVE);
 
@@ -94,10 +91,7 @@ public interface ReplicationSettings {
   Setting<Integer> MIN_REPLICAS_MAX_LAG =
       REPLICATION.count("min-replicas-max-lag", 10).alias("min-slaves-max-lag").with(EFFECTIVE);
 
-  /**
-   * Apply repl-diskless-sync-delay; a snapshot for replicas passes a temporary file if the disk has
-   * room.
-   */
+  /** Apply repl-diskless-sync-delay; a snapshot passes a temporary file if the disk has room. */
   Setting<Boolean> REPL_DISKLESS_SYNC =
       REPLICATION.bool("repl-diskless-sync", true).with(EFFECTIVE);
 
