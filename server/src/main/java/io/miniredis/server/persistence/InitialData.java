@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The data files that a member of a replication group or a shard has found beside its Raft log, at
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * them, or written them itself.
  */
 public final class InitialData {
+  private static final Logger LOG = LoggerFactory.getLogger(InitialData.class);
   private static final int BUFFER_BYTES = 256 << 10;
 
   /**
@@ -137,6 +140,7 @@ public final class InitialData {
     if (file == null) {
       return;
     }
+    LOG.info("Importing {}", file.path);
     if (source == Source.PRELOAD_FILE) {
       persistence.backups().preload(bases);
     } else if (source == Source.SNAPSHOT) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.cluster.local.LocalNetwork;
+import io.miniredis.server.cluster.spi.ClusterProvider;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.config.table.Settings;
@@ -70,6 +71,32 @@ class FoundingTest {
           .containsExactly(":600001", ":1", "+OK", "v");
       assertThat(client.send("FUNCTION", "LIST")).contains("library_name");
     }
+  }
+
+  @Test
+  void aLeaderThatIsDeposedWhileItLoadsDoesNotLoadAgain() throws IOException {
+    save(0, "k", "v");
+    TestServer server = new TestServer().start();
+    ManualLog log = new ManualLog();
+    List<NodeAddress> members = MEMBERS.subList(0, 2);
+    TestServer other = new TestServer().start();
+    join(
+        other,
+        ClusterLayout.withoutSlots(MEMBERS.get(1), members, data(other, 1)),
+        new ManualLog());
+    ClusterNode leader =
+        join(server, ClusterLayout.withoutSlots(MEMBERS.get(0), members, data(server, 0)), log);
+    leader.member.leads(1);
+    log.commit(leader.member, log.nextProposal());
+    log.nextProposal(); // it has loaded the file; this entry is never committed
+
+    leader.member.follows(MEMBERS.get(1), 2);
+    Files.delete(files(0).resolve("dump.rdb"));
+    leader.member.leads(3);
+
+    log.runUntil(leader.member, leader::leads);
+    assertThat(server.engine().keyCounts()).hasSize(1);
+    leader.member.leaderLost(); // a shutdown would wait for the log to hand over
   }
 
   @Test
@@ -268,6 +295,17 @@ class FoundingTest {
   private void join(TestServer server, ClusterLayout layout) throws IOException {
     servers.add(server);
     nodes.add(server.parts().join(layout, network));
+  }
+
+  private ClusterNode join(TestServer server, ClusterLayout layout, ManualLog log)
+      throws IOException {
+    servers.add(server);
+    return server
+        .parts()
+        .join(
+            layout,
+            (config, self, all) ->
+                new ClusterProvider.Services(log, network.open(config, self, all).bus()));
   }
 
   /** Restarts the last member. */

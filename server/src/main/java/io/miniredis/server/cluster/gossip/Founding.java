@@ -120,7 +120,7 @@ public final class Founding {
     return copy.get().isFounded()
         || layout.initialData() == null
         || plan != null
-        || (isAlone && prepare());
+        || (isAlone && agree());
   }
 
   /** Whether this node has files that a new group would import. */
@@ -135,6 +135,26 @@ public final class Founding {
 
   /** Asks the other members as their leader, and returns whether this node may serve now. */
   public boolean prepare() {
+    InitialData data = layout.initialData();
+    if (!agree()) {
+      return false;
+    }
+    try {
+      if (data != null && self.hasData()) {
+        member.prepareImport(data, this::checkKeys, () -> !copy.get().isFounded());
+      }
+      return true;
+    } catch (IOException | CommandError e) {
+      member.failed(importFailure(e));
+      return false;
+    }
+  }
+
+  private String importFailure(Exception e) {
+    return self.file() + " cannot be imported: " + e.getMessage();
+  }
+
+  private boolean agree() {
     if (copy.get().isFounded() || plan != null) {
       return true;
     }
@@ -212,11 +232,10 @@ public final class Founding {
       return ClusterMetadata.EMPTY;
     }
     if (self.hasData()) {
-      LOG.info("Importing {}", self.file());
       try {
         member.importData(data, this::checkKeys);
       } catch (IOException | CommandError e) {
-        throw new IOException(self.file() + " cannot be imported: " + e.getMessage(), e);
+        throw new IOException(importFailure(e), e);
       }
     }
     Map<String, Change> users = new HashMap<>();

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -241,8 +242,24 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
    * @param check refuses the loaded keys by a {@link CommandError}, before any is replicated
    */
   public void importData(InitialData files, Runnable check) throws IOException {
-    SpillBuffer rdb = data.importKeys(files, check);
+    data.importKeys(files, check);
+    SpillBuffer rdb = data.takeImported();
     requireNonNull(leadership).proposeDataset(rdb.size(), rdb::read, rdb);
+  }
+
+  /**
+   * Does the slow part of {@link #importData} in advance, for {@link GroupListener#prepareToServe}.
+   * A large load may cost the leadership, by pauses of the garbage collector. Its result then
+   * serves the next one, so that the import makes progress.
+   */
+  public void prepareImport(InitialData files, Runnable check, BooleanSupplier isNeeded)
+      throws IOException {
+    shards.exclusively(
+        () -> {
+          if (term != 0 && !dirty && isNeeded.getAsBoolean()) {
+            data.importKeys(files, check);
+          }
+        });
   }
 
   /**

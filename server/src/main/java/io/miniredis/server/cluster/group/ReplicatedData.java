@@ -1,5 +1,7 @@
 package io.miniredis.server.cluster.group;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miniredis.server.cluster.group.ReplicationEntry.Kind;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
@@ -36,6 +38,7 @@ public final class ReplicatedData implements CommittedEntry.History {
   private final AtomicLong partBytes = new AtomicLong();
   private final AtomicLong offset = new AtomicLong();
   private SpillBuffer dataset; // the heap has no room for the file and its keys
+  private @Nullable SpillBuffer imported; // equals the keys, and is not proposed yet
   private long leadership;
   private long sequence;
   private volatile long snapshotOffset;
@@ -83,6 +86,7 @@ public final class ReplicatedData implements CommittedEntry.History {
   }
 
   private void loadDataset(ByteBuffer end) throws IOException {
+    dropImported();
     dataset.write(end);
     keyspace.load(dataset.open());
     dropUnfinished();
@@ -128,9 +132,24 @@ public final class ReplicatedData implements CommittedEntry.History {
     keyspace.forceSelect();
   }
 
-  /** See {@link ReplicatedKeyspace#importKeys}. */
-  SpillBuffer importKeys(InitialData files, Runnable check) throws IOException {
-    return keyspace.importKeys(files, check);
+  /** Loads the files of this node, unless the keys are still those of an earlier call. */
+  void importKeys(InitialData files, Runnable check) throws IOException {
+    if (imported == null) {
+      imported = keyspace.importKeys(files, check);
+    }
+  }
+
+  /** Gives away the RDB file of {@link #importKeys}. */
+  SpillBuffer takeImported() {
+    SpillBuffer rdb = requireNonNull(imported);
+    imported = null;
+    return rdb;
+  }
+
+  private void dropImported() throws IOException {
+    if (imported != null) {
+      takeImported().close();
+    }
   }
 
   /** Drops everything, and lets {@code source} pass a snapshot or entries to this object. */
@@ -143,6 +162,7 @@ public final class ReplicatedData implements CommittedEntry.History {
   }
 
   private void clear() throws IOException {
+    dropImported();
     dropUnfinished();
     leadership = 0;
     offset.set(0);
