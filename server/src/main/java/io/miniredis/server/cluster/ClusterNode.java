@@ -70,6 +70,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -297,7 +298,11 @@ public final class ClusterNode implements ReplicationRole {
     node.member.exclusively(node::adoptMetadata);
     services.bus().start(node.rpc::receive);
     services.log().start(node.member);
-    node.threads.every(TICK_MILLIS, node::tick);
+    try {
+      node.threads.every(TICK_MILLIS, node::tick);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("The node has exited already, and has logged why", e);
+    }
     return node;
   }
 

@@ -134,10 +134,10 @@ record StrayFile(Path path, Kind kind, String problem, @Nullable String lock) {
       add(file, kind, problem, DataFileLocks.appendOnlyName(nameOf(place), name));
     }
 
-    /** A temporary manifest marks the files of a first rewrite that a crash has interrupted. */
+    /** A temporary file marks the files of a first rewrite that a crash has interrupted. */
     private void part(Path file, String name, List<String> neighbours) {
       if (!neighbours.contains(name + MANIFEST)
-          && !neighbours.contains(TEMPORARY + name + MANIFEST)) {
+          && !neighbours.contains(TEMPORARY + name + "-first")) {
         Path place = file.resolveSibling("");
         add(
             file,

@@ -41,7 +41,7 @@ class FoundingTest {
 
   @AfterEach
   void close() {
-    servers.forEach(TestServer::close);
+    servers.forEach(FoundingTest::stop);
     network.deleteLogs();
   }
 
@@ -237,6 +237,20 @@ class FoundingTest {
         .anyMatch(line -> line.contains("save 60 1 writes no snapshots"));
   }
 
+  /** A worker of the node may hold the shards for a moment after its end. */
+  private static void stop(TestServer server) {
+    Await.until(
+        "the invariants of the closed server hold",
+        () -> {
+          try {
+            server.close();
+            return true;
+          } catch (AssertionError e) {
+            return false;
+          }
+        });
+  }
+
   private Path files(int member) throws IOException {
     return Files.createDirectories(directory.resolve("node" + member));
   }
@@ -311,7 +325,7 @@ class FoundingTest {
   /** Restarts the last member. */
   private void restart(int member) throws IOException {
     nodes.remove(member);
-    servers.remove(member).close();
+    stop(servers.remove(member));
     start(member);
   }
 

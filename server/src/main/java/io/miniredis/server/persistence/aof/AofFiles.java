@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 final class AofFiles {
   private static final Logger LOG = LoggerFactory.getLogger(AofFiles.class);
+  private static final String FIRST = "first";
   private static final int MAX_MANIFEST = 1 << 20;
 
   private final Disk disk;
@@ -126,31 +127,32 @@ final class AofFiles {
     }
   }
 
-  private Path temporaryManifest() {
-    return directory.resolve("temp-" + name + ".manifest");
-  }
-
   /**
-   * Marks the files that follow as unfinished, until the first manifest replaces the mark. So a
-   * start can tell the leftovers of a crash from files that have lost their manifest.
+   * Marks the files that follow as unfinished, until the first manifest is durable. So a start can
+   * tell the leftovers of a crash from files that have lost their manifest.
    */
   void expectFirstManifest() throws IOException {
-    disk.append(temporaryManifest()).close();
+    disk.append(temporary(FIRST)).close();
     disk.forceDirectory(directory);
   }
 
   /** Replaces the manifest atomically and durably. */
   void writeManifest(AofManifest manifest) throws IOException {
-    Path fresh = temporaryManifest();
+    Path fresh = directory.resolve("temp-" + name + ".manifest");
+    disk.delete(fresh);
     try (Disk.Appender out = disk.append(fresh)) {
-      if (out.size() > 0) {
-        out.truncate(0);
-      }
       out.write(ByteBuffer.wrap(manifest.text().getBytes(StandardCharsets.UTF_8)));
       out.force();
     }
     disk.rename(fresh, manifestFile());
     disk.forceDirectory(directory);
+  }
+
+  /** Removes the mark of {@link #expectFirstManifest}, if there is a manifest. */
+  void deleteFirstMark() throws IOException {
+    if (disk.exists(temporary(FIRST)) && disk.exists(manifestFile())) {
+      disk.delete(temporary(FIRST));
+    }
   }
 
   /** Appends the end mark to an incremental file, because another follows it. */
@@ -182,10 +184,9 @@ final class AofFiles {
   /** Deletes unfinished files of a crash. */
   void deleteTemporary() throws IOException {
     // another server's name may begin with ours
-    Pattern own = Pattern.compile(Pattern.quote("temp-" + name) + "(-base|-changes|\\.incr)");
-    if (disk.exists(manifestFile()) && disk.exists(temporaryManifest())) {
-      disk.delete(temporaryManifest());
-    }
+    Pattern own =
+        Pattern.compile(Pattern.quote("temp-" + name) + "(-base|-changes|\\.incr|\\.manifest)");
+    deleteFirstMark();
     for (String file : disk.list(directory)) {
       if (own.matcher(file).matches()) {
         disk.delete(directory.resolve(file));

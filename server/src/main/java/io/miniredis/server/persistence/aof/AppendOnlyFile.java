@@ -330,6 +330,7 @@ public final class AppendOnlyFile {
     manifest = after;
     closedBytes = files.size(base);
     bytesAtRewrite = closedBytes;
+    files.deleteFirstMark();
     if (!engine.config().get(Settings.AOF_DISABLE_AUTO_GC)) {
       manifest = files.deleteOld(after);
     }
