@@ -10,6 +10,7 @@ import io.miniredis.server.persistence.SyncFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -59,6 +60,7 @@ final class ReplicaFeed implements OutputSource {
   private final SyncBackoff backoff;
   private final int delaySeconds;
   private final AtomicBoolean closed = new AtomicBoolean();
+  private volatile @Nullable CompletableFuture<@Nullable String> confirmation;
   private volatile Runnable wake = () -> {};
   private volatile State state = State.WAITS_FOR_SNAPSHOT;
   private volatile Backlog.@Nullable Cursor cursor;
@@ -118,6 +120,12 @@ final class ReplicaFeed implements OutputSource {
   void start() {
     wake = session.clientConnection().sendFrom(this);
     session.feed(this);
+  }
+
+  /** Sends nothing until the data is confirmed, and ends the connection if it is refused. */
+  void holdUntil(CompletableFuture<@Nullable String> refusal) {
+    confirmation = refusal;
+    var unused = refusal.thenRun(this::wake);
   }
 
   State state() {
@@ -244,6 +252,14 @@ final class ReplicaFeed implements OutputSource {
 
   @Override
   public @Nullable ByteBuffer next() throws IOException {
+    CompletableFuture<@Nullable String> held = confirmation;
+    if (held != null && !held.isDone()) {
+      return null;
+    }
+    if (held != null && held.join() != null) {
+      close();
+      return null;
+    }
     State now = state; // before the lines, which precede the next state's bytes
     byte[] line = lines.poll();
     if (line == END_OF_SNAPSHOT) {

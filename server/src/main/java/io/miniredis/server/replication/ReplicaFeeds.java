@@ -215,6 +215,9 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
     }
     ReplicaFeed feed = new ReplicaFeed(session, id != null, engine.stats(), backoff, this::changed);
     feed.start();
+    if (!options.wantsKeys) { // a snapshot with keys waits by itself
+      feed.holdUntil(engine.readGate().confirm());
+    }
     LOG.info("Replica {} asks for synchronization", feed);
     if (!options.snapshotOnly && !engine.conditions().has(ServerConditions.REPLICA)) {
       follow();

@@ -175,6 +175,7 @@ class ReadGateTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow") // thousands of connections
   void aNodeThatRefusesReadsRefusesEveryUseOfItsData(State state) throws IOException {
     enter(state);
     assertEveryUseIsRefused(state.code);
@@ -325,6 +326,27 @@ class ReadGateTest {
     Await.until("no job runs", () -> !EngineAccess.parts(server).persistence().info().isSaving());
     assertThat(client.readToEnd()).doesNotContain("+OK", "started", "REDIS");
     assertThat(file).hasBinaryContent(OLD_FILE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLeaderSendsItsFunctionsOnlyAfterTheirCommit(boolean commits) throws IOException {
+    lead();
+    begin("SET k uncommitted");
+    byte[] entry = leaderLog.nextProposal();
+    TestClient client = closing(new TestClient(server.port()));
+    client.pipeline("REPLCONF rdb-only 1", "REPLCONF rdb-filter-only functions");
+    client.write("SYNC");
+    Await.until("it has asked", () -> send("INFO stats").contains("sync_full:1"));
+
+    if (commits) {
+      leaderLog.commit(leader.member, entry);
+      leaderLog.runUntil(leader.member, client::hasInput);
+    } else {
+      leader.member.leaderLost();
+    }
+
+    assertThat(client.readToEnd().contains("REDIS")).isEqualTo(commits);
   }
 
   @Test

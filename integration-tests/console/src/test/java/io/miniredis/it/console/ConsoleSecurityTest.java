@@ -3,6 +3,7 @@ package io.miniredis.it.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.MiniRedis;
+import io.miniredis.testkit.FreePorts;
 import io.miniredis.testkit.TestClient;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -81,6 +82,17 @@ class ConsoleSecurityTest {
     signIn("+@all ~*");
     post("sign-out", "{}");
     assertThat(post("overview", "{}").statusCode()).isEqualTo(401);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"+@all ~*", "+@all -info ~*"})
+  void aServerThatMayNotServeReadsCountsNeitherKeysNorQueues(String rules) throws Exception {
+    signIn(rules);
+    given("CONFIG SET replica-serve-stale-data no");
+    given("REPLICAOF 127.0.0.1 " + FreePorts.next());
+
+    assertThat(post("queues", "{}").body()).contains("MASTERDOWN");
+    assertThat(post("overview", "{}").body()).contains("\"countsKeys\":false");
   }
 
   @Test
