@@ -398,6 +398,9 @@ class ReadGateTest {
   // ---- the states
 
   private void enter(State state) throws IOException {
+    if (state.name().startsWith("RESTARTED")) { // afterwards it would hold the command back
+      skipTheWaitForAnElection();
+    }
     switch (state) {
       case LOADING_SERVER -> engine().loading().begin(0);
       case REPLICA_THAT_NEVER_SYNCHRONIZED -> send("REPLICAOF 127.0.0.1 " + FreePorts.next());
@@ -420,6 +423,7 @@ class ReadGateTest {
       }
       case REMOVED_MEMBER -> {
         followALeader();
+        skipTheWaitForAnElection();
         follower.member.membersChanged(List.of(leader.self()));
         follower.member.leaderLost();
       }
@@ -429,8 +433,11 @@ class ReadGateTest {
         assertThatThrownBy(() -> follower.member.restore(half)).isInstanceOf(IOException.class);
       }
     }
-    send("CONFIG SET cluster-node-timeout 1"); // ends the wait for an election
     Await.until("reads are refused", () -> send("DBSIZE").startsWith("-" + state.code));
+  }
+
+  private void skipTheWaitForAnElection() {
+    assertThat(send("CONFIG SET cluster-node-timeout 1")).isEqualTo("+OK");
   }
 
   private MiniRedis replicate() {
