@@ -127,6 +127,10 @@ class DataOfOtherServersTest {
         .isInstanceOf(UncheckedIOException.class)
         .hasMessageContaining("a value of the module type vectorset (of the key \"vectors\")")
         .hasMessageContaining("rdb-skip-unsupported-keys");
+    StringBuilder report = new StringBuilder();
+    assertThat(RdbCheck.verdict(directory.resolve("dump.rdb"), report::append))
+        .isEqualTo(RdbCheck.Verdict.UNSUPPORTED);
+    assertThat(report).contains("checksum disabled", "loads only with").doesNotContain("is valid");
     TestClient client = start("rdb-skip-unsupported-keys", "yes");
     assertThat(client.send("MGET", "before", "vectors", "key")).isEqualTo("[1 nil v]");
   }
