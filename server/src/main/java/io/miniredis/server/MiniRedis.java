@@ -89,14 +89,16 @@ public final class MiniRedis implements AutoCloseable {
     int loops = config.integer(Settings.IO_THREADS);
     onShutdown = builder.onShutdown;
     onFailure = builder.onFailure;
+    HeapLimits heap =
+        cluster == null ? builder.heapLimits : builder.heapLimits.dividedBy(cluster.size);
     AdjustableClock time = cluster == null ? new AdjustableClock(builder.clock) : cluster.time;
     engine =
         new Engine(
             config,
             time,
-            loops > 0 ? loops : Runtime.getRuntime().availableProcessors(),
+            loops > 0 ? loops : heap.eventLoops(Runtime.getRuntime().availableProcessors()),
             config.integer(Settings.DATABASES),
-            cluster == null ? builder.heapLimits : builder.heapLimits.dividedBy(cluster.size),
+            heap,
             new Control());
     if (!config.get(Settings.EMULATED_VERSION).isEmpty()) {
       engine.version().emulate(new EmulatedVersion(config, engine.commands()));
@@ -946,11 +948,11 @@ public final class MiniRedis implements AutoCloseable {
      * limit, commands get {@code -OOM}. The nodes of an {@link EmbeddedCluster} share this limit,
      * in equal parts.
      *
-     * @throws IllegalArgumentException if it is less than 4 MiB, or more than {@link #wholeHeap}
-     *     would give
+     * @throws IllegalArgumentException if it is less than 4 MiB, or more than this JVM's heap and
+     *     garbage collector can hold
      */
     public Builder heapLimit(long bytes) {
-      long max = HeapLimits.ofWholeHeap().hard();
+      long max = HeapLimits.largestEmbedded();
       if (bytes < HeapLimits.MIN_BYTES || bytes > max) {
         throw new IllegalArgumentException(
             String.format(
@@ -966,10 +968,14 @@ public final class MiniRedis implements AutoCloseable {
 
     /**
      * Gives the server all the heap that the garbage collector can spare, as the standalone server
-     * has it: 62 % for data, and 83 % in all. For a JVM that runs little else.
+     * has it. For a JVM that runs little else.
      */
     public Builder wholeHeap() {
-      heapLimits = HeapLimits.ofWholeHeap();
+      return heapLimits(HeapLimits.ofWholeHeap());
+    }
+
+    Builder heapLimits(HeapLimits limits) {
+      heapLimits = limits;
       return this;
     }
 

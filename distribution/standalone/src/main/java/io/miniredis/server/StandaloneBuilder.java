@@ -1,6 +1,7 @@
 package io.miniredis.server;
 
 import io.miniredis.server.config.Config;
+import io.miniredis.server.engine.memory.HeapLimits;
 
 /**
  * Passes the settings of the standalone program to a server. They are an internal type, so the
@@ -10,7 +11,7 @@ public final class StandaloneBuilder {
   private StandaloneBuilder() {}
 
   /** A builder whose server uses and changes this very object. */
-  public static MiniRedis.Builder of(Config config) {
-    return MiniRedis.builder().config(config);
+  public static MiniRedis.Builder of(Config config, HeapLimits limits) {
+    return MiniRedis.builder().config(config).heapLimits(limits);
   }
 }

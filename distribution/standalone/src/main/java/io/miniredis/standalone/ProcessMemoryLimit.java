@@ -1,5 +1,6 @@
 package io.miniredis.standalone;
 
+import io.miniredis.server.engine.memory.HeapLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +35,22 @@ final class ProcessMemoryLimit {
       }
     }
     return least;
+  }
+
+  /**
+   * Makes the errors of a server name its container's limit, if it has one.
+   *
+   * @param heap the maximum heap in bytes, as the JVM reports it: without a survivor space
+   * @param fitting the largest heap that fits the container; {@link Long#MAX_VALUE} if unknown
+   */
+  HeapLimits applyTo(HeapLimits limits, long heap, long fitting) {
+    long bytes = bytes();
+    if (bytes == total()) {
+      return limits.within(bytes, limits.setting());
+    }
+    String limit = "the container's memory limit of " + (bytes >> 20) + " MiB";
+    boolean mayGrow = heap < fitting - fitting / 16;
+    return limits.within(bytes, mayGrow ? limits.setting() + " within " + limit : limit);
   }
 
   /** The lowest limit of a group and its parents. A container may see its own group as the root. */

@@ -5,6 +5,7 @@ import io.miniredis.server.StandaloneBuilder;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.persistence.TemporarySnapshots;
 import io.miniredis.standalone.logging.ServerLoggerFactory;
 import java.io.IOException;
@@ -30,20 +31,26 @@ import org.slf4j.LoggerFactory;
 final class ServerProcess {
   private static final int FAILURE = 1;
   private static final int OUT_OF_MEMORY = 3; // as of -XX:+ExitOnOutOfMemoryError
-  private static final byte[] EXHAUSTED =
-      "mini-redis: the heap is exhausted (OutOfMemoryError); raise -Xmx\n"
-          .getBytes(StandardCharsets.US_ASCII);
   private static final long LOG_MILLIS = 1000;
+
+  /** The system property in which {@code bin/mini-redis} passes the largest heap that fits. */
+  private static final String FITTING_HEAP_MIB = "mini-redis.fitting-heap-mib";
 
   private final Logger log = LoggerFactory.getLogger(ServerProcess.class);
   private final Config config;
+  private final HeapLimits limits;
+  private final byte[] exhausted; // an exhausted heap has no room to build this line
   private final String pidFile;
   private final AtomicBoolean ending = new AtomicBoolean();
   private volatile @Nullable MiniRedis server;
   private volatile boolean ready;
 
-  private ServerProcess(Config config) {
+  private ServerProcess(Config config, HeapLimits limits) {
     this.config = config;
+    this.limits = limits;
+    this.exhausted =
+        ("mini-redis: the heap is exhausted (OutOfMemoryError); raise " + limits.setting() + "\n")
+            .getBytes(StandardCharsets.US_ASCII);
     this.pidFile = config.path(Settings.PIDFILE);
   }
 
@@ -53,9 +60,14 @@ final class ServerProcess {
     if (LoggerFactory.getILoggerFactory() instanceof ServerLoggerFactory serverLoggerFactory) {
       serverLoggerFactory.configure(config);
     }
-    List<String> warnings = StartupChecks.check(config);
+    long heap = Runtime.getRuntime().maxMemory();
+    Long fittingMib = Long.getLong(FITTING_HEAP_MIB);
+    long fitting = fittingMib == null ? Long.MAX_VALUE : fittingMib << 20;
+    HeapLimits limits =
+        new ProcessMemoryLimit(Path.of("/")).applyTo(HeapLimits.ofWholeHeap(), heap, fitting);
+    List<String> warnings = StartupChecks.check(config, heap, fitting, limits.process());
     OomScore.follow(config, Path.of("/proc/self/oom_score_adj"));
-    new ServerProcess(config).run(warnings);
+    new ServerProcess(config, limits).run(warnings);
   }
 
   /** Writes the queued log lines, with a timeout for a stuck disk. */
@@ -100,7 +112,7 @@ final class ServerProcess {
 
   private void heapExhausted() {
     try {
-      System.err.write(EXHAUSTED, 0, EXHAUSTED.length);
+      System.err.write(exhausted, 0, exhausted.length);
       System.err.flush();
     } finally {
       Runtime.getRuntime().halt(OUT_OF_MEMORY);
@@ -114,8 +126,7 @@ final class ServerProcess {
 
   private MiniRedis start() {
     try {
-      return StandaloneBuilder.of(config)
-          .wholeHeap()
+      return StandaloneBuilder.of(config, limits)
           .onListening(this::listens)
           .onShutdown(this::ended)
           .onFailure(() -> exit(FAILURE))

@@ -3,7 +3,6 @@ package io.miniredis.standalone;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
-import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.settings.ConfigException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects settings that would fail later, and reports them with a remedy: a heap that exceeds the
- * machine's or container's memory, a limit that exceeds the heap, a data directory that is not
- * writable. Where Redis starts, the server starts too, with a warning.
+ * machine's or container's memory, a data directory that is not writable. Where Redis starts, the
+ * server starts too, with a warning.
  */
 final class StartupChecks {
   private static final long MIB = 1 << 20;
 
-  /** The minimum memory besides the heap: code, classes, stacks, network buffers. */
+  /** The memory besides the heap without which not even a cold server runs. */
   static final long BESIDE_HEAP = 64 * MIB;
 
   static final long MIN_HEAP = 14 * MIB; // 16 MiB minus a survivor space, as the JVM reports it
@@ -30,16 +29,18 @@ final class StartupChecks {
   /**
    * Runs all checks. Returns the warnings.
    *
+   * @param heap the maximum heap size in bytes
+   * @param fitting the largest heap that leaves room for a warm JVM
+   * @param machine the memory of the container or machine in bytes
    * @throws ConfigException with the first problem that prevents the start
    */
-  static List<String> check(Config config) {
-    long heap = Runtime.getRuntime().maxMemory();
-    refuse(memory(heap, new ProcessMemoryLimit(Path.of("/")).bytes()));
+  static List<String> check(Config config, long heap, long fitting, long machine) {
+    refuse(memory(heap, machine));
     boolean appends = config.get(Settings.APPENDONLY);
     boolean saves = appends || !config.get(Settings.SAVE).isEmpty();
     String directory = saves ? directory(config.get(Settings.DIR)) : null;
     refuse(appends ? directory : null);
-    return Stream.of(maxmemory(heap, config.get(Settings.MAXMEMORY)), directory)
+    return Stream.of(warmMemory(heap, fitting, machine), directory)
         .filter(Objects::nonNull)
         .toList();
   }
@@ -71,25 +72,23 @@ final class StartupChecks {
           + " of off-heap memory exceed the "
           + mib(machine)
           + " of this machine or container: give it "
-          + mib(heap + BESIDE_HEAP)
-          + ", or a smaller -Xmx";
+          + "more memory, or a smaller -Xmx";
     }
     return null;
   }
 
-  /** Checks that the data may grow to the setting, 0 for no limit. Returns the problem, or null. */
-  static @Nullable String maxmemory(long heap, long maxmemory) {
-    return maxmemory <= heap
+  /** Checks that the heap leaves room for a JVM under load. Returns the problem, or null. */
+  static @Nullable String warmMemory(long heap, long fitting, long container) {
+    return heap <= fitting
         ? null
-        : "maxmemory of "
-            + mib(maxmemory)
-            + " does not fit the JVM's heap of "
+        : "a heap of "
             + mib(heap)
-            + ", which has room for "
-            + mib((long) (heap * HeapLimits.DATA_SHARE))
-            + " of data: start it with -Xmx"
-            + ((long) (maxmemory / HeapLimits.DATA_SHARE) / MIB + 1)
-            + "m or more";
+            + " leaves too little of the container's memory limit of "
+            + mib(container)
+            + " for the rest of the JVM, so the kernel may kill the server under load: raise that"
+            + " limit, or start it with -Xmx"
+            + fitting / MIB
+            + "m or less";
   }
 
   private static String mib(long bytes) {

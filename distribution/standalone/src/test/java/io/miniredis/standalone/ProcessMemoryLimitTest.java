@@ -2,6 +2,7 @@ package io.miniredis.standalone;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.engine.memory.HeapLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,25 @@ class ProcessMemoryLimitTest {
     file("proc/self/cgroup", "0::/user.slice/session-1.scope\n");
     file("sys/fs/cgroup/user.slice/memory.max", "max\n");
     assertThat(bytes()).isEqualTo(24684092L * 1024);
+  }
+
+  @Test
+  void errorsNameWhatMustBeRaised() throws IOException {
+    file("proc/meminfo", "MemTotal:       24684092 kB\n");
+    file("proc/self/cgroup", "0::/\n");
+    assertThat(setting(43, Long.MAX_VALUE)).isEqualTo("-Xmx");
+
+    file("sys/fs/cgroup/memory.max", "134217728\n");
+    String limit = "the container's memory limit of 128 MiB";
+    assertThat(setting(43, 44 << 20)).isEqualTo(limit);
+    assertThat(setting(20, 44 << 20)).isEqualTo("-Xmx within " + limit);
+    assertThat(setting(43, Long.MAX_VALUE)).isEqualTo("-Xmx within " + limit);
+  }
+
+  private String setting(long heapMib, long fitting) {
+    return new ProcessMemoryLimit(root)
+        .applyTo(HeapLimits.ofWholeHeap(), heapMib << 20, fitting)
+        .setting();
   }
 
   @Test

@@ -19,8 +19,7 @@ class StartupChecksTest {
     assertThat(memory(16, 128)).isEqualTo("null");
     assertThat(memory(700, 1024)).isEqualTo("null");
     assertThat(memory(200, 264)).isEqualTo("null");
-    assertThat(StartupChecks.maxmemory(700 * MIB, 700 * MIB)).isNull();
-    assertThat(StartupChecks.maxmemory(700 * MIB, 0)).isNull();
+    assertThat(StartupChecks.warmMemory(128 * MIB, 128 * MIB, 256 * MIB)).isNull();
   }
 
   @Test
@@ -37,15 +36,14 @@ class StartupChecksTest {
     assertThat(memory(240, 256))
         .isEqualTo(
             "a heap of 240 MiB and about 64 MiB of off-heap memory exceed the 256 MiB of this machine or"
-                + " container: give it 304 MiB, or a smaller -Xmx");
+                + " container: give it more memory, or a smaller -Xmx");
   }
 
   @Test
-  void aMaxmemoryLargerThanTheHeap() {
-    assertThat(StartupChecks.maxmemory(100 * MIB, 200 * MIB))
-        .isEqualTo(
-            "maxmemory of 200 MiB does not fit the JVM's heap of 100 MiB, which has room for 62 MiB"
-                + " of data: start it with -Xmx323m or more");
+  void aHeapWithoutRoomForAWarmJvm() {
+    assertThat(StartupChecks.warmMemory(180 * MIB, 128 * MIB, 256 * MIB))
+        .contains(
+            "a heap of 180 MiB", "the container's memory limit of 256 MiB", "-Xmx128m or less");
   }
 
   @Test

@@ -41,23 +41,27 @@ public final class SearchExtension implements Extension {
   @Override
   public List<CommandDefinition> commands(Engine engine) {
     List<CommandDefinition> all = SearchCommands.all(engine);
-    return LuceneSupport.IS_PRESENT ? all : forReplayOnly(all);
+    String need = LuceneSupport.need(engine);
+    return need == null ? all : forReplayOnly(all, need);
   }
 
   /** The append-only file and a cluster's log still define indexes, so that none is lost. */
-  private static List<CommandDefinition> forReplayOnly(List<CommandDefinition> definitions) {
+  private static List<CommandDefinition> forReplayOnly(
+      List<CommandDefinition> definitions, String need) {
     return definitions.stream()
         .map(
             d ->
                 new CommandDefinition(
-                    d.spec(), forReplayOnly(d.command()), forReplayOnly(d.subcommands())))
+                    d.spec(),
+                    forReplayOnly(d.command(), need),
+                    forReplayOnly(d.subcommands(), need)))
         .toList();
   }
 
-  private static Command forReplayOnly(Command command) {
+  private static Command forReplayOnly(Command command, String need) {
     return call -> {
       if (!call.isReplayed()) {
-        throw CommandError.of("ERR " + LuceneSupport.NEED);
+        throw CommandError.of("ERR " + need);
       }
       command.execute(call);
     };

@@ -410,12 +410,13 @@ public final class CommandRunner {
     if (call.spec().writes && isHalfDone(call) && conditions.has(ServerConditions.LOGGED)) {
       changeLog.unit().abandon(); // the followers start again from the data as it is now
     }
-    String line = "OOM the JVM's heap of %d bytes is exhausted; raise -Xmx";
+    String line = "OOM the JVM's heap of %d bytes is exhausted; raise %s";
+    String setting = budget.limits().heapSetting();
     fail(
         call,
         reply,
         mark,
-        String.format(Locale.ROOT, line, Runtime.getRuntime().maxMemory()),
+        String.format(Locale.ROOT, line, Runtime.getRuntime().maxMemory(), setting),
         "OOM");
     LOG.warn("{} failed: the JVM's heap is exhausted", call.spec().name());
   }

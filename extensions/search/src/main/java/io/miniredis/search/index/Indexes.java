@@ -56,7 +56,7 @@ public final class Indexes implements Extension.State {
     this.engine = engine;
     cursors = new Cursors(engine);
     engine.atEnd(this::end);
-    if (LuceneSupport.IS_PRESENT) {
+    if (LuceneSupport.isPresent(engine)) {
       engine.serverCron().alsoAtEachTick(this::dropIdle);
     }
   }
@@ -141,9 +141,9 @@ public final class Indexes implements Extension.State {
 
   /** Adds an empty index, in place of one with the same name. */
   public SearchIndex create(IndexDefinition definition) {
-    if (!LuceneSupport.IS_PRESENT && !hasWarned) {
+    if (!LuceneSupport.isPresent(engine) && !hasWarned) {
       hasWarned = true;
-      LOG.warn("The definitions of indexes are kept, but not used: {}", LuceneSupport.NEED);
+      LOG.warn("The definitions of indexes are kept, but not used: {}", LuceneSupport.need(engine));
     }
     SearchIndex index =
         new SearchIndex(engine, definition, threads.maintenance(), heapBytes::addAndGet);

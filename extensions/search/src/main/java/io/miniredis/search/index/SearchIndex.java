@@ -185,7 +185,7 @@ public final class SearchIndex {
 
   private @Nullable Indexer replaceContents() {
     discard();
-    if (LuceneSupport.IS_PRESENT) {
+    if (LuceneSupport.isPresent(engine)) {
       indexer.set(new Indexer(engine, this, maintenance, memoryAccount, lastDiscardedId));
     }
     return indexer.get();
@@ -252,7 +252,7 @@ public final class SearchIndex {
 
   /** Whether the last build has failed, or a change of the contents. */
   public boolean hasFailed() {
-    return indexer.get() == null && !dropped && LuceneSupport.IS_PRESENT;
+    return indexer.get() == null && !dropped && LuceneSupport.isPresent(engine);
   }
 
   private Indexer indexer() {

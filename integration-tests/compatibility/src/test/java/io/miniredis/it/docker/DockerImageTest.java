@@ -1,6 +1,7 @@
 package io.miniredis.it.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateContainerCmd;
@@ -26,7 +27,9 @@ import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.startupcheck.StartupCheckStrategy;
 import org.testcontainers.containers.wait.strategy.Wait;
+import org.testcontainers.images.builder.Transferable;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.search.SearchProtocol.SearchCommand;
 
 /**
  * Builds the image of the repository's Dockerfile with a Docker engine, and runs it as an operator
@@ -103,7 +106,7 @@ class DockerImageTest {
   @Test
   void theHeapStaysBelowTheContainersMemory() throws Exception {
     String arguments = inContainer("tr '\\0' ' ' </proc/1/cmdline");
-    assertThat(arguments).contains("-Xmx156m -XX:MaxDirectMemorySize=32m");
+    assertThat(arguments).contains("-Xmx128m", "-XX:MaxDirectMemorySize=16m");
 
     try (Jedis jedis = connect(server)) {
       String value = "x".repeat(1 << 20);
@@ -194,6 +197,35 @@ class DockerImageTest {
     long little = 64L * 1024 * 1024;
     assertThat(refusal(create -> host(create).withMemory(little).withMemorySwap(little)))
         .contains("limit is 64 MiB", "96 MiB or more");
+  }
+
+  @Test
+  void aSmallContainerKeepsAnIndexThatItCannotUseAndNamesItsLimitOnce() throws Exception {
+    try (Jedis jedis = connect(server)) {
+      jedis.sendCommand(SearchCommand.CREATE, "kept", "PREFIX", "1", "k:", "SCHEMA", "t", "TEXT");
+      jedis.save();
+      jedis.sendCommand(SearchCommand.DROPINDEX, "kept");
+    }
+    byte[] snapshot = server.copyFileFromContainer("/data/dump.rdb", InputStream::readAllBytes);
+    long little = 128L * 1024 * 1024;
+    try (GenericContainer<?> small = container("--maxmemory", "100mb")) {
+      small
+          .withCreateContainerCmdModifier(
+              create -> host(create).withMemory(little).withMemorySwap(little))
+          .withCopyToContainer(Transferable.of(snapshot), "/data/dump.rdb")
+          .waitingFor(Wait.forLogMessage(".*Ready to accept.*", 1))
+          .start();
+      try (Jedis jedis = connect(small)) {
+        assertThat(jedis.info("everything")).contains("search_number_of_indexes:1");
+        assertThatThrownBy(() -> jedis.sendCommand(SearchCommand.SEARCH, "kept", "*"))
+            .hasMessageContaining("search needs 192 MiB");
+      }
+      assertThat(small.getLogs())
+          .containsOnlyOnce("maxmemory")
+          .containsOnlyOnce("the container's memory limit of 128 MiB")
+          .containsOnlyOnce("kept, but not used: search needs 192 MiB")
+          .doesNotContain("-Xmx");
+    }
   }
 
   /** Returns the log of a container that must exit with status 1. */

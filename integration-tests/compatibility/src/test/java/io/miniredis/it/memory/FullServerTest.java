@@ -27,6 +27,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.Jedis;
@@ -36,12 +37,14 @@ import redis.clients.jedis.resps.ScanResult;
 
 /**
  * A server that is filled until it refuses stays of use, and starts again from its files with the
- * same heap: for every type, for sizes from 10 bytes to a third of the heap, with G1 and Serial.
+ * same heap: for every type, for sizes from 10 bytes to a third of the heap, with G1 and Serial,
+ * started by the script and by {@code java -jar}.
  *
- * <p>By default each type runs with one size and one collector, and one of its three loads is a
+ * <p>By default each type runs with one size and one kind of JVM, and one of its three loads is a
  * restart of the process; the others are DEBUG commands. {@code -Dfull.all=true} runs all
  * combinations with three restarts each, {@code -Dfull.types=LIST,HASH} limits the types, {@code
- * -Dfull.sizes=10,1000} names other sizes, and {@code -Dfull.heap=256} another heap in MiB.
+ * -Dfull.sizes=10,1000} names other sizes, {@code -Dfull.heap=256} another heap in MiB, and {@code
+ * -Dfull.jvms=Parallel-jar,Z-jar} other collectors.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("external")
@@ -50,12 +53,20 @@ class FullServerTest {
   private static final int MIB = 1 << 20;
   private static final int HEAP = Integer.getInteger("full.heap", 64) * MIB;
 
+  /** The heap of a container of 128 MiB. */
+  private static final int SMALL_HEAP = 44 * MIB;
+
   /** Nearly the largest element of a collection. Only strings and filters can be much larger. */
   private static final int MAX_VALUE_BYTES = HEAP / 100 * 22;
 
   private static final boolean RUNS_ALL = Boolean.getBoolean("full.all");
   private static final int READS = 50;
-  private static final List<String> COLLECTORS = List.of("G1", "Serial");
+
+  /** Marks a collector that runs without the script, and so with the JVM's own generations. */
+  private static final String JAR = "-jar";
+
+  private static final List<String> COLLECTORS =
+      List.of(System.getProperty("full.jvms", "G1,Serial,G1-jar,Serial-jar").split(",", -1));
   private static final List<Integer> SIZES =
       List.of(
           10,
@@ -126,13 +137,17 @@ class FullServerTest {
   /** The sizes just above a region's border need G1; the largest are harder for Serial. */
   private static Arguments shortCase(StoredType type) {
     return switch (type) {
-      case STRING, JSON, CUCKOO, SUGGESTIONS -> Arguments.of(type, MIB, "G1");
+      case JSON, CUCKOO, SUGGESTIONS -> Arguments.of(type, MIB, "G1");
+      case STRING -> Arguments.of(type, MIB, "G1" + JAR);
       case QUEUE, ARRAY, TIME_SERIES, TOP_K -> Arguments.of(type, 512 * KIB, "G1");
       case GROWING_STRING, VECTOR_SET, GEO -> Arguments.of(type, 2 * MIB, "G1");
       case BITMAP, BLOOM -> Arguments.of(type, HEAP / 3, "G1");
-      case HASH, LIST -> Arguments.of(type, MAX_VALUE_BYTES, "G1");
-      case SET, STREAM, COUNT_MIN -> Arguments.of(type, MAX_VALUE_BYTES, "Serial");
-      case SORTED_SET, HYPERLOGLOG, T_DIGEST -> Arguments.of(type, 10, "Serial");
+      case HASH -> Arguments.of(type, MAX_VALUE_BYTES, "G1");
+      case LIST -> Arguments.of(type, MAX_VALUE_BYTES, "G1" + JAR);
+      case SET, COUNT_MIN -> Arguments.of(type, MAX_VALUE_BYTES, "Serial");
+      case STREAM -> Arguments.of(type, HEAP / 7, "Serial" + JAR);
+      case SORTED_SET, T_DIGEST -> Arguments.of(type, 10, "Serial");
+      case HYPERLOGLOG -> Arguments.of(type, 10, "Serial" + JAR);
     };
   }
 
@@ -143,15 +158,17 @@ class FullServerTest {
     Elements elements = new Elements(size);
     LaunchedServer server = takeEmptyServer(collector);
     try {
-      if (!RUNS_ALL && size < KIB) { // a whole heap of these takes long
-        try (Jedis client = server.connect()) {
-          client.setrange("ballast", HEAP / 2, "x");
+      int largest;
+      try (Jedis client = server.connect()) {
+        largest = largestElement(client);
+        if (!RUNS_ALL && size < KIB) { // a whole heap of these takes long
+          client.setrange("ballast", mostOfTheData(client), "x");
         }
       }
       int count = fill(server, type.write, elements);
       assertThat(count)
           .as("accepted elements")
-          .isGreaterThanOrEqualTo(size <= (type.isParsed() ? HEAP / 20 : MAX_VALUE_BYTES) ? 1 : 0);
+          .isGreaterThanOrEqualTo(size <= (type.isParsed() ? largest / 5 : largest) ? 1 : 0);
       fill(server, "SET filler$I $P", new Elements(10_000));
       String digest;
       try (Jedis client = server.connect()) {
@@ -198,37 +215,52 @@ class FullServerTest {
   }
 
   /** A snapshot has its keys in any order. This file of commands has the worst one. */
-  @Test
-  void aLargeValueLoadsAfterManySmallOnes(@TempDir Path directory) throws Exception {
-    try (LaunchedServer server =
-            new LaunchedServer(home, directory, options(HEAP, "Serial")).start();
+  @ParameterizedTest
+  @CsvSource({"Serial-jar, SETRANGE", "Serial-jar, SADD", "Serial, SADD"})
+  void aLargeValueLoadsAfterManySmallOnes(String collector, String write, @TempDir Path directory)
+      throws Exception {
+    try (LaunchedServer server = server(directory, SMALL_HEAP, collector).start();
         Jedis client = server.connect()) {
-      client.setrange("large", HEAP / 2, "x");
+      String large =
+          write.equals("SADD")
+              ? "SADD large " + "x".repeat(largestElement(client))
+              : "SETRANGE large " + mostOfTheData(client) + " x";
+      call(client, large);
       fill(server, StoredType.SORTED_SET.write, new Elements(10));
+      String digest = call(client, "DEBUG DIGEST");
       client.del("large");
       server.stop();
       Files.writeString(
           directory.resolve("appendonlydir/appendonly.aof.1.incr.aof"),
-          TestClient.encode("SETRANGE", "large", Integer.toString(HEAP / 2), "x"),
+          TestClient.encode(large.split(" ", -1)),
           StandardOpenOption.APPEND);
       try (Jedis restarted = server.start().connect()) {
-        assertThat(restarted.strlen("large")).isEqualTo(HEAP / 2 + 1);
-        assertThat(restarted.dbSize()).isEqualTo(3);
+        assertThat(call(restarted, "DEBUG DIGEST")).isEqualTo(digest);
       }
       server.assertHealthy();
     }
   }
 
+  /** Nearly the largest element that the server accepts, by the rule of its documentation. */
+  private static int largestElement(Jedis client) {
+    long data = Long.parseLong(info(client, "jvm_heap_limit"));
+    long working = Long.parseLong(info(client, "jvm_heap_hard_limit")) - data;
+    return (int) (working * 118 / 100);
+  }
+
+  private static int mostOfTheData(Jedis client) {
+    return (int) (Long.parseLong(info(client, "jvm_heap_limit")) * 7 / 8);
+  }
+
   @Test
   void aFileThatIsTooLargeEndsTheStartWithOneLine(@TempDir Path directory) throws Exception {
-    try (LaunchedServer server =
-            new LaunchedServer(home, directory, options(3 * HEAP, "G1")).start();
+    try (LaunchedServer server = server(directory, 3 * HEAP, "G1").start();
         Jedis client = server.connect()) {
       client.setrange("key", HEAP + MIB, "x");
       client.save();
       server.stop();
     }
-    try (LaunchedServer server = new LaunchedServer(home, directory, options(HEAP, "G1"))) {
+    try (LaunchedServer server = server(directory, HEAP, "G1")) {
       for (String file : List.of("incr.aof", "dump.rdb")) {
         assertThat(server.start().awaitExit()).isEqualTo(1);
         assertThat(server.log())
@@ -278,14 +310,18 @@ class FullServerTest {
 
   private LaunchedServer takeEmptyServer(String collector) throws IOException {
     LaunchedServer server = idle;
-    if (server != null && server.javaOptions.equals(options(HEAP, collector))) {
+    if (server != null
+        && server.javaOptions.equals(options(HEAP, collector))
+        && server.byScript != collector.endsWith(JAR)) {
       idle = null;
       return server;
     }
     closeIdle();
-    return new LaunchedServer(
-            home, Files.createTempDirectory(home, "data"), options(HEAP, collector))
-        .start();
+    return server(Files.createTempDirectory(home, "data"), HEAP, collector).start();
+  }
+
+  private static LaunchedServer server(Path directory, int heap, String collector) {
+    return new LaunchedServer(home, directory, options(heap, collector), !collector.endsWith(JAR));
   }
 
   /** The direct memory is that of a small container. One compiler is enough, and starts sooner. */
@@ -294,7 +330,7 @@ class FullServerTest {
         Locale.ROOT,
         "-Xmx%dm -XX:+Use%sGC -XX:MaxDirectMemorySize=16m -XX:TieredStopAtLevel=1",
         heap / MIB,
-        collector);
+        collector.replace(JAR, ""));
   }
 
   /** Adds elements until one is refused. Returns the number of those before it. */

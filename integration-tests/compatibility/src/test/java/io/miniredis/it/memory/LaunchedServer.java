@@ -16,12 +16,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 import redis.clients.jedis.Jedis;
 
-/** A server that {@code bin/mini-redis} starts, with the JVM flags that it chooses. */
+/** A server that {@code bin/mini-redis} starts with the JVM flags that it chooses, or the jar. */
 final class LaunchedServer implements AutoCloseable {
   private static final Path ROOT = Path.of(System.getProperty("mini-redis.root", "."));
   private static final int PATIENCE_MILLIS = 120_000;
 
   final String javaOptions;
+  final boolean byScript;
   private final Path home;
   private final Path directory;
   private final int port = FreePorts.next();
@@ -44,6 +45,11 @@ final class LaunchedServer implements AutoCloseable {
   }
 
   LaunchedServer(Path home, Path directory, String javaOptions) {
+    this(home, directory, javaOptions, true);
+  }
+
+  LaunchedServer(Path home, Path directory, String javaOptions, boolean byScript) {
+    this.byScript = byScript;
     this.home = home;
     this.directory = directory;
     this.javaOptions = javaOptions;
@@ -51,8 +57,14 @@ final class LaunchedServer implements AutoCloseable {
 
   /** Starts a process with an append-only file. It loads the snapshot if there is none yet. */
   LaunchedServer start() {
+    Launcher launcher =
+        byScript
+            ? Launcher.of(home.resolve("bin/mini-redis"))
+            : Launcher.of(Launcher.JDK.resolve("bin/java"), javaOptions.split(" ", -1))
+                .arguments("-jar", home.resolve("mini-redis.jar"));
     process =
-        Launcher.of(home.resolve("bin/mini-redis"), "--bind", "127.0.0.1", "--port", port)
+        launcher
+            .arguments("--bind", "127.0.0.1", "--port", port)
             .arguments("--dir", directory, "--save", "", "--appendonly", "yes")
             .arguments("--enable-debug-command", "yes", "--auto-aof-rewrite-percentage", 0)
             .environment(

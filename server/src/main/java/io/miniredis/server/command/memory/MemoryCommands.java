@@ -85,6 +85,7 @@ public final class MemoryCommands {
                 MemoryBreakdown.of(call, serverStats, memoryBudget, process),
                 memoryBudget.maxmemory(),
                 Runtime.getRuntime().maxMemory(),
+                memoryBudget.limits().heapSetting(),
                 sessionRegistry.count())
             .getBytes(StandardCharsets.UTF_8);
     call.reply().verbatim("txt", text, 0, text.length);

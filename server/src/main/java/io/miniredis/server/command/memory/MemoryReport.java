@@ -18,12 +18,13 @@ final class MemoryReport {
    *
    * @param limit {@code maxmemory} in bytes, or 0
    * @param maxHeap the maximum size of the JVM's heap in bytes
+   * @param setting what a user must raise for a larger heap
    */
-  static String of(MemoryBreakdown memory, long limit, long maxHeap, long clients) {
+  static String of(MemoryBreakdown memory, long limit, long maxHeap, String setting, long clients) {
     if (memory.used() < SMALL) {
       return "Too little memory is in use for a diagnosis.\n";
     }
-    List<String> findings = findings(memory, limit, maxHeap, clients);
+    List<String> findings = findings(memory, limit, maxHeap, setting, clients);
     if (findings.isEmpty()) {
       return "No memory issues were found.\n";
     }
@@ -33,7 +34,7 @@ final class MemoryReport {
   }
 
   private static List<String> findings(
-      MemoryBreakdown memory, long limit, long maxHeap, long clients) {
+      MemoryBreakdown memory, long limit, long maxHeap, String setting, long clients) {
     List<String> findings = new ArrayList<>();
     if (memory.peak() > MUCH_MORE * memory.used()) {
       findings.add(
@@ -51,7 +52,9 @@ final class MemoryReport {
           "The JVM's heap ("
               + maxHeap
               + " bytes at most) may be full before anything is evicted: set maxmemory to about"
-              + " half of it, or start the JVM with a larger one (-Xmx).");
+              + " half of it, or raise "
+              + setting
+              + ".");
     }
     if (clients > 0 && memory.clients() / clients > LARGE_CLIENT) {
       findings.add(

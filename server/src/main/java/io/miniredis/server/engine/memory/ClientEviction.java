@@ -154,7 +154,11 @@ public final class ClientEviction {
     if (exceeded == Limit.HEAP) {
       session.clientConnection().lastError(memory.error("the client's buffers are too large"));
     } else if (exceeded == Limit.DIRECT_MEMORY) {
-      LOG.warn("Unread replies exceed {} bytes; raise -XX:MaxDirectMemorySize", outside);
+      String heap = memory.limits().heapSetting(); // a container's limit sizes both
+      LOG.warn(
+          "Unread replies exceed {} bytes; raise {}",
+          outside,
+          heap.equals(HeapLimits.XMX) ? "-XX:MaxDirectMemorySize" : heap);
     }
     sessionRegistry.kill(session);
   }

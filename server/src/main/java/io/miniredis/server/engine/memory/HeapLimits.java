@@ -4,28 +4,54 @@ package io.miniredis.server.engine.memory;
  * The three limits of a server's heap, in bytes. The room between them is working memory: input,
  * replies, effects for the log, and copies for a snapshot.
  *
+ * <p>A server that has the whole heap derives them from the {@link HeapCapacity}, which must hold
+ * each of two peaks. While the server runs: the hard limit, and the gaps in the arenas, which the
+ * account does not count. While it loads: data up to the limit of growth, and the {@linkplain
+ * #largestCopy copy of one element}.
+ *
  * @param data beyond it, commands with the flag {@code denyoom} are refused
  * @param growth beyond it, every command that may add data is refused
  * @param hard the limit of data and working memory together
- * @param setting the name of the setting that raises all three
+ * @param setting what a user must raise to raise all three, as errors name it
+ * @param process the memory of the container or machine; {@link Long#MAX_VALUE} if it is unknown
  */
-public record HeapLimits(long data, long growth, long hard, String setting) {
-  /** The share of the JVM's heap that the data of a standalone server may take. */
-  public static final double DATA_SHARE = 0.62;
-
+public record HeapLimits(long data, long growth, long hard, String setting, long process) {
   /** The smallest hard limit that an embedded server accepts. */
   public static final long MIN_BYTES = 4 << 20;
 
-  private static final double DATA_SHARE_OF_HARD_LIMIT = 0.75;
-  private static final long JVM_BYTES = 12 << 20; // classes' objects, Netty, a young generation
-  private static final long MIN_WORKING_BYTES = 2 << 20;
+  /** The setting of the JVM's heap. */
+  public static final String XMX = "-Xmx";
 
-  /** The limits of a server that is alone in its JVM. The garbage collector needs the rest. */
+  private static final String EMBEDDED = "MiniRedis.Builder.heapLimit";
+
+  // In units of the working memory:
+  private static final double DATA = 3; // in a small heap, and in an embedded server
+  private static final double GROWTH = 0.25;
+  private static final double COPY = 1.2;
+
+  // The working memory of a large heap:
+  private static final long BASE_WORKING_BYTES = 32 << 20;
+  private static final double WORKING_SHARE = 0.07;
+
+  /** The share of the data that the gaps of arenas may take. */
+  private static final double GAPS = 0.125;
+
+  /** A further event loop needs a stack and buffers, in the heap and beside it. */
+  private static final long BYTES_PER_LOOP = 16 << 20;
+
+  /** The limits of a server that is alone in its JVM. */
   public static HeapLimits ofWholeHeap() {
-    long heap = Runtime.getRuntime().maxMemory();
-    long data = (long) (heap * DATA_SHARE);
-    long hard = Math.min((long) (data / DATA_SHARE_OF_HARD_LIMIT), heap - JVM_BYTES);
-    return of(data, Math.max(hard, data + MIN_WORKING_BYTES), "-Xmx");
+    return ofCapacity(HeapCapacity.ofThisJvm());
+  }
+
+  static HeapLimits ofCapacity(long capacity) {
+    double room = Math.max(capacity, MIN_BYTES);
+    double working =
+        Math.min(room / (DATA + GROWTH + COPY), BASE_WORKING_BYTES + room * WORKING_SHARE);
+    double whileRunning = (room - working - GAPS * GROWTH * working) / (1 + GAPS);
+    double whileLoading = room - (GROWTH + COPY) * working;
+    long data = (long) Math.min(whileRunning, whileLoading);
+    return of(data, data + (long) working, XMX, Long.MAX_VALUE);
   }
 
   /** The default limits of an embedded server: half of the heap stays with the host program. */
@@ -35,16 +61,37 @@ public record HeapLimits(long data, long growth, long hard, String setting) {
 
   /** The limits of an embedded server with this hard limit. */
   public static HeapLimits ofEmbedded(long hard) {
-    return of((long) (hard * DATA_SHARE_OF_HARD_LIMIT), hard, "MiniRedis.Builder.heapLimit");
+    return of((long) (hard * DATA / (DATA + 1)), hard, EMBEDDED, Long.MAX_VALUE);
   }
 
-  private static HeapLimits of(long data, long hard, String setting) {
-    return new HeapLimits(data, data + (hard - data) / 4, hard, setting);
+  /** The largest hard limit of an embedded server that this JVM can honor. */
+  public static long largestEmbedded() {
+    long capacity = HeapCapacity.ofThisJvm();
+    return Math.max(MIN_BYTES, (long) (capacity * (DATA + 1) / (DATA + GROWTH + COPY)));
+  }
+
+  private static HeapLimits of(long data, long hard, String setting, long process) {
+    return new HeapLimits(data, data + (long) ((hard - data) * GROWTH), hard, setting, process);
+  }
+
+  /** The same limits in a container or machine of so many bytes, and raised by that setting. */
+  public HeapLimits within(long process, String setting) {
+    return of(data, hard, setting, process);
   }
 
   /** The limits of each of so many servers that share these. */
   public HeapLimits dividedBy(int servers) {
-    return of(data / servers, hard / servers, setting);
+    return of(data / servers, hard / servers, setting, process);
+  }
+
+  /** What a user must raise for a larger heap of the JVM. */
+  public String heapSetting() {
+    return setting.equals(EMBEDDED) ? XMX : setting;
+  }
+
+  /** The default number of event loops: one for each core, unless the heap is too small. */
+  public int eventLoops(int cores) {
+    return (int) Math.min(cores, Math.max(2, hard / BYTES_PER_LOOP));
   }
 
   /**
@@ -56,10 +103,10 @@ public record HeapLimits(long data, long growth, long hard, String setting) {
   }
 
   /**
-   * The largest element of a collection, and the largest reply that is copied: about a quarter of a
-   * standalone server's heap. A full heap has room for one copy of that size while it loads.
+   * The largest element of a collection, and the largest reply that is copied. A full heap has room
+   * for one copy of that size while it loads.
    */
   public long largestCopy() {
-    return hard * 3 / 10;
+    return (long) ((hard - data) * COPY);
   }
 }

@@ -11,7 +11,7 @@ class MemoryReportTest {
   private static String report(long used, long peak, long clientBytes, long limit, long maxHeap) {
     MemoryBreakdown memory =
         new MemoryBreakdown(used, peak, MB, clientBytes, used, 0, used, used, used, 64 * MB);
-    return MemoryReport.of(memory, limit, maxHeap, 2);
+    return MemoryReport.of(memory, limit, maxHeap, "-Xmx", 2);
   }
 
   @Test

@@ -1,0 +1,65 @@
+package io.miniredis.server.engine.memory;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The bytes of a JVM's heap that a server can fill with long-lived objects of any size, in any
+ * order.
+ *
+ * <p>Serial and Parallel divide the heap into generations, by default a third for the young one.
+ * Small objects may overflow into it, but a large array must fit one generation, so only the old
+ * one counts. The other collectors can give any region to old objects, but need free regions to
+ * allocate and to evacuate; the concurrent ones need more.
+ *
+ * <p>The memory account assumes references of four bytes. With ZGC, and in a heap of 32 GiB or
+ * more, they take eight, so objects are larger than it knows.
+ */
+final class HeapCapacity {
+  private static final long MIB = 1 << 20;
+  private static final long JVM_BYTES = 6 * MIB; // objects of the JDK, of Netty and of classes
+  private static final long WIDE_HEAP = 32_700 * MIB; // the JVM's border is just below 32 GiB
+
+  private HeapCapacity() {}
+
+  static long ofThisJvm() {
+    Map<String, Long> pools = new HashMap<>();
+    try {
+      for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
+        pools.put(pool.getName(), pool.getUsage().getMax());
+      }
+    } catch (LinkageError e) {
+      // a runtime without java.management
+    }
+    return of(Runtime.getRuntime().maxMemory(), pools);
+  }
+
+  /**
+   * @param pools the maximum bytes of each memory pool, by its name
+   */
+  static long of(long heap, Map<String, Long> pools) {
+    long bytes = longLived(heap, pools) - JVM_BYTES;
+    boolean hasWideReferences = heap >= WIDE_HEAP || has(pools, "ZGC") || has(pools, "ZHeap");
+    return hasWideReferences ? bytes / 5 * 4 : bytes;
+  }
+
+  private static long longLived(long heap, Map<String, Long> pools) {
+    Long old = pools.getOrDefault("Tenured Gen", pools.get("PS Old Gen"));
+    if (old != null) {
+      return old;
+    }
+    if (pools.containsKey("G1 Old Gen")) {
+      return heap - Math.max(4 * MIB, heap / 16);
+    }
+    if (has(pools, "ZGC") || has(pools, "ZHeap") || has(pools, "Shenandoah")) {
+      return heap - Math.max(12 * MIB, heap / 8);
+    }
+    return heap / 3 * 2; // an unknown collector may have generations
+  }
+
+  private static boolean has(Map<String, Long> pools, String prefix) {
+    return pools.keySet().stream().anyMatch(name -> name.startsWith(prefix));
+  }
+}

@@ -1,0 +1,57 @@
+package io.miniredis.server.engine.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HeapLimitsTest {
+  private static final long MIB = 1 << 20;
+
+  private static HeapLimits limits(long heapMib, String pool, long poolMib) {
+    return HeapLimits.ofCapacity(HeapCapacity.of(heapMib * MIB, Map.of(pool, poolMib * MIB)));
+  }
+
+  @Test
+  void everyHeapHasRoomForAllDataAndTheCopyOfOneElement() {
+    long before = 0;
+    for (long capacity = 5 * MIB; capacity < 1L << 38; capacity += capacity / 50) {
+      HeapLimits limits = HeapLimits.ofCapacity(capacity);
+      assertThat(limits.growth() + limits.largestCopy()).isLessThanOrEqualTo(capacity);
+      assertThat(limits.data()).isGreaterThan(before).isLessThan(limits.growth());
+      assertThat(limits.replicated()).isStrictlyBetween(limits.growth(), limits.hard());
+      assertThat(limits.hard() + limits.growth() / 8).as("with gaps").isLessThanOrEqualTo(capacity);
+      before = limits.data();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Tenured Gen, 42, 24", // Serial by default
+    "Tenured Gen, 60, 36", // with a small young generation
+    "PS Old Gen, 42, 24",
+    "G1 Old Gen, 64, 36",
+    "ZGC Old Generation, 64, 24",
+    "ZHeap, 64, 24",
+    "Shenandoah, 64, 31",
+    "unknown, 64, 24"
+  })
+  void theDataOfAHeapOf64MibDependsOnItsCollector(String pool, long poolMib, long dataMib) {
+    assertThat(limits(64, pool, poolMib).data() / MIB).isEqualTo(dataMib);
+  }
+
+  @Test
+  void theMarginsOfASmallHeapDoNotGrowWithALargeOne() {
+    assertThat(limits(800, "Tenured Gen", 784).data()).isGreaterThan(600 * MIB);
+    assertThat(limits(16_000, "G1 Old Gen", 16_000).data()).isBetween(12_000 * MIB, 13_000 * MIB);
+  }
+
+  @Test
+  void aSmallHeapHasFewEventLoops() {
+    assertThat(HeapLimits.ofEmbedded(30 * MIB).eventLoops(1)).isEqualTo(1);
+    assertThat(HeapLimits.ofEmbedded(30 * MIB).eventLoops(64)).isEqualTo(2);
+    assertThat(HeapLimits.ofEmbedded(2000 * MIB).eventLoops(64)).isEqualTo(64);
+  }
+}
