@@ -2,7 +2,7 @@ package io.miniredis.standalone;
 
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.config.CommandLine;
-import io.miniredis.server.config.FileErrors;
+import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.stats.RedisVersion;
 import io.miniredis.server.settings.ConfigException;
 import java.io.UncheckedIOException;

@@ -2,8 +2,8 @@ package io.miniredis.standalone;
 
 import io.miniredis.backport.MoreMath;
 import io.miniredis.server.config.Config;
-import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.settings.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;

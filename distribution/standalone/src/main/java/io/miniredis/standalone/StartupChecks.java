@@ -1,8 +1,8 @@
 package io.miniredis.standalone;
 
 import io.miniredis.server.config.Config;
-import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.settings.ConfigException;
 import java.nio.file.Files;
 import java.nio.file.Path;

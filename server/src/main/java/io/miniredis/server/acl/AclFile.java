@@ -3,7 +3,7 @@ package io.miniredis.server.acl;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.miniredis.server.config.AtomicFileWriter;
-import io.miniredis.server.config.FileErrors;
+import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.config.type.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConfigDirective;
-import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.settings.ConfigException;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.miniredis.server.config;
 import io.miniredis.backport.Lists;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.config.type.SettingType;
 import io.miniredis.server.config.type.TextFile;
 import io.miniredis.server.settings.ConfigException;

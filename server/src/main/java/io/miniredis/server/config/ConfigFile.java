@@ -3,6 +3,7 @@ package io.miniredis.server.config;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.ArgumentSplitter;
+import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.config.type.PathGlob;
 import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.config.type.TextFile;

@@ -2,6 +2,7 @@ package io.miniredis.server.config;
 
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.ArgumentSplitter;
+import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.config.type.TextFile;
 import io.miniredis.server.settings.ConfigException;

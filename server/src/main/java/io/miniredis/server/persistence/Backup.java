@@ -1,7 +1,7 @@
 package io.miniredis.server.persistence;
 
 import io.miniredis.backport.Lists;
-import io.miniredis.server.config.FileErrors;
+import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
 import io.miniredis.server.persistence.aof.BackupFiles;

@@ -3,8 +3,8 @@ package io.miniredis.server.persistence;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.backport.Threads;
-import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.persistence.aof.AofImport;

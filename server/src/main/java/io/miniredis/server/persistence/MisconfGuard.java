@@ -1,8 +1,8 @@
 package io.miniredis.server.persistence;
 
 import io.miniredis.server.config.Config;
-import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.keyspace.WriteRefusal;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
 import java.io.IOException;

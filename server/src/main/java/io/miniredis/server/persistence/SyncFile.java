@@ -1,7 +1,7 @@
 package io.miniredis.server.persistence;
 
 import io.miniredis.backport.Threads;
-import io.miniredis.server.config.FileErrors;
+import io.miniredis.server.config.type.FileErrors;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.miniredis.server.persistence;
 
-import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.keyspace.SnapshotGivenUpException;
 import io.miniredis.server.persistence.disk.DataException;

@@ -2,8 +2,8 @@ package io.miniredis.server.replication;
 
 import io.miniredis.backport.Threads;
 import io.miniredis.server.config.Config;
-import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.persistence.SyncSnapshots;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.miniredis.server.tls;
 
-import io.miniredis.server.config.FileErrors;
+import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.config.type.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

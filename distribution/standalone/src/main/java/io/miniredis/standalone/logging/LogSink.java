@@ -1,6 +1,6 @@
 package io.miniredis.standalone.logging;
 
-import io.miniredis.server.config.FileErrors;
+import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.settings.ConfigException;
 import java.io.IOException;
 import java.io.OutputStream;

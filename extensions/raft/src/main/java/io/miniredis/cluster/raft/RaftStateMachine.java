@@ -20,7 +20,7 @@ import io.miniredis.server.cluster.spi.CommittedEntry;
 import io.miniredis.server.cluster.spi.CommittedEntry.SnapshotSource;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.spi.StateMachine;
-import io.miniredis.server.config.FileErrors;
+import io.miniredis.server.config.type.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

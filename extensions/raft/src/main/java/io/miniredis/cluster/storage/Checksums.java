@@ -2,7 +2,7 @@ package io.miniredis.cluster.storage;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.miniredis.server.config.FileErrors;
+import io.miniredis.server.config.type.FileErrors;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;

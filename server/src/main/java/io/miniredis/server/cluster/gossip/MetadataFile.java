@@ -4,7 +4,7 @@ import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
-import io.miniredis.server.config.FileErrors;
+import io.miniredis.server.config.type.FileErrors;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -8,7 +8,7 @@ import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.spi.SpillBuffer;
 import io.miniredis.server.cluster.spi.StateMachine;
-import io.miniredis.server.config.FileErrors;
+import io.miniredis.server.config.type.FileErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

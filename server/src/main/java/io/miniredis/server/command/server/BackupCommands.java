@@ -6,7 +6,7 @@ import static io.miniredis.server.engine.CommandDefinition.container;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.server.command.shared.ServerParts;
-import io.miniredis.server.config.FileErrors;
+import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.spec.CommandError;

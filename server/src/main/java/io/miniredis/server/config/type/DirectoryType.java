@@ -1,6 +1,5 @@
 package io.miniredis.server.config.type;
 
-import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.settings.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;

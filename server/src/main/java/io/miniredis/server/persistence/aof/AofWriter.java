@@ -2,9 +2,9 @@ package io.miniredis.server.persistence.aof;
 
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.DebugSwitches;
-import io.miniredis.server.config.FileErrors;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.AppendFsync;
+import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.memory.MemoryBudget;

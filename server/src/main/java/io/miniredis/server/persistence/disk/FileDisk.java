@@ -3,7 +3,7 @@ package io.miniredis.server.persistence.disk;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.config.DirectorySync;
-import io.miniredis.server.config.FileErrors;
+import io.miniredis.server.config.type.FileErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,4 +1,4 @@
-package io.miniredis.server.config;
+package io.miniredis.server.config.type;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
