@@ -193,7 +193,7 @@ public record AofDamage(Kind kind, long intactEnd, long offset, String problem) 
     long crc = 0;
     for (long at = from; at < to; at += WINDOW) {
       ByteBuffer bytes = read(file, at, (int) Math.min(WINDOW, to - at));
-      crc = Crc64.update(crc, bytes.array(), 0, bytes.limit());
+      crc = Crc64.update(crc, bytes.array(), bytes.arrayOffset(), bytes.limit());
     }
     return crc;
   }
