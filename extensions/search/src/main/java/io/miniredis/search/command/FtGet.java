@@ -60,7 +60,7 @@ final class FtGet {
       call.reply().nil();
       return;
     }
-    call.reply().array(2 * fields.size());
+    call.reply().array(2L * fields.size());
     fields.forEach(
         (name, value) -> {
           call.reply().bulk(Utf8.encode(name));
