@@ -106,6 +106,7 @@ final class DataDirectory {
     checkStrays(!appends && snapshot != null, appends);
     if (appends && aof != null) {
       requireCurrentAppendOnlyFile(aof);
+      warnOfLaterSnapshot(aof);
       return Source.APPEND_ONLY_FILE;
     }
     if (aof != null && hasAppendOnlyData() && !isInUse(aofLock)) {
@@ -148,7 +149,7 @@ final class DataDirectory {
           "another server is still writing this. Stop it, so that its last writes are imported too");
     }
     if (isNew) {
-      forFounder(appends);
+      chooseForFounder(appends);
     }
   }
 
@@ -158,6 +159,14 @@ final class DataDirectory {
    * @throws DataException if the snapshot and the append-only file may each have the newer data
    */
   Source forFounder(boolean appends) throws DataException {
+    Source source = chooseForFounder(appends);
+    if (source == Source.APPEND_ONLY_FILE && aof != null) {
+      warnOfLaterSnapshot(aof);
+    }
+    return source;
+  }
+
+  private Source chooseForFounder(boolean appends) throws DataException {
     if (preloads()) {
       return Source.PRELOAD_FILE;
     }
@@ -266,7 +275,13 @@ final class DataDirectory {
               + ": the snapshot, or "
               + (stored.path().startsWith(aofDirectory) ? aofDirectory : stored.path()));
     }
-    if (!snapshot.hasVersion() && snapshot.createdMillis() > appendOnlyVersion()) {
+  }
+
+  private void warnOfLaterSnapshot(StoredAof stored) {
+    if (snapshot != null
+        && !stored.parts().isEmpty()
+        && !snapshot.hasVersion()
+        && snapshot.createdMillis() > appendOnlyVersion()) {
       LOG.warn(
           "Loading the append-only file {}, although {} was written later. If appendonly was off"
               + " then, the snapshot has the newer data: stop the server with SHUTDOWN NOSAVE, and"
@@ -293,7 +308,20 @@ final class DataDirectory {
       return snapshot.version();
     }
     // Redis also saves beside its own append-only file, so the time counts only against ours.
-    return isBaseOurs ? snapshot.createdMillis() : 0;
+    return isBaseOurs && !needsNewBase() ? snapshot.createdMillis() : 0;
+  }
+
+  /**
+   * Whether Redis has continued our append-only file and saved beside it. The version of the base
+   * is then too low: without a rewrite, the next start would take that snapshot to be newer.
+   */
+  boolean needsNewBase() {
+    return aof != null
+        && !aof.isOurs()
+        && base != null
+        && base.hasVersion()
+        && snapshot != null
+        && !snapshot.hasVersion();
   }
 
   /** The highest version that a file here has, or may be taken to have. */

@@ -7,6 +7,7 @@ import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.ReadGate;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
+import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.settings.ConfigException;
 import java.io.IOException;
@@ -242,7 +243,11 @@ public final class Persistence {
     try {
       DataDirectory found = new DataDirectory(engine.config(), disk, locks, engine.limits());
       DataDirectory.Source source = found.forServer(appendsAtStart);
-      load(source, aof);
+      try {
+        load(source, aof);
+      } catch (DataException e) {
+        throw e.withAdvice();
+      }
       versions.loaded(found.highestVersion(), found.versionOf(source), engine.changes());
       if (source == DataDirectory.Source.PRELOAD_FILE) {
         versions.replaced();
@@ -252,7 +257,7 @@ public final class Persistence {
       }
       if (!aof.isWanted()) { // the setting may have changed while loading
         aof.end();
-      } else if (!aof.isOn() && stage.get() != Stage.ENDED) {
+      } else if ((!aof.isOn() || found.needsNewBase()) && stage.get() != Stage.ENDED) {
         rewriteNow();
       }
       backups.enable(disk, jobs, bases());

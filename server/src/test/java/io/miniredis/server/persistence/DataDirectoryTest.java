@@ -62,6 +62,8 @@ class DataDirectoryTest {
           aof turned on later         | rdb +         | aof            | aof           | aof
           empty aof, copied snapshot  | rdb           | !dump.rdb      | rdb           | rdb
           both of Redis               | - +           | aof            | !.manifest    | aof
+          aof continued by Redis      | - +           | aof +          | !.manifest    | aof +
+          aof, snapshot of Redis      | - +           | !dump.rdb      | -             | !dump.rdb
           no manifest                 | !.base.rdb    | !.base.rdb     | !.base.rdb    | !.base.rdb
           no manifest, snapshot       | rdb +         | !.base.rdb     | !.base.rdb    | !.base.rdb
           manifest in dir             | !.manifest    | !.manifest     | !.manifest    | !.manifest
@@ -130,6 +132,17 @@ class DataDirectoryTest {
             directory.resolve("dump.rdb"),
             "REDIS0003\376\0\0\1a\1b\377",
             StandardCharsets.ISO_8859_1);
+      }
+      case "aof, snapshot of Redis" -> {
+        prepare("aof");
+        Files.writeString(
+            directory.resolve("dump.rdb"),
+            "REDIS0003\372\5ctime\0124102444800\376\0\0\1a\1b\377",
+            StandardCharsets.ISO_8859_1);
+      }
+      case "aof continued by Redis" -> {
+        prepare("aof, snapshot of Redis");
+        Files.writeString(manifest, Files.readString(manifest).replaceAll("( type .).*", "$1"));
       }
       case "no manifest", "no manifest, snapshot" -> {
         prepare(onDisk.endsWith("snapshot") ? "aof, older snapshot" : "aof");

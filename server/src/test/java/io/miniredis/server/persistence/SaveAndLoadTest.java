@@ -257,6 +257,7 @@ class SaveAndLoadTest {
         .cause()
         .hasMessageStartingWith(file.toString())
         .hasMessageContaining(problem)
+        .hasMessageContaining("restore a backup")
         .hasMessageNotContaining("\n");
     assertThat(Files.readAllBytes(file)).isEqualTo(content);
   }

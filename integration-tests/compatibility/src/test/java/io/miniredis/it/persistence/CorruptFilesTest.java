@@ -100,7 +100,9 @@ class CorruptFilesTest {
     write("dump.rdb", "what is this? not a snapshot".getBytes(StandardCharsets.US_ASCII));
     assertThat(refusal())
         .isEqualTo(
-            file("dump.rdb") + ", byte 0: not an RDB file: it does not begin with REDIS or VALKEY");
+            file("dump.rdb")
+                + ", byte 0: not an RDB file: it does not begin with REDIS or VALKEY. If the file is"
+                + " damaged, restore a backup: see docs/recovery.md");
     write("dump.rdb", new byte[0]);
     assertThat(refusal()).startsWith(file("dump.rdb") + ", byte 0: not an RDB file");
   }
@@ -127,7 +129,7 @@ class CorruptFilesTest {
     assertThat(refusal()).startsWith(name);
 
     write("dump.rdb", Arrays.copyOf(good, good.length + 3));
-    assertThat(refusal()).endsWith("there are 3 bytes after the end of the data");
+    assertThat(refusal()).contains("there are 3 bytes after the end of the data");
   }
 
   @ParameterizedTest

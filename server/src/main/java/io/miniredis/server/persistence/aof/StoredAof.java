@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param path its manifest, or the single file that Redis wrote before version 7
  * @param parts its base and its incremental files, in order; none if the manifest is damaged
  * @param isAsCreated whether it has neither been rewritten nor recorded a command
+ * @param isOurs whether this server was the last to write its manifest, and not Redis
  */
-public record StoredAof(Path path, List<Path> parts, boolean isAsCreated) {
+public record StoredAof(Path path, List<Path> parts, boolean isAsCreated, boolean isOurs) {
   private static final int MAX_COMMENT_BYTES = 4096;
 
   /**
@@ -36,7 +37,7 @@ public record StoredAof(Path path, List<Path> parts, boolean isAsCreated) {
     try {
       manifest = files.manifestToLoad();
     } catch (DataException e) {
-      return new StoredAof(files.manifestFile(), List.of(), false);
+      return new StoredAof(files.manifestFile(), List.of(), false, false);
     }
     if (manifest == null) {
       return null;
@@ -50,7 +51,8 @@ public record StoredAof(Path path, List<Path> parts, boolean isAsCreated) {
       isAsCreated = isAsCreated && disk.exists(part) && !mayHaveCommands(disk, part);
     }
     Path path = disk.exists(files.manifestFile()) ? files.manifestFile() : parts.get(0);
-    return new StoredAof(path, parts, isAsCreated);
+    boolean isOurs = manifest.changes().stream().anyMatch(AofManifest.Entry::isMarked);
+    return new StoredAof(path, parts, isAsCreated, isOurs);
   }
 
   private static boolean mayHaveCommands(Disk disk, Path part) throws IOException {

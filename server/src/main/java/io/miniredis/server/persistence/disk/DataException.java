@@ -24,6 +24,18 @@ public final class DataException extends IOException {
     super(message);
   }
 
+  /** Returns the exception for a start: with what to do, since an error of the format lacks it. */
+  public DataException withAdvice() {
+    if (!(getCause() instanceof RdbException)) {
+      return this;
+    }
+    DataException advised =
+        new DataException(
+            getMessage() + ". If the file is damaged, restore a backup: see docs/recovery.md");
+    advised.initCause(getCause());
+    return advised;
+  }
+
   /** A file that a manifest lists does not exist. */
   public static DataException missing(Path file) {
     return new DataException(file + " is listed in the manifest: No such file or directory");
