@@ -210,9 +210,36 @@ public final class CommandChecks {
         || (changes.isOverloaded()
             && mayWrite(session, row, call)
             && pausedCommands.holdWhile(session, HoldReason.CHANGE_LOG, changes::isOverloaded))
-        || (snapshots.holdsWrites()
+        || (conditions.has(ServerConditions.SNAPSHOT | ServerConditions.SNAPSHOT_LAGS)
             && mayWrite(session, row, call)
-            && pausedCommands.holdWhile(session, HoldReason.SNAPSHOT, snapshots::holdsWrites));
+            && isHeldBySnapshot(session, row.spec, call.bytes()));
+  }
+
+  /** A script or a transaction may change any key, and cannot wait once it has begun. */
+  private boolean isHeldBySnapshot(Session session, CommandSpec spec, int bytes) {
+    if (conditions.has(ServerConditions.SNAPSHOT_LAGS)) {
+      snapshots.relieve(admission);
+      boolean isUnit =
+          session.isInTransaction()
+              ? spec.locks() == CommandSpec.Locks.TRANSACTION
+              : spec.runsScripts;
+      if (pausedCommands.holdWhile(
+              session, HoldReason.SNAPSHOT, () -> snapshots.holdsWriteOf(session))
+          || (isUnit && holdsChangeOf(session, budget.stored()))) {
+        return true;
+      }
+    }
+    boolean delayed = snapshots.delaysWriteOf(session, bytes, admission);
+    if (delayed) {
+      holdUntilTick(session);
+    }
+    return delayed;
+  }
+
+  /** Holds a write back if a snapshot that has priority lacks the room to copy so many bytes. */
+  boolean holdsChangeOf(Session session, long bytes) {
+    return pausedCommands.holdWhile(
+        session, HoldReason.SNAPSHOT, () -> snapshots.holdsChangeOf(bytes));
   }
 
   /**

@@ -312,6 +312,9 @@ public final class CommandRunner {
     try {
       if (!call.isReplayed()) {
         version.check(call.session(), call.spec(), call);
+        if (conditions.has(ServerConditions.SNAPSHOT_LAGS) && isHeldBySnapshot(call)) {
+          return Outcome.HELD;
+        }
         admit(call, row.spec);
       } else if (admission.limitsReplay() && row.spec.grows) {
         admitReplicated(call);
@@ -370,6 +373,13 @@ public final class CommandRunner {
           call.spec().name());
       changeLog.unit().abandon();
     }
+  }
+
+  /** A write may make a snapshot copy the values of its keys, whose sizes need the locks. */
+  private boolean isHeldBySnapshot(Call call) {
+    return call.mayRunAgain()
+        && call.session().canWait()
+        && checks.holdsChangeOf(call.session(), bytesOfKeys(call));
   }
 
   /** Applies the limits of the heap; a command that gathers may copy the values of its keys. */

@@ -797,9 +797,9 @@ public final class Engine {
    *     later are not in the snapshot
    */
   public <I extends Snapshot.Images> Snapshot<I> snapshot(Supplier<I> images, Runnable moment) {
-    return snapshotLimiter.firstKeys().isEmpty()
-        ? beginSnapshot(images, moment)
-        : snapshotLimiter.withoutWrites(() -> beginSnapshot(images, moment));
+    return snapshotLimiter.isRetry()
+        ? snapshotLimiter.withoutWrites(() -> beginSnapshot(images, moment))
+        : beginSnapshot(images, moment);
   }
 
   private <I extends Snapshot.Images> Snapshot<I> beginSnapshot(

@@ -1,6 +1,5 @@
 package io.miniredis.server.net;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.protocol.CommandDecoder;
 import io.miniredis.protocol.ProtocolException;
 import io.miniredis.protocol.ReplyWriter;
@@ -16,6 +15,7 @@ import io.miniredis.server.engine.client.OffloadedTask;
 import io.miniredis.server.engine.client.OutputSource;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.memory.InputBufferLimiter;
+import io.miniredis.server.engine.memory.InputQueue;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -24,6 +24,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.unix.UnixChannel;
 import java.io.IOException;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,9 @@ import org.slf4j.LoggerFactory;
  *                                Raft log is far behind
  * SNAPSHOT        writes         a snapshot's copies fill the    its writer has caught up, or
  *                                working memory, or it needs a   the snapshot is given up
- *                                moment without writes
+ *                                moment without writes; after
+ *                                one was given up, the next may
+ *                                lack room for a write's copies
  * MEMORY          one write      its data would fit, but others  the cron ticks; after its last
  *                                use the working memory          attempt it gets an OOM error
  * SCRIPT          one script,    it is decoded in a read         the loop runs its tasks, right
@@ -99,14 +102,18 @@ import org.slf4j.LoggerFactory;
  * a peer that does not read replies  the channel is writable         after 100 ms without progress
  * its own slow script                the script ends                 no
  * a move to another loop             it has arrived                  no
- * heap for a large command           there is room, or the command   no
- *                                    is skipped with an error
+ * heap for a large command           its turn has come, or the       no
+ *                                    command is skipped with an error
  * </pre>
  */
-final class Connection extends ChannelInboundHandlerAdapter implements ClientConnection {
+final class Connection extends ChannelInboundHandlerAdapter
+    implements ClientConnection, InputQueue.Reader {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
   private static final int WRITE_OUT = 64 * 1024;
-  private static final long MAX_POLL_MILLIS = 20;
+  private static final long FIRST_POLL_MILLIS = 5; // of the first command that waits for room
+  private static final long POLL_MILLIS = 50;
+  private static final long STALL_MILLIS =
+      1000; // a peer that sends less than WRITE_OUT has stalled
   private static final long HALF_CLOSED_MILLIS = 1000;
 
   final Channel channel;
@@ -123,7 +130,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   private int bytesAfterCommand;
   private boolean stopped; // closing: no more input is executed
   private CommandDispatcher activeDispatcher; // executes the commands of this connection
-  private long inputWaitMillis; // for room in the heap; 0 if it does not wait
+  private @Nullable Future<?> inputPoll; // while it waits for room in the heap
+  private @Nullable Future<?> stallCheck; // while others lack the room that its input has
   private boolean running; // guards against reentrant calls
   private boolean removed; // the connection may close while a script of it runs
   boolean unflushed; // registered for a flush at the end of the loop's work
@@ -151,7 +159,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
             engine.settings(),
             engine.memory(),
             binding,
-            session);
+            session,
+            this);
     this.autoReadControl =
         new AutoReadControl(channel, engine.clock(), engine.timerQueue(), engine.memory());
     this.lowWatermark = new ReceiveLowWatermark(channel, engine.config());
@@ -216,7 +225,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
       } else {
         bufferInput(in);
       }
-      if (input.size() >= WRITE_OUT && inputWaitMillis == 0) {
+      if (input.size() >= WRITE_OUT && inputPoll == null) {
         makeRoomForInput();
       }
       if (kept > 0) {
@@ -282,41 +291,84 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
    * room is skipped, unless earlier commands may still release theirs.
    */
   private void makeRoomForInput() {
+    if (inputPoll != null) {
+      inputPoll.cancel(false);
+      inputPoll = null;
+    }
     if (stopped || running) {
-      endInputWait();
+      input.closeTicket();
+      autoReadControl.lacksMemory(false);
       return;
     }
-    InputBufferLimiter.Decision answer = input.makeRoom(inputWaitMillis);
+    account.count();
+    InputBufferLimiter.Decision answer = input.makeRoom(mayRun());
     if (answer == InputBufferLimiter.Decision.GRANTED
         || (answer == InputBufferLimiter.Decision.REFUSED && mayRun() && beginSkip())) {
-      endInputWait();
+      autoReadControl.lacksMemory(false);
       account.count();
     } else {
-      waitForInputRoom();
+      InputQueue.Ticket ticket = input.ticket();
+      boolean isFirst = mayRun() && ticket != null && ticket.isFirst();
+      autoReadControl.lacksMemory(true);
+      inputPoll = schedule(this::retryInput, isFirst ? FIRST_POLL_MILLIS : POLL_MILLIS);
     }
   }
 
-  private void waitForInputRoom() {
-    long delay = MoreMath.clamp(inputWaitMillis / 4, 1, MAX_POLL_MILLIS);
-    long bytes = input.heapBytes();
-    inputWaitMillis += delay;
-    autoReadControl.lacksMemory(true);
-    loop().dispatcher.state().memory().inputBuffers().countWaiting(bytes);
-    var unused =
-        channel
-            .eventLoop()
-            .schedule(
-                () -> {
-                  loop().dispatcher.state().memory().inputBuffers().countWaiting(-bytes);
-                  makeRoomForInput();
-                },
-                delay,
-                TimeUnit.MILLISECONDS);
+  private Future<?> schedule(Runnable task, long millis) {
+    return channel.eventLoop().schedule(task, millis, TimeUnit.MILLISECONDS);
   }
 
-  private void endInputWait() {
-    inputWaitMillis = 0;
-    autoReadControl.lacksMemory(false);
+  /** Asks for room again, if the input still waits. An eviction for it is work of the loop. */
+  private void retryInput() {
+    if (inputPoll == null) {
+      return;
+    }
+    loop().beginWork();
+    try {
+      makeRoomForInput();
+    } catch (RuntimeException | Error e) {
+      fail(e);
+    } finally {
+      loop().endWork();
+    }
+  }
+
+  @Override
+  public void wake() {
+    executeIfOpen(this::retryInput);
+  }
+
+  @Override
+  public void checkProgress() {
+    executeIfOpen(
+        () -> {
+          InputQueue.Ticket ticket = input.ticket();
+          long received = input.received();
+          if (stallCheck == null && ticket != null && awaitsPeer()) {
+            stallCheck = schedule(() -> skipIfStalled(ticket, received), STALL_MILLIS);
+          }
+        });
+  }
+
+  /** Whether only the peer keeps its next command from running. */
+  private boolean awaitsPeer() {
+    return mayRun() && !stopped && inputPoll == null;
+  }
+
+  private void skipIfStalled(InputQueue.Ticket ticket, long receivedBefore) {
+    stallCheck = null;
+    boolean stalled = input.received() - receivedBefore < WRITE_OUT;
+    if (stalled && ticket.equals(input.ticket()) && awaitsPeer() && beginSkip()) {
+      account.count();
+    }
+  }
+
+  private void executeIfOpen(Runnable task) {
+    try {
+      execute(task);
+    } catch (RejectedExecutionException e) {
+      // the event loop has ended, and with it all its connections
+    }
   }
 
   private boolean beginSkip() {
@@ -368,7 +420,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     if (stopped) {
       input.drop();
     } else {
+      boolean wasLarge = input.ticket() != null;
       input.executedTo(done);
+      if (wasLarge) {
+        account.count(); // the next in the queue needs its room
+      }
     }
   }
 
@@ -607,6 +663,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
 
   private void leave() {
     autoReadControl.close();
+    input.closeTicket();
     account.end();
     engine.ended(session);
   }
@@ -633,6 +690,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     loop().beginWork();
     try {
       runBacklog();
+      if (inputPoll != null) {
+        makeRoomForInput();
+      }
       durableReplies.flush();
       if (inputClosed && !running && !hasPendingWork() && !autoReadControl.isPeerSlow()) {
         stopped = true;
@@ -670,7 +730,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
 
   /** Whether it takes input as usual: it is not closing, and no wait or timer limits its reads. */
   private boolean isReading() {
-    return !stopped && !inputClosed && inputWaitMillis == 0 && autoReadControl.isAtRest();
+    return !stopped
+        && !inputClosed
+        && inputPoll == null
+        && stallCheck == null
+        && autoReadControl.isAtRest();
   }
 
   /** Whether replies are still to be flushed, sent, or subtracted from the client's memory. */
@@ -796,11 +860,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
 
   @Override
   public void lastError(String line) {
-    try {
-      execute(() -> sendLastError(line));
-    } catch (RejectedExecutionException e) {
-      // the event loop has ended, and with it all its connections
-    }
+    executeIfOpen(() -> sendLastError(line));
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.keyspace.CachedSettings;
 import io.miniredis.server.engine.memory.InputBufferLimiter;
+import io.miniredis.server.engine.memory.InputQueue;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.stats.ServerStats;
 import io.miniredis.server.value.HeapSize;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConnectionInput {
   private static final int MAX_BACKLOG = Integer.MAX_VALUE - 16;
+  private static final int LARGE_BUFFER = 256 * 1024; // more than a few reads have made it grow
   private static final int ARGUMENT_BYTES = 32; // positions in the decoder and the batch, a hash
 
   private final Config config;
@@ -33,11 +35,11 @@ final class ConnectionInput {
   private final Session session;
   private final ServerStats stats;
   private final CachedSettings settings;
+  private final InputQueue.Reader reader;
   private @Nullable CommandDecoder decoder; // kept while a command is partly decoded
   private @Nullable QueryBuffer queryBuffer;
   private @Nullable CommandSkipper skipper; // of a command that does not fit the heap
-  private long grantsSeen; // while it waits for room
-  private long stalledSince; // the milliseconds of that wait at which others last got room
+  private InputQueue.@Nullable Ticket ticket; // of a large command
   private long received;
 
   ConnectionInput(
@@ -47,7 +49,9 @@ final class ConnectionInput {
       CachedSettings settings,
       MemoryBudget memoryBudget,
       LoopBinding loop,
-      Session session) {
+      Session session,
+      InputQueue.Reader reader) {
+    this.reader = reader;
     this.config = config;
     this.users = users;
     this.memoryBudget = memoryBudget;
@@ -102,6 +106,7 @@ final class ConnectionInput {
       b.copyTo(buffer);
       loop.context().release(b);
       queryBuffer = null;
+      closeTicket();
     }
   }
 
@@ -139,14 +144,17 @@ final class ConnectionInput {
   /**
    * Makes room for the next read, within the limits of the heap.
    *
-   * @param waitedMillis for this room so far
+   * @param mayRun whether its first command runs as soon as it is complete
    */
-  InputBufferLimiter.Decision makeRoom(long waitedMillis) {
+  InputBufferLimiter.Decision makeRoom(boolean mayRun) {
     QueryBuffer b = queryBuffer;
     if (b == null) {
       return InputBufferLimiter.Decision.GRANTED;
     }
     int capacity = b.capacityForNextRead(missing());
+    if (ticket != null && (capacity == 0 || !mayRun)) {
+      ticket.endWait();
+    }
     if (capacity == 0) {
       boolean tooManyArguments =
           heapBytes() > 2L * b.capacity() + MemoryBudget.LARGE && memoryBudget.room() < 0;
@@ -155,12 +163,13 @@ final class ConnectionInput {
           : InputBufferLimiter.Decision.GRANTED;
     }
     InputBufferLimiter limiter = loop.context().dispatcher.state().memory().inputBuffers();
-    if (waitedMillis == 0 || limiter.grants() != grantsSeen) {
-      grantsSeen = limiter.grants();
-      stalledSince = waitedMillis;
+    long bytes = HeapSize.ofContent(capacity);
+    InputBufferLimiter.Decision answer = InputBufferLimiter.Decision.WAIT;
+    if (mayRun) {
+      answer = limiter.admit(openTicket(), bytes, heapBytes(), System.nanoTime());
+    } else if (limiter.admitsBacklog(bytes)) {
+      answer = InputBufferLimiter.Decision.GRANTED;
     }
-    InputBufferLimiter.Decision answer =
-        limiter.admit(HeapSize.ofContent(capacity), heapBytes(), waitedMillis - stalledSince);
     if (answer == InputBufferLimiter.Decision.GRANTED) {
       try {
         b.growTo(capacity);
@@ -169,6 +178,26 @@ final class ConnectionInput {
       }
     }
     return answer;
+  }
+
+  /** The place of the large command that is being read; null if there is none. */
+  InputQueue.@Nullable Ticket ticket() {
+    return ticket;
+  }
+
+  private InputQueue.Ticket openTicket() {
+    if (ticket == null) {
+      ticket = memoryBudget.inputQueue().open(reader);
+    }
+    return ticket;
+  }
+
+  /** Gives up the place of the current command in the {@link InputQueue}. */
+  void closeTicket() {
+    if (ticket != null) {
+      ticket.close();
+      ticket = null;
+    }
   }
 
   /**
@@ -206,12 +235,22 @@ final class ConnectionInput {
     if (b == null) {
       return; // the connection has closed meanwhile
     }
+    boolean hasRun = index > b.from();
     b.consumeTo(index);
+    if (hasRun) {
+      closeTicket();
+    }
     if (b.isEmpty()) {
       queryBuffer = null;
       loop.context().release(b);
     } else if (b.capacity() > QueryBuffer.SMALL && b.size() <= QueryBuffer.SMALL / 2) {
       retain(b.array(), b.from(), b.to()); // shrinks after a large command
+    } else if (hasRun && b.capacity() >= LARGE_BUFFER) {
+      if (b.size() <= b.capacity() / 2 && memoryBudget.inputQueue().hasWaiters()) {
+        retain(b.array(), b.from(), b.to()); // the next command of a pipeline takes its turn
+      } else {
+        openTicket();
+      }
     }
   }
 
@@ -219,6 +258,7 @@ final class ConnectionInput {
   void drop() {
     queryBuffer = null;
     decoder = null;
+    closeTicket();
   }
 
   /** The decoder of the current command, or one of the loop. */

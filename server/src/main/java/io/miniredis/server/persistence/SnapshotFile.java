@@ -84,6 +84,7 @@ final class SnapshotFile implements AppendOnlyFile.Base {
     out = new RdbOutput(compresses);
     writer = new RdbWriter(out);
     progress = engine.snapshotProgress();
+    engine.snapshotLimiter().announce(isBase);
     long begin = engine.clock().nanos();
     snapshot =
         engine.snapshot(
@@ -286,6 +287,7 @@ final class SnapshotFile implements AppendOnlyFile.Base {
       }
       for (long i = 0; i < more; i++) {
         delay.sleep(++keys);
+        engine.snapshotLimiter().progressed();
       }
       progress.at(keys);
     }
@@ -293,6 +295,7 @@ final class SnapshotFile implements AppendOnlyFile.Base {
     private void add(byte[] bytes, int length) throws IOException {
       unforced += length;
       file.write(ByteBuffer.wrap(bytes, 0, length));
+      engine.snapshotLimiter().progressed();
       checksum = hasChecksum ? Crc64.update(checksum, bytes, 0, length) : checksum;
     }
   }

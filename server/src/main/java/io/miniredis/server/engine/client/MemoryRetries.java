@@ -1,10 +1,13 @@
 package io.miniredis.server.engine.client;
 
-/** The attempts of one command that was refused for lack of memory. */
+/** The attempts of one command that was refused or held for lack of memory. */
 public final class MemoryRetries {
   final long command; // its number among the client's commands
   private int refusals;
   private int evictions;
+  private long refusedAt; // real time, since the clock of an embedded server may stand still
+  private long heldAt;
+  private boolean wasHeld;
 
   MemoryRetries(long command) {
     this.command = command;
@@ -20,8 +23,25 @@ public final class MemoryRetries {
     return evictions;
   }
 
+  /** The nanoseconds since its first refusal. */
+  public long nanosSinceRefusal() {
+    return System.nanoTime() - refusedAt;
+  }
+
+  /** Notes that a snapshot holds it; returns the nanoseconds since that first happened. */
+  long countHold() {
+    long now = System.nanoTime();
+    if (!wasHeld) {
+      wasHeld = true;
+      heldAt = now;
+    }
+    return now - heldAt;
+  }
+
   void countRefusal() {
-    refusals++;
+    if (refusals++ == 0) {
+      refusedAt = System.nanoTime();
+    }
   }
 
   public void countEviction() {

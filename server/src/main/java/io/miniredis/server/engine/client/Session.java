@@ -472,10 +472,19 @@ public final class Session implements Subscriber {
 
   /** Counts a refusal of the running command for lack of memory. */
   public void countMemoryRefusal() {
-    if (memoryRetries == null || memoryRetries.command != counters.commands()) {
-      memoryRetries = new MemoryRetries(counters.commands());
+    memoryRetriesOf(counters.commands()).countRefusal();
+  }
+
+  /** Notes that a snapshot holds the next command; returns the nanoseconds since it first did. */
+  public long countSnapshotHold() {
+    return memoryRetriesOf(counters.commands() + 1).countHold();
+  }
+
+  private MemoryRetries memoryRetriesOf(long command) {
+    if (memoryRetries == null || memoryRetries.command != command) {
+      memoryRetries = new MemoryRetries(command);
     }
-    memoryRetries.countRefusal();
+    return memoryRetries;
   }
 
   /** The attempts of the command that {@link #countMemoryRefusal} counted last. */

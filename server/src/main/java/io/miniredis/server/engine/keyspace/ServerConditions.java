@@ -49,7 +49,7 @@ public final class ServerConditions {
   /** The server refuses what an earlier version of Redis lacks. */
   public static final int EMULATING = 1 << 13;
 
-  /** Writes wait until a snapshot has written some of its copies. */
+  /** Writes wait until a snapshot has written some of its copies, or may have to. */
   public static final int SNAPSHOT_LAGS = 1 << 15;
 
   /** The server is a member of a group, whose Raft log has its data. */

@@ -199,10 +199,17 @@ public final class CommandAdmission {
     long stored = spec.grows ? bytes : 0;
     long missing =
         args.bytes() + stored + logged - (bytes < ADMITTED ? budget.room() : budget.spareRoom());
-    if (spec.grows) {
-      missing = Math.max(missing, budget.stored() + stored - budget.limits().growth());
+    long beyondGrowth = spec.grows ? budget.stored() + stored - budget.limits().growth() : 0;
+    if (beyondGrowth > 0 && !eviction.free(beyondGrowth)) {
+      return false;
     }
-    return missing <= 0 || eviction.free(missing);
+    missing -= Math.max(0, beyondGrowth);
+    return missing <= 0 || eviction.freeWorking(missing, bytes);
+  }
+
+  /** Evicts up to so many bytes for the copies of a snapshot. No shard may be locked. */
+  public void evictForSnapshot(long bytes) {
+    eviction.freeSpare(bytes);
   }
 
   /**

@@ -1,68 +1,139 @@
 package io.miniredis.server.engine.memory;
 
 import io.miniredis.server.engine.keyspace.ServerConditions;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Applies backpressure to clients that send large commands, so that their input buffers leave room
  * to run them. See {@link MemoryLimiter}.
+ *
+ * <p>While memory is ample, every buffer is granted at once. Otherwise commands take turns in the
+ * order of the {@link InputQueue}, and only the first one is considered. It waits for the command
+ * before it. If it then lacks the room to run, keys are evicted for the memory that others hold,
+ * and stalled senders lose their buffers. At last it settles for the room to be read.
+ *
+ * <p>Times are those of {@link System#nanoTime}: the clock of an embedded server may stand still.
  */
 public final class InputBufferLimiter {
   /** The answer to a connection that needs a larger buffer for its input. */
   public enum Decision {
     GRANTED,
-    /** Memory of other clients or of persistence is about to be released. */
+    /** Earlier commands wait, or memory of others is about to be released. */
     WAIT,
     REFUSED
   }
 
-  private static final long MAX_WAIT_MILLIS = 2000;
+  /** The longest wait of a command; docs/memory.md names it. */
+  private static final long MAX_WAIT = TimeUnit.SECONDS.toNanos(5);
+
+  /** The wait for the room to be read. It is shorter, so that later commands have time left. */
+  private static final long MAX_WAIT_TO_READ = TimeUnit.SECONDS.toNanos(3);
+
+  /** The wait for the room to run, which a command that stores nothing does not need. */
+  private static final long MAX_WAIT_TO_RUN = TimeUnit.SECONDS.toNanos(1);
+
+  // The wait for the previous command, if there is room for one more, and otherwise:
+  private static final long SHORT_TURN = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long LONG_TURN = TimeUnit.MILLISECONDS.toNanos(250);
+
+  /** A key that a snapshot has yet to write frees its memory only a moment after its eviction. */
+  private static final long RELIEF_INTERVAL = TimeUnit.MILLISECONDS.toNanos(100);
+
+  static final int COPIES = 3; // of a command: its input, its value and its effect
 
   private final MemoryBudget budget;
+  private final InputQueue queue;
   private final KeyEviction eviction;
   private final ServerConditions conditions;
 
   InputBufferLimiter(MemoryBudget budget, KeyEviction eviction, ServerConditions conditions) {
     this.budget = budget;
+    this.queue = budget.inputQueue();
     this.eviction = eviction;
     this.conditions = conditions;
   }
 
+  /** Whether a client whose commands cannot run now may have a buffer for further ones. */
+  public boolean admitsBacklog(long bytes) {
+    return !queue.hasWaiters() && budget.spareRoom() >= COPIES * bytes;
+  }
+
   /**
-   * Decides about a larger buffer for a client's input. It is granted if the command will have room
-   * to run, too. Otherwise clients take turns: buffers that fill the heap would leave no command
-   * able to run. No shard may be locked.
+   * Decides about a larger buffer for a client's next command. No shard may be locked.
    *
    * @param own bytes that the client's buffers have now
-   * @param stalledMillis for how long the client has waited while {@link #grants} stood still
+   * @param now the time in nanoseconds
    */
-  public Decision admit(long bytes, long own, long stalledMillis) {
-    if (budget.spareRoom() < 3 * bytes) {
-      long missing = bytes - budget.room();
-      long others = budget.passing() - budget.waitingInput.get() - own;
-      boolean couldBeStored =
-          bytes * (2 + CommandAdmission.effectCopies(conditions)) <= budget.hardLimit();
-      boolean helps =
-          others >= MemoryBudget.LARGE && (missing <= others || (couldBeStored && eviction.isOn()));
-      if (helps && stalledMillis < MAX_WAIT_MILLIS) {
-        return Decision.WAIT;
-      }
-      if (missing > 0 && !(couldBeStored && (budget.makeRoom(bytes) || eviction.free(missing)))) {
-        return Decision.REFUSED;
-      }
+  public Decision admit(InputQueue.Ticket ticket, long bytes, long own, long now) {
+    ticket.ask(now);
+    if (budget.isSnapshotFirst()) { // the commands before it may be held until the snapshot ends
+      ticket.waitedNanos = Math.min(ticket.waitedNanos, MAX_WAIT_TO_RUN);
     }
-    if (bytes >= MemoryBudget.LARGE) {
-      budget.inputGrants.incrementAndGet();
+    Decision decision = ticket.isFirst() ? admitFirst(ticket, bytes, own, now) : Decision.WAIT;
+    if (decision == Decision.WAIT) {
+      if (ticket.waitedNanos < MAX_WAIT && (ticket.waits() || hasRoomToWait(own))) {
+        ticket.await(own);
+        return decision;
+      }
+      decision = Decision.REFUSED;
     }
-    return Decision.GRANTED;
+    if (decision == Decision.GRANTED) {
+      ticket.grant(now);
+    }
+    ticket.endWait();
+    return decision;
   }
 
-  /** The number of large buffers that any loop has granted: while it grows, waiting pays. */
-  public long grants() {
-    return budget.inputGrants.get();
+  private Decision admitFirst(InputQueue.Ticket ticket, long bytes, long own, long now) {
+    boolean isSpare = budget.spareRoom() >= COPIES * bytes;
+    boolean leavesHalf = budget.room() - bytes >= (budget.hardLimit() - budget.stored()) / 2;
+    if (!(isSpare && leavesHalf) && ticket.followsWithin(isSpare ? SHORT_TURN : LONG_TURN, now)) {
+      return Decision.WAIT;
+    }
+    return isSpare ? Decision.GRANTED : admitScarce(ticket, bytes, own);
   }
 
-  /** Counts the buffers of a client that waits for {@link #admit}; negative when it ends. */
-  public void countWaiting(long bytes) {
-    budget.waitingInput.addAndGet(bytes);
+  private Decision admitScarce(InputQueue.Ticket ticket, long bytes, long own) {
+    long toRun = bytes * (2 + CommandAdmission.effectCopies(conditions));
+    boolean couldBeStored = toRun <= budget.hardLimit();
+    if (couldBeStored && ticket.waitedNanos >= ticket.nextReliefNanos) {
+      ticket.nextReliefNanos = ticket.waitedNanos + RELIEF_INTERVAL;
+      eviction.freeSpare(Math.min(COPIES * bytes - budget.spareRoom(), budget.heldByOthers(own)));
+      if (budget.room() < toRun) {
+        queue.checkProgress();
+      }
+    }
+    if (budget.room() >= toRun) {
+      return Decision.GRANTED;
+    }
+    long missing = bytes - budget.room();
+    long others = budget.heldByOthers(ticket.waits() ? 0 : own) - queue.waitingBytes();
+    boolean helps =
+        others >= MemoryBudget.LARGE && (missing <= others || (couldBeStored && eviction.isOn()));
+    if (helps && ticket.waitedNanos < (missing > 0 ? MAX_WAIT_TO_READ : MAX_WAIT_TO_RUN)) {
+      return Decision.WAIT;
+    }
+    boolean fits =
+        missing <= 0
+            || (couldBeStored && (budget.makeRoom(bytes) || eviction.freeWorking(missing, own)));
+    return fits ? Decision.GRANTED : Decision.REFUSED;
+  }
+
+  /**
+   * Each waiting command keeps its first reads. Together they must leave half of the working room
+   * to the commands before them, and must not make {@link ClientEviction} close connections.
+   */
+  private boolean hasRoomToWait(long own) {
+    if (!queue.hasWaiters()) {
+      return true;
+    }
+    eviction.freeSpare(missingToWait(own));
+    return missingToWait(own) <= 0;
+  }
+
+  private long missingToWait(long own) {
+    long forWaiters = budget.hardLimit() - budget.stored() - budget.workingRoom() / 2;
+    return Math.max(
+        queue.waitingBytes() + own - forWaiters, -budget.room() - budget.workingRoom() / 8);
   }
 }

@@ -76,9 +76,7 @@ public final class KeyEviction {
 
   /** Whether the settings let keys be evicted, and keys may go at the moment. */
   boolean isOn() {
-    return budget.maxmemory() > 0
-        && config.get(Settings.MAXMEMORY_POLICY) != MaxmemoryPolicy.NOEVICTION
-        && isAllowed();
+    return budget.isCache() && isAllowed();
   }
 
   /** Evicts so many bytes for a large write, however long it takes. Returns whether it could. */
@@ -96,6 +94,32 @@ public final class KeyEviction {
     }
     slowCommandRecorder.took("eviction-cycle", clock.nanos() - begin);
     return freed >= bytes;
+  }
+
+  /** The bytes that may be evicted for buffers and copies: the last quarter of a full cache. */
+  long spare() {
+    long limit = Math.min(budget.maxmemory(), budget.heapLimit());
+    return isOn() ? Math.max(0, budget.stored() - (limit - limit / 4)) : 0;
+  }
+
+  /** Evicts up to so many bytes of the {@link #spare} ones. */
+  void freeSpare(long bytes) {
+    long wanted = Math.min(bytes, spare());
+    if (wanted > 0) {
+      free(wanted);
+    }
+  }
+
+  /**
+   * Evicts for the working memory that a command lacks, or evicts nothing and returns false. More
+   * than the {@link #spare} bytes go only for a command that would not fit without other clients
+   * either.
+   *
+   * @param own bytes of its client's buffers
+   */
+  boolean freeWorking(long missing, long own) {
+    boolean lacksItAlone = missing > budget.heldByOthers(own);
+    return (lacksItAlone || missing <= spare()) && free(missing);
   }
 
   private Result refuse() {

@@ -2,6 +2,7 @@ package io.miniredis.server.engine.memory;
 
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.MaxmemoryPolicy;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.client.SessionRegistry;
 import io.miniredis.server.engine.keyspace.BusyScript;
@@ -49,12 +50,12 @@ public final class MemoryBudget {
   final BorrowedArrays borrowed;
   private final AtomicBoolean warned = new AtomicBoolean();
   volatile long maxmemory;
+  private volatile boolean policyEvicts;
   private final List<LongSupplier> parts = new CopyOnWriteArrayList<>();
   private final List<LongSupplier> workingParts = new CopyOnWriteArrayList<>();
   private final AtomicLong taken = new AtomicLong(); // reserved, and not counted yet
   final AtomicLong takenForData = new AtomicLong(); // the part of it that will be stored
-  final AtomicLong inputGrants = new AtomicLong();
-  final AtomicLong waitingInput = new AtomicLong(); // of clients that wait for more room
+  private final InputQueue inputQueue = new InputQueue();
 
   final AtomicLong leased = new AtomicLong();
   private @Nullable SnapshotLimiter snapshots; // set before any command runs
@@ -85,6 +86,8 @@ public final class MemoryBudget {
   /** Takes the limit from the configuration, now and whenever it changes. */
   public void follow(Config config) {
     config.follow(Settings.MAXMEMORY, this::setMaxmemory);
+    config.follow(
+        Settings.MAXMEMORY_POLICY, policy -> policyEvicts = policy != MaxmemoryPolicy.NOEVICTION);
   }
 
   private void setMaxmemory(long bytes) {
@@ -134,6 +137,26 @@ public final class MemoryBudget {
   boolean makeRoom(long bytes) {
     long missing = bytes - room();
     return missing <= 0 || (snapshots != null && snapshots.yieldTo(missing) && room() >= bytes);
+  }
+
+  /** Whether a snapshot holds writes for as long as it needs. */
+  boolean isSnapshotFirst() {
+    return snapshots != null && snapshots.hasPriority();
+  }
+
+  /** The working memory and buffers in use, beyond so many bytes of one client. */
+  long heldByOthers(long own) {
+    return taken.get() + passing() - own;
+  }
+
+  /** The large commands that are being read. */
+  public InputQueue inputQueue() {
+    return inputQueue;
+  }
+
+  /** Whether the settings let keys be evicted. */
+  boolean isCache() {
+    return maxmemory > 0 && policyEvicts;
   }
 
   /** The setting {@code maxmemory}; 0 if it is not set. */

@@ -9,7 +9,7 @@ import io.miniredis.server.engine.keyspace.Shards;
  * HeapLimits}. A command meets them in this order:
  *
  * <ol>
- *   <li>{@link InputBufferLimiter} lets its connection grow the input buffer, or wait.
+ *   <li>{@link InputBufferLimiter} lets its connection grow the input buffer, or wait its turn.
  *   <li>{@link MemoryCredit} evicts keys if more than {@code maxmemory} is used.
  *   <li>{@link CommandAdmission} reserves what its arguments can become, once its keys are locked.
  *       Every command passes it: from a client, a transaction, a script or a wait.

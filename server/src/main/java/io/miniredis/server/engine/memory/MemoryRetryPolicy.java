@@ -1,7 +1,9 @@
 package io.miniredis.server.engine.memory;
 
+import io.miniredis.server.engine.client.MemoryRetries;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.spec.CommandError;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Decides whether a write that was refused for lack of memory runs again, after an eviction or a
@@ -11,6 +13,8 @@ import io.miniredis.server.engine.spec.CommandError;
 public final class MemoryRetryPolicy {
   private static final int MAX_EVICTIONS = 4; // for one command
   private static final int MAX_RETRIES = 24; // of one command; most of them wait for a tick
+  private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2); // whatever hz is
+  private static final long MARGIN = 64 * 1024; // for what others write before the next attempt
 
   private final MemoryBudget budget;
   private final MemoryCredit credit;
@@ -57,21 +61,38 @@ public final class MemoryRetryPolicy {
         && eviction.isOn();
   }
 
-  /** Whether the data would fit, and others hold the working memory that the command lacks. */
+  /**
+   * Whether the data would fit, and others hold the working memory that the command lacks. A cache
+   * first evicts what it can spare.
+   */
   public boolean isWorthWaiting(Session session) {
-    long others = budget.passing() - budget.waitingInput.get() - session.buffers().total();
+    MemoryRetries attempts = session.memoryRetries();
+    long others =
+        budget.heldByOthers(session.buffers().total()) - budget.inputQueue().waitingBytes();
     return dataShortfall <= 0
         && hardShortfall > 0
         && others >= hardShortfall
+        && (attempts.evictions() > 0 || eviction.spare() < hardShortfall + MARGIN)
         && session.canWait()
-        && session.memoryRetries().refusals() <= MAX_RETRIES - MAX_EVICTIONS;
+        && attempts.refusals() <= MAX_RETRIES - MAX_EVICTIONS
+        && attempts.nanosSinceRefusal() < MAX_WAIT_NANOS;
   }
 
-  /** Evicts the shortfall; if that fails, the next refusal is final. No shard may be locked. */
+  /**
+   * Evicts the shortfall. If that fails, the next refusal is final, unless another loop may just
+   * have taken the spare keys. No shard may be locked.
+   */
   public void evictShortfall(Session session) {
-    session.memoryRetries().countEviction();
-    if (!eviction.free(Math.max(dataShortfall, hardShortfall) + MemoryBudget.LARGE)) {
-      session.memoryRetries().end();
+    MemoryRetries attempts = session.memoryRetries();
+    attempts.countEviction();
+    if (dataShortfall > 0) {
+      if (!eviction.free(dataShortfall + MemoryBudget.LARGE)) {
+        attempts.end();
+      }
+    } else if (eviction.freeWorking(hardShortfall + MARGIN, session.buffers().total())) {
+      eviction.freeSpare(MemoryBudget.LARGE);
+    } else if (attempts.evictions() > 1) {
+      attempts.end();
     }
     credit.renew();
   }
