@@ -47,6 +47,12 @@
     </dependency>
 
     <dependency>
+      <groupId>io.miniredis</groupId>
+      <artifactId>mini-redis-server</artifactId>
+      <scope>test</scope>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
