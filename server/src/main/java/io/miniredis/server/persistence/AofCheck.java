@@ -1,6 +1,5 @@
 package io.miniredis.server.persistence;
 
-import io.miniredis.server.config.DirectorySync;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.persistence.aof.AofDamage;
 import io.miniredis.server.persistence.aof.AofFileCheck;
@@ -193,7 +192,8 @@ public final class AofCheck {
       Files.deleteIfExists(copy); // a part of it would pass for the whole
       throw new IOException(copy + " cannot be written: " + e.getMessage(), e);
     }
-    DirectorySync.force(copy.toAbsolutePath().resolveSibling(""));
+    // The rest survives the rename, and tells a start that the file was shortened on purpose.
+    new AofTail(Disk.real(), file.toAbsolutePath(), length).keepAside();
     return copy;
   }
 }

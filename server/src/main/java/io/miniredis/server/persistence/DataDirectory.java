@@ -2,6 +2,7 @@ package io.miniredis.server.persistence;
 
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.persistence.aof.AofTail;
 import io.miniredis.server.persistence.aof.StoredAof;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
@@ -66,6 +67,8 @@ final class DataDirectory {
   final @Nullable StoredAof aof;
   private final @Nullable SnapshotHead base;
   private final List<StrayFile> strays;
+  private final boolean isSnapshotAhead; // of an append-only file of the same version
+  private final boolean isAofCut;
 
   DataDirectory(Config config, Disk disk, DataFileLocks locks, ValueLimits limits)
       throws IOException {
@@ -82,6 +85,14 @@ final class DataDirectory {
     aof = StoredAof.find(disk, aofDirectory, aofName);
     List<Path> parts = aof == null ? List.of() : aof.parts();
     base = parts.isEmpty() ? null : SnapshotHead.read(disk, parts.get(0), limits);
+    isSnapshotAhead =
+        snapshot != null
+            && !snapshot.isEmpty()
+            && aof != null
+            && base != null
+            && base.version() == snapshot.version()
+            && aof.appendedBytes(disk) < snapshot.appendedBytes();
+    isAofCut = isSnapshotAhead && aof != null && aof.showsCut(disk);
     Path backups = directory.resolve(config.get(Settings.BACKUPDIRNAME));
     strays = new StrayFile.Search(disk, snapshotFile, aofDirectory, aofName, backups, parts).run();
   }
@@ -259,7 +270,6 @@ final class DataDirectory {
     if (snapshot == null || stored.parts().isEmpty()) {
       return;
     }
-    // A snapshot of the same version may be ahead after a power cut, as appendfsync allows.
     boolean hidesSnapshot =
         hasSnapshotData() && !hasAppendOnlyData() && snapshot.version() != appendOnlyVersion();
     if (hidesSnapshot || isSnapshotNewer()) {
@@ -278,6 +288,13 @@ final class DataDirectory {
   }
 
   private void warnOfLaterSnapshot(StoredAof stored) {
+    if (isSnapshotAhead) {
+      LOG.warn(
+          "The append-only file {} has lost its end, so {} may have newer data. To load that"
+              + " instead, see docs/recovery.md",
+          stored.path(),
+          snapshotFile);
+    }
     if (snapshot != null
         && !stored.parts().isEmpty()
         && !snapshot.hasVersion()
@@ -292,7 +309,23 @@ final class DataDirectory {
   }
 
   private boolean isSnapshotNewer() {
-    return snapshot != null && versionOf(Source.SNAPSHOT) > appendOnlyVersion();
+    return (isSnapshotAhead && !isAofCut)
+        || (snapshot != null && versionOf(Source.SNAPSHOT) > appendOnlyVersion());
+  }
+
+  /**
+   * After a repaired append-only file was loaded: renames a snapshot that has changes which the
+   * repair removed, since the next save would replace it.
+   */
+  void keepSnapshotThatIsAhead() throws IOException {
+    if (isSnapshotAhead) {
+      Path aside =
+          AofTail.unusedName(
+              disk, snapshotFile.resolveSibling(snapshotFile.getFileName() + ".newer"));
+      disk.rename(snapshotFile, aside);
+      disk.forceDirectory(directory);
+      LOG.warn("Keeping the snapshot as {}", aside);
+    }
   }
 
   /** The {@linkplain DataVersions version} of a source; 0 if it is unknown. */

@@ -2,10 +2,14 @@ package io.miniredis.server.persistence;
 
 import io.miniredis.server.engine.clock.Clock;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Numbers snapshots and the bases of the append-only file, so that a start can tell whether its
  * snapshot has changes that the append-only file lacks: it then has the higher version.
+ *
+ * <p>While the append-only file is on, a snapshot has the version of its base, and the size of its
+ * incremental files. So an older or truncated copy of them shows too.
  *
  * <p>The times of the files cannot tell: a copy loses them, and every shutdown writes a snapshot
  * after the last append. A version is a time in milliseconds, so that the files of different
@@ -17,6 +21,7 @@ import java.util.function.BooleanSupplier;
 final class DataVersions {
   private final Clock clock;
   private final BooleanSupplier isAppending;
+  private final LongSupplier syncedBytes;
   private volatile long highest;
   private volatile long ofBase;
   private volatile long ofData;
@@ -24,8 +29,10 @@ final class DataVersions {
 
   /**
    * @param isAppending whether the append-only file is on, and has all data
+   * @param syncedBytes fsyncs its incremental files, and gives their least size
    */
-  DataVersions(Clock clock, BooleanSupplier isAppending) {
+  DataVersions(Clock clock, BooleanSupplier isAppending, LongSupplier syncedBytes) {
+    this.syncedBytes = syncedBytes;
     this.isAppending = isAppending;
     this.clock = clock;
   }
@@ -57,6 +64,11 @@ final class DataVersions {
       return ofBase;
     }
     return changesNow == changes ? ofData : next(changesNow);
+  }
+
+  /** The size that a snapshot of this moment records for the incremental files; 0 for none. */
+  long appendedBytes() {
+    return isAppending.getAsBoolean() ? syncedBytes.getAsLong() : 0;
   }
 
   /** A version above all others, as a new base has. */

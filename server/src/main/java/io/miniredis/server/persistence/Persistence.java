@@ -72,7 +72,7 @@ public final class Persistence {
     saveStatus = new SaveStatus(engine.clock());
     misconfGuard =
         new MisconfGuard(engine.config(), engine.writeRefusal(), saveStatus, () -> appendOnly);
-    versions = new DataVersions(engine.clock(), this::hasWholeAppendOnlyFile);
+    versions = new DataVersions(engine.clock(), this::hasWholeAppendOnlyFile, this::syncedBytes);
     snapshots =
         new SnapshotJobs(
             engine, functionStore, locks, disk, saveStatus, jobs, misconfGuard, versions);
@@ -248,6 +248,9 @@ public final class Persistence {
       } catch (DataException e) {
         throw e.withAdvice();
       }
+      if (source == DataDirectory.Source.APPEND_ONLY_FILE) {
+        found.keepSnapshotThatIsAhead();
+      }
       versions.loaded(found.highestVersion(), found.versionOf(source), engine.changes());
       if (source == DataDirectory.Source.PRELOAD_FILE) {
         versions.replaced();
@@ -275,6 +278,11 @@ public final class Persistence {
     if (stage.get() == Stage.STARTED) {
       engine.loading().end();
     }
+  }
+
+  private long syncedBytes() {
+    AppendOnlyFile aof = appendOnly;
+    return aof == null ? 0 : aof.syncedBytes();
   }
 
   private AppendOnlyFile.Bases bases() {

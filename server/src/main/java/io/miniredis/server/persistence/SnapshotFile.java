@@ -62,6 +62,7 @@ final class SnapshotFile implements AppendOnlyFile.Base {
   private volatile @Nullable String newerType; // of a value that needs Redis 8.8
   private int streamDatabase = NONE;
   private long dataVersion;
+  private long appendedBytes;
   private String group = "";
   private long checksum;
   private long unforced;
@@ -187,6 +188,11 @@ final class SnapshotFile implements AppendOnlyFile.Base {
     }
   }
 
+  /** Records how long the incremental files beside this snapshot are at least. */
+  void appendedBytes(long bytes) {
+    appendedBytes = bytes;
+  }
+
   /** Lets a running {@link #write} fail soon. */
   void cancel() {
     snapshot.cancel();
@@ -308,6 +314,9 @@ final class SnapshotFile implements AppendOnlyFile.Base {
     writer.writeAux("used-mem", Long.toString(engine.memory().used()));
     writer.writeAux("aof-base", isBase ? "1" : "0");
     writer.writeAux(SnapshotHead.VERSION, Long.toString(dataVersion));
+    if (appendedBytes > 0) {
+      writer.writeAux(SnapshotHead.APPENDED, Long.toString(appendedBytes));
+    }
     if (!group.isEmpty()) {
       writer.writeAux(SnapshotHead.GROUP, group);
     }

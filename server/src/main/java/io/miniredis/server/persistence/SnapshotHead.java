@@ -21,6 +21,10 @@ final class SnapshotHead {
   /** The field with the id of the replication group or shard whose member wrote the file. */
   static final String GROUP = "mini-redis-group";
 
+  /** The field with the fsynced size of the incremental files of the same version. */
+  static final String APPENDED = "mini-redis-aof-bytes";
+
+  private long appendedBytes;
   private long version = -1;
   private long createdSeconds;
   private String group = "";
@@ -50,6 +54,11 @@ final class SnapshotHead {
     return version;
   }
 
+  /** The least size of the incremental files when this file was written; 0 if it does not say. */
+  long appendedBytes() {
+    return appendedBytes;
+  }
+
   /** When the file was written, in milliseconds since the epoch; 0 if it does not say. */
   long createdMillis() {
     return 1000 * createdSeconds;
@@ -71,6 +80,8 @@ final class SnapshotHead {
       String field = name.toString();
       if (field.equals(VERSION) && text.isLong()) {
         version = text.asLong();
+      } else if (field.equals(APPENDED) && text.isLong()) {
+        appendedBytes = text.asLong();
       } else if (field.equals("ctime") && text.isLong()) {
         createdSeconds = text.asLong();
       } else if (field.equals(GROUP)) {

@@ -45,7 +45,7 @@ record SnapshotJobs(
 
   private Result attempt() {
     try {
-      new SnapshotSaver(engine, functions, locks, disk, status, jobs, versions::ofSnapshot)
+      new SnapshotSaver(engine, functions, locks, disk, status, jobs, versions)
           .save(locks.snapshot());
       return Result.SAVED;
     } catch (SnapshotGivenUpException e) {

@@ -8,7 +8,6 @@ import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,7 +19,7 @@ record SnapshotSaver(
     Disk disk,
     SaveStatus record,
     PersistenceJobs jobs,
-    LongUnaryOperator versionAtChanges) {
+    DataVersions versions) {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotSaver.class);
   private static final double NANOS_PER_SECOND = 1e9;
 
@@ -34,7 +33,8 @@ record SnapshotSaver(
     Path fresh = TemporarySnapshots.of(file);
     try (SnapshotFile snapshot = SnapshotFile.beginAsRead(engine, functions, () -> {})) {
       jobs.cancelBy(snapshot::cancel);
-      snapshot.dataVersion(versionAtChanges.applyAsLong(snapshot.changes()));
+      snapshot.dataVersion(versions.ofSnapshot(snapshot.changes()));
+      snapshot.appendedBytes(versions.appendedBytes());
       DataFiles.refuseDirectory(file);
       locks.lockSnapshot(file);
       disk.delete(fresh);

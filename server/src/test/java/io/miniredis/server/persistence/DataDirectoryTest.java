@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,8 @@ class DataDirectoryTest {
           aof, once started without   | rdb +         | aof            | aof           | aof
           aof, newer snapshot         | new +         | !dump.rdb      | new           | !dump.rdb
           aof, newer copied snapshot  | new +         | !dump.rdb      | new           | !dump.rdb
+          older copy of the aof       | new +         | !dump.rdb      | new           | !dump.rdb
+          emptied aof                 | new           | !dump.rdb      | new           | new
           aof turned on later         | rdb +         | aof            | aof           | aof
           empty aof, copied snapshot  | rdb           | !dump.rdb      | rdb           | rdb
           both of Redis               | - +           | aof            | !.manifest    | aof
@@ -109,6 +112,13 @@ class DataDirectoryTest {
       case "aof, newer snapshot" -> {
         prepare("aof, older snapshot");
         run(NO_AOF, "SET k new", "SAVE");
+      }
+      case "older copy of the aof", "emptied aof" -> {
+        prepare("aof");
+        Path changes = aofs.resolve("appendonly.aof.1.incr.aof");
+        byte[] older = onDisk.startsWith("older") ? Files.readAllBytes(changes) : new byte[0];
+        run(AOF, "SET k new", "SAVE");
+        Files.write(changes, older);
       }
       case "aof, newer copied snapshot" -> {
         prepare("aof");
@@ -209,6 +219,20 @@ class DataDirectoryTest {
       assertThat(start.value()).isEqualTo(cell.startsWith("-") ? "nil" : cell.split(" ")[0]);
       assertThat(TestLogs.takeWarnings()).as(cell).hasSize(cell.endsWith("+") ? 1 : 0);
     }
+  }
+
+  @Test
+  void aSnapshotWithWhatARepairRemovesIsKept() throws IOException {
+    prepare("aof");
+    Path changes = directory.resolve("appendonlydir/appendonly.aof.1.incr.aof");
+    int before = Files.readAllBytes(changes).length;
+    run(AOF, "SET k new", "SAVE");
+    Files.write(changes, Arrays.copyOf(Files.readAllBytes(changes), before + 20));
+
+    assertThat(run(AOF, "SAVE", "GET k")).isEqualTo("aof");
+
+    assertThat(TestLogs.takeWarnings()).anyMatch(line -> line.endsWith("dump.rdb.newer.1"));
+    assertThat(run("preload-file rdb:dump.rdb.newer.1", "GET k")).isEqualTo("new");
   }
 
   @Test

@@ -20,6 +20,11 @@ public record AofTail(Disk disk, Path file, long offset) {
     }
   }
 
+  /** Whether an end of this file has been kept aside. */
+  static boolean isKept(Disk disk, Path file) {
+    return disk.exists(file.resolveSibling(file.getFileName() + ".tail.1"));
+  }
+
   /** Copies the bytes durably to a new file beside theirs, and returns that. */
   public Path keepAside() throws IOException {
     Path aside = unusedName(disk, file.resolveSibling(file.getFileName() + ".tail"));

@@ -117,6 +117,9 @@ final class AofWriter implements ChangeLog.Follower {
   private volatile long durable; // position up to which the file is fsynced
   private volatile long fileSize;
   private volatile long wholeBatches; // bytes of the file before a batch that is being written
+  private volatile long syncedBytes; // of the file with the number below
+  private volatile long syncedFile;
+  private volatile long wantedDurable; // position up to which a snapshot has asked for an fsync
   private volatile long safeSince; // everything appended before this time is durable
   private volatile boolean late; // safeSince is too long ago
   private volatile long timesLate;
@@ -171,6 +174,7 @@ final class AofWriter implements ChangeLog.Follower {
     durable = first;
     fileSize = file.size();
     wholeBatches = fileSize;
+    syncedBytes = fileSize;
     lastForce = clock.nanos();
     safeSince = lastForce;
     thread = new Thread(this::run, "mini-redis-aof");
@@ -330,6 +334,27 @@ final class AofWriter implements ChangeLog.Follower {
   /** The position up to which everything is durable. */
   long durable() {
     return durable;
+  }
+
+  /**
+   * Asks for an fsync of the changes so far, and waits two seconds at most for it.
+   *
+   * @return a number of bytes that the incremental files after the current base have, even after a
+   *     power cut
+   */
+  long syncedBytes() {
+    long wanted = appended;
+    wantedDurable = wanted;
+    wake();
+    long begin = System.nanoTime(); // a test's clock may stand still
+    while (durable < wanted
+        && failure() == null
+        && !closing
+        && !defersFsync()
+        && System.nanoTime() - begin < MAX_UNSAFE_NANOS) {
+      LockSupport.parkNanos(PAUSE_NANOS);
+    }
+    return syncedFile >= firstNeededFile ? syncedBytes : 0;
   }
 
   /** The size of the current file in bytes. */
@@ -697,7 +722,8 @@ final class AofWriter implements ChangeLog.Follower {
     long upTo = written;
     AppendFsync policy = policy();
     long now = clock.nanos();
-    if (durable != upTo && (last || isDue(policy, now))) {
+    if (durable != upTo
+        && (last || isDue(policy, now) || (durable < wantedDurable && !defersFsync()))) {
       long synced = wholeBatches;
       fsync();
       if (writeFsyncMark(synced) && last) {
@@ -706,6 +732,8 @@ final class AofWriter implements ChangeLog.Follower {
       String event = policy == AppendFsync.ALWAYS ? "aof-fsync-always" : "aof-fsync";
       slowCommandRecorder.took(event, clock.nanos() - now);
       lastForce = begin;
+      syncedBytes = synced;
+      syncedFile = fileNumber;
       durable = upTo;
     }
     return durable == upTo;

@@ -391,6 +391,16 @@ public final class AppendOnlyFile {
     }
   }
 
+  /**
+   * Makes the changes so far durable, if the disk does that soon.
+   *
+   * @return the least size of the incremental files from now on, until the next base
+   */
+  public long syncedBytes() {
+    AofWriter current = writer;
+    return current == null || !complete ? 0 : current.syncedBytes();
+  }
+
   /** The position after all changes so far. */
   public long position() {
     AofWriter current = writer;

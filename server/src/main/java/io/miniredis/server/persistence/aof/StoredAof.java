@@ -55,6 +55,36 @@ public record StoredAof(Path path, List<Path> parts, boolean isAsCreated, boolea
     return new StoredAof(path, parts, isAsCreated, isOurs);
   }
 
+  /** The size of the incremental files. A missing one is left for the loader to report. */
+  public long appendedBytes(Disk disk) throws IOException {
+    long bytes = 0;
+    for (Path part : parts.subList(Math.min(1, parts.size()), parts.size())) {
+      if (!disk.exists(part)) {
+        return Long.MAX_VALUE;
+      }
+      try (SeekableByteChannel in = disk.read(part)) {
+        bytes += in.size();
+      }
+    }
+    return bytes;
+  }
+
+  /**
+   * Whether the last file was repaired, or has an end that the loader repairs or reports. An older
+   * copy has neither: it is empty, or ends with a checksum.
+   */
+  public boolean showsCut(Disk disk) throws IOException {
+    Path last = parts.get(parts.size() - 1);
+    if (AofTail.isKept(disk, last)) {
+      return true;
+    }
+    try (SeekableByteChannel in = disk.read(last)) {
+      in.position(Math.max(0, in.size() - AofReader.CHECKSUM_LINE));
+      return !new String(Channels.newInputStream(in).readAllBytes(), ISO_8859_1)
+          .matches("|(?s).*#E\r\n|#C\\p{XDigit}{16}\r\n");
+    }
+  }
+
   private static boolean mayHaveCommands(Disk disk, Path part) throws IOException {
     if (part.toString().endsWith(".rdb")) {
       return false;
