@@ -107,8 +107,9 @@ final class DataDirectory {
       throw new DataException(
           raft,
           "this is the Raft log of a member of a replication group or a cluster, but cluster-nodes"
-              + " is not set. Set it again. To run a single server, SAVE on the running member"
-              + " first, and then move this directory away");
+              + " is not set. Set it again. To move to a single server, take a snapshot from the"
+              + " running leader, and start in a new directory: see 'Back to one server' in"
+              + " docs/high-availability.md");
     }
     if (preloads()) {
       return Source.PRELOAD_FILE;

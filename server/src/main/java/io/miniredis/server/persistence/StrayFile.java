@@ -2,6 +2,7 @@ package io.miniredis.server.persistence;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.miniredis.server.persistence.aof.UnlistedFile;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.rdb.RdbHeader;
 import java.io.IOException;
@@ -29,8 +30,10 @@ record StrayFile(Path path, Kind kind, String problem, @Nullable String lock) {
   private static final Pattern COMMANDS_HEAD = Pattern.compile("(?:#[^\n]*\n)*\\*\\d+\r\n");
 
   enum Kind {
-    /** No server loads it from there: a copy has gone wrong, or a manifest is lost. */
+    /** No server loads it from there: a copy has gone wrong, or a manifest is lost or wrong. */
     MISPLACED,
+    /** Of a rewrite that a crash has interrupted. The files before it are complete. */
+    LEFTOVER,
     /** An append-only file under other names: of changed settings, or of another server. */
     OTHER_NAME,
     /** Probably there on purpose: a backup, a renamed directory, another server's snapshot. */
@@ -76,7 +79,23 @@ record StrayFile(Path path, Kind kind, String problem, @Nullable String lock) {
         searchSubdirectories(aofDirectory, own);
       }
       searchSubdirectories(directory, names);
+      UnlistedFile.omitted(disk, aofDirectory, aofName).forEach(this::unlisted);
       return found;
+    }
+
+    private void unlisted(UnlistedFile file) {
+      add(
+          file.path(),
+          file.isLeftover() ? Kind.LEFTOVER : Kind.MISPLACED,
+          "the manifest does not list this append-only file, which has data. "
+              + (file.isLeftover()
+                  ? "A crash has probably interrupted its rewrite; the next one sets it aside"
+                  : "To load it, add the line '"
+                      + file.manifestLine()
+                      + "' to "
+                      + aofName
+                      + MANIFEST),
+          DataFileLocks.appendOnlyName(nameOf(aofDirectory), aofName));
     }
 
     private void searchSubdirectories(Path parent, List<String> names) {

@@ -7,6 +7,7 @@ import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.testing.TestLogs;
+import io.miniredis.testkit.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -69,6 +72,12 @@ class DataDirectoryTest {
           aof, snapshot of Redis      | - +           | !dump.rdb      | -             | !dump.rdb
           no manifest                 | !.base.rdb    | !.base.rdb     | !.base.rdb    | !.base.rdb
           no manifest, snapshot       | rdb +         | !.base.rdb     | !.base.rdb    | !.base.rdb
+          unlisted changes            | !1.incr.aof   | !1.incr.aof    | !1.incr.aof   | !1.incr.aof
+          unlisted later changes      | !2.incr.aof   | !2.incr.aof    | !2.incr.aof   | !2.incr.aof
+          unlisted base               | !1.base.rdb   | !1.base.rdb    | !1.base.rdb   | !1.base.rdb
+          unlisted older changes      | !.manifest    | aof            | aof           | aof
+          history                     | !.manifest    | aof            | aof           | aof
+          interrupted rewrite         | !.manifest    | aof +          | aof +         | aof +
           manifest in dir             | !.manifest    | !.manifest     | !.manifest    | !.manifest
           manifest in dir, snapshot   | rdb +         | !.manifest     | !.manifest    | !.manifest
           nested directory            | !.manifest    | !.manifest     | !.manifest    | !.manifest
@@ -164,6 +173,32 @@ class DataDirectoryTest {
           Files.move(file, directory.resolve(file.getFileName()));
         }
       }
+      case "unlisted changes", "unlisted base" -> {
+        prepare("aof");
+        String line = Files.readAllLines(manifest).get(onDisk.endsWith("base") ? 1 : 0);
+        Files.writeString(manifest, line.replaceAll(" checksum.*", "") + "\n");
+      }
+      case "unlisted later changes" -> {
+        prepare("aof");
+        singleFile("appendonlydir/appendonly.aof.2.incr.aof");
+      }
+      case "unlisted older changes" -> {
+        prepare("unlisted later changes");
+        Files.writeString(manifest, "file appendonly.aof.2.incr.aof seq 2 type i\n");
+        Files.delete(aofs.resolve("appendonly.aof.1.base.rdb"));
+      }
+      case "history" -> {
+        prepare("unlisted later changes");
+        Files.writeString(
+            manifest,
+            Files.readString(manifest).replaceAll(" checksum.*", "")
+                + "file appendonly.aof.2.incr.aof seq 2 type h\n");
+      }
+      case "interrupted rewrite" -> {
+        prepare("unlisted later changes");
+        Files.copy(
+            aofs.resolve("appendonly.aof.1.base.rdb"), aofs.resolve("appendonly.aof.2.base.rdb"));
+      }
       case "nested directory" -> {
         run(AOF);
         run(elsewhere, List.of(AOF), "SET k aof");
@@ -239,7 +274,8 @@ class DataDirectoryTest {
   void aReplicaDecidesAsAnyServer() throws IOException {
     prepare("raft log, snapshot");
 
-    assertThatThrownBy(() -> run("replicaof 127.0.0.1 1")).hasMessageContaining("Raft log");
+    assertThatThrownBy(() -> run("replicaof 127.0.0.1 1"))
+        .hasMessageContainingAll("Raft log", "new directory", "Back to one server");
   }
 
   @Test
@@ -282,6 +318,101 @@ class DataDirectoryTest {
     for (Disk image : images) {
       assertThat(run(image, directory, List.of(AOF), "GET k")).isEqualTo("rdb");
     }
+  }
+
+  @ParameterizedTest(name = "{0}, {1}, {2}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          aof, older snapshot   | appendonly no             | CONFIG SET appendonly yes
+          aof, older snapshot   | appendonly no             | BGREWRITEAOF
+          aof, older snapshot   | preload-file rdb:dump.rdb | CONFIG SET appendonly yes
+          no manifest, snapshot | appendonly no             | CONFIG SET appendonly yes
+          """)
+  void aRewriteSetsFilesAsideOnceThatWereNotLoaded(String onDisk, String setting, String command)
+      throws IOException {
+    prepare(onDisk);
+    List<String> before = List.copyOf(contents(directory.resolve("appendonlydir")).values());
+
+    run(setting, command, "CONFIG SET appendonly no", "CONFIG SET appendonly yes", "BGREWRITEAOF");
+
+    Path aside = directory.resolve("appendonlydir.replaced-1");
+    assertThat(contents(aside).values()).containsExactlyElementsOf(before);
+    assertThat(TestLogs.takeWarnings())
+        .filteredOn(line -> line.contains(aside.toString()))
+        .hasSize(1);
+    assertThat(run(AOF, "BGREWRITEAOF", "GET k")).isEqualTo("rdb");
+    assertThat(directory.resolve("appendonlydir.replaced-2")).doesNotExist();
+  }
+
+  @Test
+  void theFilesThatPreloadFileReplacesCanBeLoadedAgain() throws IOException {
+    prepare("aof, older snapshot");
+
+    run(directory, List.of(AOF, "preload-file rdb:dump.rdb"));
+
+    assertThat(TestLogs.takeWarnings()).singleElement().asString().contains("replaced-1");
+    Files.move(directory.resolve("appendonlydir.replaced-1"), elsewhere.resolve("appendonlydir"));
+    assertThat(run(elsewhere, List.of(AOF), "GET k")).isEqualTo("aof");
+  }
+
+  @Test
+  void aRewriteDoesNotOverwriteTheFilesWhoseNamesItReuses() throws IOException {
+    prepare("interrupted rewrite");
+    Map<Path, String> before = contents(directory.resolve("appendonlydir"));
+    before.keySet().removeIf(file -> !file.getFileName().toString().contains(".2."));
+
+    run(AOF, "BGREWRITEAOF");
+
+    assertThat(contents(directory.resolve("appendonlydir.replaced-1")).values())
+        .hasSize(2)
+        .containsExactlyElementsOf(before.values());
+    assertThat(TestLogs.takeWarnings()).hasSize(2);
+  }
+
+  @Test
+  void aPowerCutWhileFilesAreReplacedKeepsThemAndStopsNoStart() throws IOException {
+    Random random = new Random(Long.getLong("seed", 1));
+    CrashingDisk disk = new CrashingDisk();
+    run(disk, directory, List.of(AOF), "SET k rdb", "SAVE", "SET k aof");
+    LocalEngine local = engine("dir " + directory, NO_AOF);
+    Persistence persistence = local.persistenceOn(disk);
+    persistence.start();
+    List<Disk> images = new CopyOnWriteArrayList<>();
+    Path base = directory.resolve("appendonlydir/temp-appendonly.aof-base");
+    AtomicBoolean hasWritten = new AtomicBoolean();
+    disk.hook(
+        () -> {
+          if (disk.exists(base) && hasWritten.compareAndSet(false, true)) {
+            local.client().send("SET during rewrite");
+            Await.until("it is written", () -> persistence.appendOnly().pending() == 0);
+          }
+          images.add(disk.image(random));
+        });
+    local.client().send("CONFIG SET appendfsync always appendonly yes");
+    awaitJobs(local, persistence);
+    disk.hook(() -> {});
+    persistence.disableSaveAtEnd();
+    persistence.end();
+
+    Path kept = directory.resolve("appendonlydir.replaced-1/appendonly.aof.manifest");
+    assertThat(hasWritten).isTrue();
+    for (Disk image : images) {
+      String value = run(image, directory, List.of(AOF), "GET k");
+      assertThat(value).isIn(image.exists(kept) ? List.of("aof", "rdb") : List.of("aof"));
+    }
+    assertThat(TestLogs.takeWarnings()).anyMatch(line -> line.contains("interrupted its rewrite"));
+  }
+
+  private static void awaitJobs(LocalEngine local, Persistence persistence) {
+    Await.until(
+        "no job is running",
+        () -> {
+          local.engine.serverCron().tick();
+          PersistenceInfo info = persistence.info();
+          return !info.isRewriting() && !info.isRewriteScheduled();
+        });
   }
 
   private void singleFile(String name) throws IOException {
@@ -335,6 +466,9 @@ class DataDirectoryTest {
           assertThat(persistence.trySave()).isTrue();
         } else {
           reply = local.client().send(command);
+          if (command.matches("BGREWRITEAOF|CONFIG SET appendonly .*")) {
+            awaitJobs(local, persistence);
+          }
         }
       }
       return reply;

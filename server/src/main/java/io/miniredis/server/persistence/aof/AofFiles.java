@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The files of one append-only file, in a directory of their own, and the manifest that lists them.
- * Listed files are complete; others are leftovers of a crash.
+ * Listed files are complete; {@link UnlistedFile} describes the others.
  */
 final class AofFiles {
   private static final Logger LOG = LoggerFactory.getLogger(AofFiles.class);
@@ -28,6 +28,7 @@ final class AofFiles {
   private final Disk disk;
   private final Path directory;
   private final String name;
+  private volatile @Nullable AofManifest lastWritten;
 
   /**
    * @param name the base name of the files
@@ -91,7 +92,12 @@ final class AofFiles {
     return new AofManifest.Entry(name + "." + number + ".incr.aof", number, true);
   }
 
-  /** Creates an empty incremental file, replacing a leftover of a crash. */
+  /** The files with data that a manifest does not list. */
+  List<UnlistedFile> unlisted(AofManifest manifest) throws IOException {
+    return UnlistedFile.all(disk, directory, name, manifest);
+  }
+
+  /** Creates an empty incremental file, replacing a leftover of a failed rewrite. */
   Disk.Appender begin(AofManifest.Entry entry) throws IOException {
     Disk.Appender file = disk.append(directory.resolve(entry.name()));
     if (file.size() > 0) {
@@ -144,8 +150,14 @@ final class AofFiles {
       out.write(ByteBuffer.wrap(manifest.text().getBytes(StandardCharsets.UTF_8)));
       out.force();
     }
+    lastWritten = manifest;
     disk.rename(fresh, manifestFile());
     disk.forceDirectory(directory);
+  }
+
+  /** Whether a manifest is that of the last {@link #writeManifest}, which may have failed. */
+  boolean hasWritten(AofManifest manifest) {
+    return manifest.equals(lastWritten);
   }
 
   /** Removes the mark of {@link #expectFirstManifest}, if there is a manifest. */

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,16 @@ record AofManifest(@Nullable Entry base, List<Entry> changes, List<Entry> old) {
   /** The number of the last incremental file, or 0. */
   long lastChanges() {
     return changes.isEmpty() ? 0 : Lists.last(changes).number;
+  }
+
+  /** The base and the incremental files, in the order of loading. */
+  List<Entry> parts() {
+    return Stream.concat(Stream.ofNullable(base), changes.stream()).toList();
+  }
+
+  /** Whether a file is a part, or history. */
+  boolean lists(String name) {
+    return Stream.concat(parts().stream(), old.stream()).anyMatch(entry -> entry.name.equals(name));
   }
 
   /** Returns a manifest with one more incremental file. */

@@ -70,6 +70,7 @@ public final class AppendOnlyFile {
   private final Bases bases;
   private final Owner owner;
   private final AofFiles files;
+  private final ForeignFiles foreign;
   private volatile AofManifest manifest = AofManifest.EMPTY;
   private volatile @Nullable AofWriter writer;
   private volatile boolean complete; // the files contain all earlier changes
@@ -94,6 +95,7 @@ public final class AppendOnlyFile {
             disk,
             directory.resolve(engine.config().get(Settings.APPENDDIRNAME)),
             engine.config().get(Settings.APPENDFILENAME));
+    this.foreign = new ForeignFiles(disk, files);
     engine.config().onChange(Settings.APPENDFSYNC, policy -> applyFsyncPolicy());
   }
 
@@ -115,10 +117,10 @@ public final class AppendOnlyFile {
     if (found == null) {
       return;
     }
-    manifest = found;
     engine.loading().expect(files.bytes(found));
     // DEBUG LOADAOF must not cut what the writer is appending
     tail = new AofFilesLoader(engine, disk, bases, !isOn()).load(files, found);
+    manifest = found;
   }
 
   // ---- writing
@@ -186,6 +188,7 @@ public final class AppendOnlyFile {
 
   /** Adds an empty incremental file to the manifest. */
   private Disk.Appender openNext() throws IOException {
+    foreign.setAside(manifest, true);
     AofManifest.Entry next = files.nextChanges(manifest);
     Disk.Appender file = files.begin(next);
     AofManifest extended = manifest.withChanges(next);
@@ -226,8 +229,10 @@ public final class AppendOnlyFile {
     boolean done = false;
     begin(made);
     try (Base base = bases.begin(() -> engine.follow(made))) {
-      Path written = write(base);
+      AofManifest.Entry written = write(base); // first: see UnlistedFile
+      foreign.exclude(files.path(next));
       disk.rename(changes, files.path(next));
+      disk.forceDirectory(files.directory());
       activate(written, manifest.withChanges(next), next.number());
       failure = null;
       IOException failed = made.fatalFailure();
@@ -249,10 +254,12 @@ public final class AppendOnlyFile {
     disk.makeDirectory(files.directory());
     files.deleteTemporary();
     AofManifest before = files.readManifest();
+    AofManifest found = before == null ? AofManifest.EMPTY : before;
+    foreign.setAside(found, found.equals(manifest) || files.hasWritten(found));
     if (before == null) {
       files.expectFirstManifest();
     }
-    manifest = before == null ? AofManifest.EMPTY : before;
+    manifest = found;
     return files.nextChanges(manifest);
   }
 
@@ -260,8 +267,9 @@ public final class AppendOnlyFile {
   public void writeOnce() throws IOException {
     AofManifest.Entry next = nextAnew();
     try (Base base = bases.begin(() -> {})) {
-      Path written = write(base);
+      AofManifest.Entry written = write(base);
       files.begin(next).close();
+      disk.forceDirectory(files.directory());
       activate(written, manifest.withChanges(next), next.number());
     }
   }
@@ -302,7 +310,8 @@ public final class AppendOnlyFile {
     }
   }
 
-  private Path write(Base base) throws IOException {
+  /** Writes a base, and gives it its name durably. */
+  private AofManifest.Entry write(Base base) throws IOException {
     Path fresh = files.temporary("base");
     disk.delete(fresh);
     try (Disk.Appender out = disk.append(fresh)) {
@@ -315,19 +324,22 @@ public final class AppendOnlyFile {
       }
       throw e;
     }
-    return fresh;
+    AofManifest.Entry entry = files.nextBase(manifest);
+    foreign.exclude(files.path(entry));
+    long begin = engine.clock().nanos();
+    disk.rename(fresh, files.path(entry));
+    engine.slowCommandRecorder().took("aof-rename", engine.clock().nanos() - begin);
+    disk.forceDirectory(files.directory());
+    return entry;
   }
 
   /** Makes a new base and the incremental files from {@code firstChanges} on the current ones. */
-  private void activate(Path fresh, AofManifest before, long firstChanges) throws IOException {
-    AofManifest.Entry base = files.nextBase(before);
-    long begin = engine.clock().nanos();
-    disk.rename(fresh, files.path(base));
-    engine.slowCommandRecorder().took("aof-rename", engine.clock().nanos() - begin);
-    disk.forceDirectory(files.directory());
+  private void activate(AofManifest.Entry base, AofManifest before, long firstChanges)
+      throws IOException {
     AofManifest after = before.withBase(base, firstChanges);
     files.writeManifest(after);
     manifest = after;
+    foreign.rewritten();
     closedBytes = files.size(base);
     bytesAtRewrite = closedBytes;
     files.deleteFirstMark();

@@ -9,7 +9,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,10 +41,7 @@ public record StoredAof(Path path, List<Path> parts, boolean isAsCreated, boolea
     if (manifest == null) {
       return null;
     }
-    List<Path> parts =
-        Stream.concat(Stream.ofNullable(manifest.base()), manifest.changes().stream())
-            .map(files::path)
-            .toList();
+    List<Path> parts = manifest.parts().stream().map(files::path).toList();
     boolean isAsCreated = manifest.lastBase() <= 1;
     for (Path part : parts) {
       isAsCreated = isAsCreated && disk.exists(part) && !mayHaveCommands(disk, part);
@@ -85,7 +81,7 @@ public record StoredAof(Path path, List<Path> parts, boolean isAsCreated, boolea
     }
   }
 
-  private static boolean mayHaveCommands(Disk disk, Path part) throws IOException {
+  static boolean mayHaveCommands(Disk disk, Path part) throws IOException {
     if (part.toString().endsWith(".rdb")) {
       return false;
     }

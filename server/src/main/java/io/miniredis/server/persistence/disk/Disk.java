@@ -70,6 +70,21 @@ public interface Disk {
   /** Renames a file atomically, replacing an existing one. */
   void rename(Path from, Path to) throws IOException;
 
+  /**
+   * Creates a hard link to a file, or else a copy, which it fsyncs. The original may be deleted
+   * afterwards, but not truncated.
+   */
+  default void linkOrCopy(Path from, Path to) throws IOException {
+    try (SeekableByteChannel in = read(from);
+        Appender out = append(to)) {
+      ByteBuffer bytes = ByteBuffer.allocate(64 << 10);
+      while (in.read(bytes.clear()) >= 0) {
+        out.write(bytes.flip());
+      }
+      out.force();
+    }
+  }
+
   void delete(Path file) throws IOException;
 
   /** Fsyncs a directory, so that new and renamed files survive a crash. */

@@ -155,6 +155,17 @@ final class FileDisk implements Disk {
   }
 
   @Override
+  public void linkOrCopy(Path from, Path to) throws IOException {
+    try {
+      Files.createLink(to, from.toRealPath());
+    } catch (IOException | UnsupportedOperationException e) {
+      Disk.super.linkOrCopy(from, to); // another file system, or one without hard links
+      return;
+    }
+    completedOperations.increment();
+  }
+
+  @Override
   public void delete(Path file) throws IOException {
     try {
       Files.deleteIfExists(file);
