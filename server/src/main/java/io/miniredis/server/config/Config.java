@@ -260,6 +260,20 @@ public final class Config {
   }
 
   /**
+   * Gives a setting its default, without notifying listeners. Unlike other changes, this may
+   * overlap a {@code CONFIG SET}, which may then undo it.
+   */
+  public synchronized <T> void reset(Setting<T> setting) {
+    SettingValues next = values.copy();
+    next.put(setting, setting.defaultValue());
+    values = next;
+  }
+
+  private synchronized void replaceValues(SettingValues next) {
+    values = next;
+  }
+
+  /**
    * Registers a listener for changes of a setting. A listener of several settings is called once
    * per {@code CONFIG SET}, with the value of the first.
    */
@@ -316,14 +330,14 @@ public final class Config {
    */
   @Nullable Refusal publish(SettingValues next, List<Setting<?>> changed) {
     SettingValues old = values;
-    values = next;
+    replaceValues(next);
     List<Runnable> undo = new ArrayList<>();
     Set<Listener<?>> notified = Collections.newSetFromMap(new IdentityHashMap<>());
     for (Setting<?> setting : changed) {
       try {
         notifyListener(setting, old, next, notified, undo);
       } catch (ConfigException e) {
-        values = old;
+        replaceValues(old);
         Lists.reversed(undo).forEach(Config::restoreOldValue);
         return new Refusal(setting, e);
       }

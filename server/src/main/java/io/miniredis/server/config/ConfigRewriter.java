@@ -87,6 +87,9 @@ final class ConfigRewriter {
     if (setting == Settings.PRELOAD_FILE) {
       return false; // every later start would replace the data by that backup
     }
+    if (setting == Settings.CLUSTER_FORCE_RECOVERY && now.get(Settings.CLUSTER_FORCE_RECOVERY)) {
+      return false; // a later loss of the majority would force a recovery unasked
+    }
     return forced.contains(setting) || !now.same(setting, fileValues);
   }
 

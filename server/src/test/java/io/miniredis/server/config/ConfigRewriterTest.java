@@ -60,6 +60,17 @@ class ConfigRewriterTest {
   }
 
   @Test
+  void aForcedRecoveryIsNeverSavedButCanBeTurnedOff() throws IOException {
+    started("port 7000\n", "--cluster-force-recovery", "yes").rewrite(true);
+    assertThat(restarted().get(Settings.CLUSTER_FORCE_RECOVERY)).isFalse();
+
+    Config config = started("cluster-force-recovery yes\n");
+    config.reset(Settings.CLUSTER_FORCE_RECOVERY);
+    config.rewrite();
+    assertThat(restarted().get(Settings.CLUSTER_FORCE_RECOVERY)).isFalse();
+  }
+
+  @Test
   void withoutAFileThereIsNothingToRewrite() {
     assertThatExceptionOfType(ConfigException.class)
         .isThrownBy(() -> new Config().rewrite())

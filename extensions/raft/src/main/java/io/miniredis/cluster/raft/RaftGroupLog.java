@@ -86,6 +86,7 @@ public final class RaftGroupLog implements GroupLog {
   @Override
   public synchronized void start(StateMachine machine) throws IOException {
     lock = disk.lock(directory);
+    config.onChange(Settings.CLUSTER_FORCE_RECOVERY, on -> resetForceRecovery());
     if (disk.exists(memberFile)) {
       startMember(readMemberFile(), machine);
     } else {
@@ -202,12 +203,13 @@ public final class RaftGroupLog implements GroupLog {
         new MemberOptions(
             bus,
             file,
-            new RaftLogStorage(disk, logDirectory, this::fail),
+            new RaftLogStorage(disk, logDirectory, file, this::fail),
             lease,
             new RaftSnapshotStorage(disk, snapshotDirectory, this::fail),
             config.integer(Settings.CLUSTER_ELECTION_TIMEOUT));
     RaftMember starting = new RaftMember(options, machine, workers, this::fail);
     member = starting;
+    resetForceRecovery();
     if (!starting.start()) {
       throw new IOException(
           failure.getNow(
@@ -222,6 +224,16 @@ public final class RaftGroupLog implements GroupLog {
           "cluster-nodes lists {}, but the membership in the Raft log takes precedence: {}",
           configured,
           members);
+    }
+  }
+
+  /** The operator's word holds for one admission, and a member needs none. */
+  private void resetForceRecovery() {
+    if (member != null && config.isOn(Settings.CLUSTER_FORCE_RECOVERY)) {
+      config.reset(Settings.CLUSTER_FORCE_RECOVERY);
+      LOG.warn(
+          "cluster-force-recovery is reset to no, since this node is a member now. Keep the"
+              + " setting out of its configuration");
     }
   }
 

@@ -21,6 +21,7 @@ import io.miniredis.cluster.bus.BusService;
 import io.miniredis.cluster.storage.MemberIdentity;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.spi.StateMachine;
+import io.miniredis.server.config.type.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collections;
@@ -259,10 +260,26 @@ final class RaftMember {
       options.log.shutdown();
       ended.complete(true); // SOFAJRaft never reports the end of a node that failed to start
     }
-    workers.execute(() -> node.shutdown(status -> ended.complete(true)));
+    workers.execute(
+        () ->
+            node.shutdown(
+                status -> {
+                  if (!ended.isDone()) { // otherwise the directory may be unlocked already
+                    saveSyncedIndex();
+                  }
+                  ended.complete(true);
+                }));
     if (!ended.completeOnTimeout(false, SHUTDOWN_SECONDS, SECONDS).join()) {
       LOG.warn("The Raft log has not stopped within {} seconds", SHUTDOWN_SECONDS);
     }
     NodeManager.getInstance().removeAddress(node.getServerId().getEndpoint());
+  }
+
+  private void saveSyncedIndex() {
+    try {
+      options.file.saveSyncedIndex();
+    } catch (IOException e) {
+      LOG.info("The end of the Raft log could not be recorded: {}", FileErrors.describe(e));
+    }
   }
 }

@@ -17,7 +17,13 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A member's identity, term and vote: a text file with a checksum, replaced atomically. */
+/**
+ * A member's identity, term and vote: a text file with a checksum, replaced atomically.
+ *
+ * <p>It also has an index up to which the log was synced, since a log that has lost its end looks
+ * like one after a power cut. That index is never beyond the log on the disk: it rises after an
+ * fsync, when the file is written anyway, and falls durably before the log is cut back.
+ */
 public final class MemberFile implements RaftMetaStorage {
   private static final String FORMAT = "2";
 
@@ -27,6 +33,8 @@ public final class MemberFile implements RaftMetaStorage {
   private final Consumer<IOException> failed;
   private volatile long term;
   private volatile PeerId vote = PeerId.emptyPeer();
+  private volatile long syncedIndex;
+  private long savedIndex; // the file has no higher one
 
   /** Creates the state of a new member. The first term or vote writes the file. */
   public MemberFile(Disk disk, Path file, MemberIdentity identity, Consumer<IOException> failed) {
@@ -55,6 +63,8 @@ public final class MemberFile implements RaftMetaStorage {
       }
       MemberFile member = new MemberFile(disk, file, identity(fields), failed);
       member.term = Long.parseLong(field(fields, "term"));
+      member.savedIndex = Long.parseLong(fields.getProperty("synced-index", "0"));
+      member.syncedIndex = member.savedIndex;
       if (!member.vote.parse(field(fields, "vote"))) {
         throw new IllegalArgumentException("invalid vote");
       }
@@ -97,8 +107,33 @@ public final class MemberFile implements RaftMetaStorage {
     return identity;
   }
 
+  /** The index that the log is known to reach. */
+  long syncedIndex() {
+    return syncedIndex;
+  }
+
+  /** Notes the last index of the log after an fsync. Writes nothing. */
+  void logSynced(long lastIndex) {
+    syncedIndex = lastIndex;
+  }
+
+  /** Must be called before the entries after an index are deleted. */
+  synchronized void beforeLogIsCut(long lastIndexKept) throws IOException {
+    syncedIndex = Math.min(syncedIndex, lastIndexKept);
+    if (savedIndex > lastIndexKept) {
+      save();
+    }
+  }
+
+  /** Writes the file if the log has grown since it was written. */
+  public synchronized void saveSyncedIndex() throws IOException {
+    if (savedIndex != syncedIndex) {
+      save();
+    }
+  }
+
   @Override
-  public boolean setTermAndVotedFor(long newTerm, PeerId newVote) {
+  public synchronized boolean setTermAndVotedFor(long newTerm, PeerId newVote) {
     term = newTerm;
     vote = newVote.copy();
     try {
@@ -111,17 +146,20 @@ public final class MemberFile implements RaftMetaStorage {
   }
 
   private void save() throws IOException {
+    long index = syncedIndex;
+    savedIndex = Math.max(savedIndex, index); // a write that fails may have taken effect
     Path next = file.resolveSibling(file.getFileName() + ".tmp");
     try (Disk.Appender out = disk.append(next)) {
       out.truncate(0);
-      out.write(ByteBuffer.wrap(Checksums.sign(text().getBytes(UTF_8))));
+      out.write(ByteBuffer.wrap(Checksums.sign(text(index).getBytes(UTF_8))));
       out.force();
     }
     disk.rename(next, file);
     disk.forceDirectory(file.resolveSibling(""));
+    savedIndex = index;
   }
 
-  private String text() {
+  private String text(long index) {
     return String.join(
         "\n",
         "format " + FORMAT,
@@ -133,6 +171,7 @@ public final class MemberFile implements RaftMetaStorage {
                 .collect(Collectors.joining(",")),
         "floor-index " + identity.voteFloor().getIndex(),
         "floor-term " + identity.voteFloor().getTerm(),
+        "synced-index " + index,
         "term " + term,
         "vote " + vote + "\n");
   }

@@ -31,6 +31,7 @@ public final class RaftLogStorage implements LogStorage {
 
   private final LogEntryCodecFactory codec = LogEntryV2CodecFactory.getInstance();
   private final SegmentedLog log;
+  private final MemberFile member;
   private final Consumer<IOException> failed;
   private volatile LogId lastId = new LogId();
   // SOFAJRaft reads one of the last entries for each message, to learn its term.
@@ -38,7 +39,9 @@ public final class RaftLogStorage implements LogStorage {
       new AtomicReferenceArray<>(RECENT_ENTRIES);
 
   /** Creates the storage in an existing directory; {@code failed} gets each error of the disk. */
-  public RaftLogStorage(Disk disk, Path directory, Consumer<IOException> failed) {
+  public RaftLogStorage(
+      Disk disk, Path directory, MemberFile member, Consumer<IOException> failed) {
+    this.member = member;
     this.log = new SegmentedLog(disk, directory, SEGMENT_BYTES);
     this.failed = failed;
   }
@@ -60,7 +63,11 @@ public final class RaftLogStorage implements LogStorage {
 
   @Override
   public boolean init(LogStorageOptions options) {
-    return attempt(() -> log.open(bytes -> loadMembers(bytes, options.getConfigurationManager())));
+    return attempt(
+        () ->
+            log.open(
+                member.syncedIndex(),
+                bytes -> loadMembers(bytes, options.getConfigurationManager())));
   }
 
   private void loadMembers(byte[] bytes, ConfigurationManager configurations) {
@@ -139,17 +146,28 @@ public final class RaftLogStorage implements LogStorage {
 
   @Override
   public boolean truncatePrefix(long firstIndexKept) {
+    if (firstIndexKept > log.lastIndex() + 1) {
+      return reset(firstIndexKept);
+    }
     return truncate(() -> log.dropBefore(firstIndexKept));
   }
 
   @Override
   public boolean truncateSuffix(long lastIndexKept) {
-    return truncate(() -> log.dropAfter(lastIndexKept));
+    return truncate(
+        () -> {
+          member.beforeLogIsCut(lastIndexKept);
+          log.dropAfter(lastIndexKept);
+        });
   }
 
   @Override
   public boolean reset(long nextLogIndex) {
-    return truncate(() -> log.reset(nextLogIndex));
+    return truncate(
+        () -> {
+          member.beforeLogIsCut(0);
+          log.reset(nextLogIndex);
+        });
   }
 
   @Override
@@ -169,6 +187,7 @@ public final class RaftLogStorage implements LogStorage {
   private boolean attempt(Change change) {
     try {
       change.run();
+      member.logSynced(log.lastIndex());
       LogEntry last = getEntry(log.lastIndex());
       lastId = last == null ? new LogId() : last.getId().copy();
       return true;

@@ -50,8 +50,12 @@ final class SegmentedLog implements Closeable {
     return Segment.list(disk, directory).isEmpty() && !disk.exists(directory.resolve(EMPTY));
   }
 
-  /** Reads and checks all records. A torn write at the end moves into a file of its own. */
-  synchronized void open(Consumer<byte[]> records) throws IOException {
+  /**
+   * Reads and checks all records. A torn write at the end moves into a file of its own.
+   *
+   * @param syncedIndex an index that the log is known to reach, even after a power cut
+   */
+  synchronized void open(long syncedIndex, Consumer<byte[]> records) throws IOException {
     ByteBuffer torn = ByteBuffer.allocate(0);
     for (Segment segment : Segment.list(disk, directory)) {
       if (!segments.isEmpty()
@@ -62,6 +66,18 @@ final class SegmentedLog implements Closeable {
         torn = segment.load(in, records);
       }
       segments.put(segment.firstIndex, segment);
+    }
+    long last = segments.isEmpty() ? 0 : lastIndex();
+    if (last < syncedIndex) {
+      throw new IOException(
+          "The end of the Raft log is missing: "
+              + (segments.isEmpty() ? directory : tail().file)
+              + " ends with entry "
+              + last
+              + ", but entry "
+              + syncedIndex
+              + " was on the disk. "
+              + Checksums.RESYNCHRONIZE);
     }
     if (torn.hasRemaining()) {
       keepAside(torn);

@@ -49,11 +49,13 @@ class BusRpcClientTest {
     bus = new TcpBus(new Config(), self);
     bus.start(CompletableFuture::completedFuture);
     var identity = new MemberIdentity(self, "group", List.of(self), new LogId());
+    var file =
+        new MemberFile(new VolatileDisk(), directory.resolve("member"), identity, error -> {});
     client.init(
         new MemberOptions(
             bus,
-            new MemberFile(new VolatileDisk(), directory.resolve("member"), identity, error -> {}),
-            new RaftLogStorage(new VolatileDisk(), directory, error -> {}),
+            file,
+            new RaftLogStorage(new VolatileDisk(), directory, file, error -> {}),
             lease,
             new RaftSnapshotStorage(Disk.real(), directory, error -> {}),
             ELECTION_MILLIS));

@@ -1,6 +1,7 @@
 package io.miniredis.cluster.raft;
 
 import static io.miniredis.testkit.Await.until;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -251,6 +253,26 @@ class RaftGroupLogTest {
     }
     commit(group, "two");
     assertThat(a.words).containsExactly("one", "two");
+
+    c.config.put(Settings.CLUSTER_FORCE_RECOVERY, true); // a member has no use for it
+    assertThat(group).noneMatch(member -> member.config.isOn(Settings.CLUSTER_FORCE_RECOVERY));
+  }
+
+  @Test
+  void aLogThatHasLostItsEndAfterACleanStopIsRefusedAndNotChanged() throws IOException {
+    group = List.of(a);
+    startGroup();
+    commit(group, "one");
+    a.stop();
+    Path segment = a.files.resolve("log/0000000000000000001.log");
+    byte[] intact = Files.readAllBytes(segment);
+    int inLastEntry = new String(intact, ISO_8859_1).lastIndexOf("one");
+
+    for (int length : new int[] {inLastEntry, 0}) {
+      Files.write(segment, Arrays.copyOf(intact, length));
+      assertStartFails(a, "The end of the Raft log is missing: " + segment);
+      assertThat(segment).hasSize(length);
+    }
   }
 
   @Test

@@ -189,7 +189,7 @@ class SegmentedLogTest {
 
   private static SegmentedLog open(Disk disk, Path directory) throws IOException {
     SegmentedLog log = new SegmentedLog(disk, directory, SEGMENT_BYTES);
-    log.open(bytes -> {});
+    log.open(0, bytes -> {});
     return log;
   }
 

@@ -1,0 +1,109 @@
+package io.miniredis.cluster.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.option.LogStorageOptions;
+import io.miniredis.cluster.testing.VolatileDisk;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.testkit.Directories;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The log reaches the index that the member's file has recorded, unless it has lost its end. */
+class RaftLogStorageTest {
+  @TempDir Path directory;
+  @TempDir Path images;
+  private final Random random = new Random(Long.getLong("seed", 21));
+  private final VolatileDisk disk = new VolatileDisk();
+  private final List<IOException> errors = new ArrayList<>();
+  private MemberFile member;
+  private RaftLogStorage log;
+
+  @BeforeEach
+  void open() throws IOException {
+    var identity = new MemberIdentity(NodeAddress.parse("a:7000"), "g", List.of(), new LogId());
+    member = new MemberFile(disk, directory.resolve("member"), identity, errors::add);
+    member.setTerm(1);
+    RaftLogStorage.create(disk, directory);
+    log = new RaftLogStorage(disk, directory, member, errors::add);
+    log.init(new LogStorageOptions());
+  }
+
+  @AfterEach
+  void close() {
+    log.shutdown();
+  }
+
+  @Test
+  void noPowerCutIsRefusedWhileALeaderCutsTheLogBack() throws IOException {
+    disk.beforeEachOperation(this::cutPower);
+    List<Runnable> cuts =
+        List.of(
+            () -> log.truncateSuffix(1),
+            () -> log.reset(3),
+            () -> log.truncatePrefix(20),
+            () -> log.truncateSuffix(19));
+
+    for (Runnable cut : cuts) {
+      append(1);
+      append(1);
+      member.setTerm(member.getTerm() + 1);
+      append(1);
+      cut.run();
+      cutPower();
+    }
+
+    assertThat(errors).isEmpty();
+  }
+
+  @Test
+  void aLogWithoutItsNewestSegmentIsRefused() throws IOException {
+    append(8 << 20);
+    append(1);
+    member.setTerm(2);
+    log.shutdown();
+    Files.delete(directory.resolve("0000000000000000002.log"));
+
+    restart(directory);
+
+    assertThat(errors)
+        .singleElement()
+        .asString()
+        .contains("0000000000000000001.log ends with entry 1, but entry 2 was on the disk");
+  }
+
+  private void append(int bytes) {
+    LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_DATA);
+    entry.setId(new LogId(log.getLastLogIndex() + 1, member.getTerm()));
+    entry.setData(ByteBuffer.allocate(bytes));
+    log.appendEntry(entry);
+  }
+
+  private Void cutPower() throws IOException {
+    Path image = Files.createDirectory(images.resolve("image"));
+    disk.image(image, random);
+    restart(image);
+    Directories.delete(image);
+    return null;
+  }
+
+  private void restart(Path files) throws IOException {
+    VolatileDisk other = new VolatileDisk();
+    MemberFile file = MemberFile.read(other, files.resolve("member"), errors::add);
+    RaftLogStorage restarted = new RaftLogStorage(other, files, file, errors::add);
+    restarted.init(new LogStorageOptions());
+    restarted.shutdown();
+  }
+}
