@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.MiniRedis;
-import io.miniredis.server.testing.LiveHeap;
+import io.miniredis.testkit.LiveHeap;
 import io.miniredis.testkit.TestClient;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

@@ -3,9 +3,9 @@ package io.miniredis.server.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.client.ClientConnection;
-import io.miniredis.server.testing.LiveHeap;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.LiveHeap;
 import io.miniredis.testkit.TestClient;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;

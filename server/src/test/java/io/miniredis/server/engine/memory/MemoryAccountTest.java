@@ -3,8 +3,8 @@ package io.miniredis.server.engine.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.keyspace.ShardInspector;
-import io.miniredis.server.testing.LiveHeap;
 import io.miniredis.server.testing.TestServer;
+import io.miniredis.testkit.LiveHeap;
 import io.miniredis.testkit.TestClient;
 import java.util.function.IntFunction;
 import org.assertj.core.data.Percentage;

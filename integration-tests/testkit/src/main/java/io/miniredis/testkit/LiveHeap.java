@@ -1,4 +1,4 @@
-package io.miniredis.server.testing;
+package io.miniredis.testkit;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
