@@ -18,7 +18,7 @@ final class ChunkedBuffer {
 
   private static final int FIRST_CHUNK = 1024;
   private static final int LARGE_CHUNK = 256 * 1024 - 64; // four fit a region of G1
-  private static final long FREE = 1 << 20;
+  private static final long FREE = CHUNK;
   private static final int OWN = -1;
 
   /** The current chunk and its write position; {@link ReplyWriter} stores to it directly. */

@@ -15,6 +15,11 @@ public final class ReplyWriter {
   /** The length from which an {@linkplain #element element} may be borrowed. */
   public static final int BORROWED_LENGTH = 64 * 1024;
 
+  /**
+   * A longer string may span chunks. They would be left half empty, and the limit counts content.
+   */
+  private static final int MAX_UNSPLIT_LENGTH = ChunkedBuffer.CHUNK / 16;
+
   private static final int NIL2 = LittleEndian.word('$', '-', '1', '\r');
   private static final int NIL_ARRAY2 = LittleEndian.word('*', '-', '1', '\r');
   private static final int NIL3 = LittleEndian.word('_', '\r', '\n', 0);
@@ -111,7 +116,7 @@ public final class ReplyWriter {
 
   /** Writes a bulk string of {@code len} bytes, starting at {@code off}. */
   public void bulk(byte[] a, int off, int len) {
-    if (len > ChunkedBuffer.CHUNK - NumberLine.ROOM) {
+    if (len > MAX_UNSPLIT_LENGTH) {
       largeBulk(a, off, len);
       return;
     }
@@ -141,7 +146,7 @@ public final class ReplyWriter {
   /** Writes a bulk string in UTF-8. */
   public void bulk(String utf8) {
     int length = utf8.length();
-    if (length > ChunkedBuffer.CHUNK - NumberLine.ROOM || !isAscii(utf8)) {
+    if (length > MAX_UNSPLIT_LENGTH || !isAscii(utf8)) {
       bulk(utf8.getBytes(StandardCharsets.UTF_8));
       return;
     }

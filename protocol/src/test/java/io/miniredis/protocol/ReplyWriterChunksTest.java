@@ -23,7 +23,7 @@ class ReplyWriterChunksTest {
     for (int i = 0; i < 10; i++) {
       writer.bulk(value);
     }
-    assertThat(writer.chunks()).isEqualTo(10);
+    assertThat(writer.chunks()).isEqualTo(8);
     assertThat(writer.size()).isEqualTo(10 * 50_010);
     byte[] first = writer.chunk(0);
     writer.bulk(value);

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReplyWriterLimitTest {
   private static final int LENGTH = ReplyWriter.BORROWED_LENGTH;
@@ -41,6 +43,20 @@ class ReplyWriterLimitTest {
     List<ByteBuffer> chunks = borrowing.detach();
     assertThat(chunks).filteredOn(ByteBuffer::isReadOnly).hasSize(100);
     assertThat(borrowing.size()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {10, 4000, 22_000, 33_000, 70_000, 300_000})
+  void aReplyTakesLittleMoreHeapThanTheSizeThatItsLimitSees(int length) {
+    ReplyWriter writer = new ReplyWriter();
+    byte[] element = new byte[length];
+    while (writer.size() < 2 << 20) {
+      writer.bulk(element, 0, length);
+    }
+
+    long size = writer.size();
+    assertThat(writer.detach().stream().mapToLong(ByteBuffer::capacity).sum())
+        .isLessThan(size * 11 / 10);
   }
 
   @Test

@@ -208,6 +208,7 @@ public final class Engine {
     memory.include(clientSideCaching::heapBytes);
     memory.include(users::heapBytes);
     memory.includeWorking(changeLog::heapBytes);
+    memory.includeWorking(pubsub::undeliveredBytes);
     clientSideCaching.limitTo(memory::isBeyondGrowth);
     snapshotLimiter = new SnapshotLimiter(memory, clock, conditions, pausedCommands);
     memory.include(snapshotLimiter);

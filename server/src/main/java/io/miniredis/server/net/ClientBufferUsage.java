@@ -3,15 +3,20 @@ package io.miniredis.server.net;
 import io.miniredis.server.engine.client.Session;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
 
 /** Counts the memory of one client: its buffers and its session. */
 final class ClientBufferUsage {
+  /** The keys, ciphers and session of a TLS connection. */
+  static final int TLS_BYTES = 12 * 1024;
+
   private final Channel channel;
   private final LoopBinding loop;
   private final Session session;
   private final ConnectionInput input;
   private final ConnectionOutput output;
   private final DurableReplies held;
+  private final int transportBytes;
   private boolean watched; // whether a listener for the end of the write is registered
 
   /**
@@ -31,6 +36,7 @@ final class ClientBufferUsage {
     this.input = input;
     this.output = output;
     this.held = held;
+    this.transportBytes = channel.pipeline().first() instanceof SslHandler ? TLS_BYTES : 0;
   }
 
   /** Counts the current size, and again when the peer has read its replies. */
@@ -58,7 +64,7 @@ final class ClientBufferUsage {
     if (session.buffers().borrowed() != borrowed) {
       session.buffers().borrowed(borrowed);
     }
-    long heap = input.heapBytes() + output.pendingCopies() + session.heapBytes();
+    long heap = transportBytes + input.heapBytes() + output.heapBytes() + session.heapBytes();
     loop.context().dispatcher.state().buffered(session, heap, output.pendingDirect());
   }
 

@@ -466,15 +466,18 @@ final class Connection extends ChannelInboundHandlerAdapter
     ReplyWriter reply = dispatcher.state().reply();
     dispatcher.beginBatch(session);
     int at;
+    long size;
     try {
       at = execute(d, dispatcher, buffer, from, to);
       dispatcher.endBatch();
+      size = reply.size();
       write(reply);
     } catch (RuntimeException | Error e) {
       reply.clear(); // otherwise the loop's next client would get it
       dispatcher.endBatch();
       throw e;
     }
+    loop().countReplies(size);
     if (!stopped && !channel.isWritable()) {
       flushOrWait();
     }
@@ -535,6 +538,7 @@ final class Connection extends ChannelInboundHandlerAdapter
       reply.clear();
       return false;
     }
+    loop().closeKilled();
     write(reply);
     return !stopped && flushOrWait();
   }
@@ -831,14 +835,30 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public void close() {
+    if (session.buffers().unread() > 0) { // then it does not move to another loop
+      loop().killed(this);
+    }
     try {
       execute(
           () -> {
             stopped = true;
             channel.close();
+            loop().closeKilled();
           });
     } catch (RejectedExecutionException e) {
       // the event loop has ended, and with it all its connections
+    }
+  }
+
+  /** Closes a killed connection ahead of its task, and frees its unread replies. */
+  void discardReplies() {
+    if (isOnThisLoop() && !running && !removed) {
+      stopped = true;
+      channel.close();
+      if (!channel.isOpen()) { // TLS closes later
+        output.dropPaced();
+      }
+      account.count();
     }
   }
 
@@ -911,7 +931,7 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public Runnable sendFrom(OutputSource source) {
-    SourceWriter writer = new SourceWriter(channel, source);
+    SourceWriter writer = new SourceWriter(channel, source, account::update);
     writer.start();
     return writer::wake;
   }
@@ -938,6 +958,21 @@ final class Connection extends ChannelInboundHandlerAdapter
       durableReplies.flush();
       if (outputBytes() > WRITE_OUT) {
         closeIfOverOutputLimit(0);
+        account.count();
+        loop().closeKilled();
+      }
+    }
+    loop().countMessage();
+  }
+
+  /** Sends the replies and pushed messages in the middle of the loop's work. */
+  void flushEarly() {
+    if (!running && !stopped && output.isUnflushed()) {
+      try {
+        durableReplies.flush();
+        account.count();
+      } catch (RuntimeException | Error e) {
+        fail(e);
       }
     }
   }

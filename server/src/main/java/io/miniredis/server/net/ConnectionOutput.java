@@ -29,6 +29,9 @@ final class ConnectionOutput {
   private static final long LONG_BACKLOG = 1 << 20;
   private static final int SMALL_FRAME = 1024;
 
+  /** The objects of a write that waits: Netty's entry in the queue, and the handles of a buffer. */
+  private static final int WRITE_OVERHEAD = 400;
+
   /**
    * The limit for the unread output of all clients. The rest of the direct memory is for buffers
    * that are larger than their content.
@@ -84,6 +87,14 @@ final class ConnectionOutput {
     separated = false;
     if (backlog != null) {
       backlog.removeAndFailAll(new ClosedChannelException());
+    }
+  }
+
+  /** Frees the unsent replies of a closed channel now. Netty would do that in a later task. */
+  void dropPaced() {
+    PacedWrites handler = paced;
+    if (handler != null) {
+      handler.dropAll();
     }
   }
 
@@ -225,8 +236,21 @@ final class ConnectionOutput {
         + (handler == null ? 0 : handler.directBytes());
   }
 
+  /**
+   * The heap that the pending writes take, without borrowed arrays. The objects of a short message
+   * are larger than its bytes. For the event loop.
+   */
+  long heapBytes() {
+    var buffer = channel.unsafe().outboundBuffer();
+    long writes = (buffer == null ? 0 : buffer.size()) + (backlog == null ? 0 : backlog.size());
+    PacedWrites handler = paced;
+    return handler == null
+        ? writes * WRITE_OVERHEAD
+        : (writes + handler.waitingWrites()) * WRITE_OVERHEAD + handler.chunkBytes();
+  }
+
   /** The part of {@link #pending} that is copied on the heap. */
-  long pendingCopies() {
+  private long pendingCopies() {
     PacedWrites handler = paced;
     return handler == null ? 0 : handler.copiedBytes();
   }

@@ -1,6 +1,8 @@
 package io.miniredis.server.net;
 
 import io.miniredis.server.console.ConsoleConnection;
+import io.miniredis.server.engine.memory.HeapLease;
+import io.miniredis.server.value.HeapSize;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.AbstractChannel;
@@ -32,8 +34,9 @@ import org.jspecify.annotations.Nullable;
 final class ConsoleChannel extends AbstractChannel {
   private static final ChannelMetadata METADATA = new ChannelMetadata(false);
   private static final int CHUNK_BYTES = 16 * 1024;
-  private static final int MAX_CHUNKS = 64;
+  private static final int MAX_CHUNKS = 4; // the console counts them for its request
   private static final int MAX_UNREAD_BYTES = 16 << 20;
+  private static final int REQUEST_OVERHEAD = 64;
   private static final byte[] END = {};
 
   private final ChannelConfig config = new DefaultChannelConfig(this);
@@ -41,11 +44,13 @@ final class ConsoleChannel extends AbstractChannel {
   private final Queue<ByteBuf> requests = new ArrayDeque<>();
   private final BlockingQueue<byte[]> replies = new LinkedBlockingQueue<>();
   private final AtomicBoolean stalled = new AtomicBoolean();
+  private final HeapLease requestMemory;
   private volatile boolean open = true;
   private long unreadBytes;
 
-  ConsoleChannel(InetSocketAddress browser) {
+  ConsoleChannel(InetSocketAddress browser, HeapLease requestMemory) {
     super(null);
+    this.requestMemory = requestMemory;
     this.browser = browser;
   }
 
@@ -68,6 +73,7 @@ final class ConsoleChannel extends AbstractChannel {
               return;
             }
             unreadBytes += bytes.length;
+            requestMemory.add(REQUEST_OVERHEAD + HeapSize.ofBytes(bytes.length));
             requests.add(Unpooled.wrappedBuffer(bytes));
             deliver();
           });
@@ -100,6 +106,7 @@ final class ConsoleChannel extends AbstractChannel {
       ByteBuf chunk = request.readRetainedSlice(Math.min(request.readableBytes(), CHUNK_BYTES));
       unreadBytes -= chunk.readableBytes();
       if (!request.isReadable()) {
+        requestMemory.add(-REQUEST_OVERHEAD - HeapSize.ofBytes(request.capacity()));
         requests.remove().release();
       }
       pipeline().fireChannelRead(chunk).fireChannelReadComplete();
@@ -125,7 +132,9 @@ final class ConsoleChannel extends AbstractChannel {
         replies.add(chunk);
       } else {
         stalled.set(true);
-        return;
+        if (replies.size() >= MAX_CHUNKS) { // otherwise the console has just missed the mark
+          return;
+        }
       }
     }
   }
@@ -135,6 +144,7 @@ final class ConsoleChannel extends AbstractChannel {
     open = false;
     requests.forEach(ByteBuf::release);
     requests.clear();
+    requestMemory.close();
     replies.add(END);
   }
 

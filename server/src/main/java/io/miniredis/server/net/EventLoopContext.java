@@ -8,6 +8,7 @@ import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,9 @@ final class EventLoopContext {
   private static final int MIN_READ = 16 * 1024;
   private static final int MAX_READ = 64 * 1024; // the largest read of Netty
   private static final int READ_BUFFER = MAX_READ + 16 * 1024; // and an incomplete command
+  private static final int MIN_UNFLUSHED_MESSAGES = 2048;
+  private static final int ROOM_PER_UNFLUSHED_MESSAGE = 2048; // about 16 times its objects
+  private static final long MAX_UNFLUSHED_BYTES = ConnectionOutput.MAX_UNREAD / 32;
 
   final CommandDispatcher dispatcher;
   final CloseQueue closeQueue;
@@ -33,9 +37,13 @@ final class EventLoopContext {
   private @Nullable CommandDecoder spareDecoder;
   private @Nullable QueryBuffer spareBacklog;
   private final Queue<Connection> unflushed = new ArrayDeque<>();
+  private final Queue<Connection> killed = new ConcurrentLinkedQueue<>();
   private final Runnable flush = this::flush;
   private final Runnable endTurn = () -> active().state().timer().endTurn(flush);
   private boolean flushScheduled;
+  private final long maxUnflushedMessages;
+  private long unflushedMessages;
+  private long unflushedBytes; // in direct memory
   private byte @Nullable [] sharedFrame;
   private @Nullable ByteBuf shared;
 
@@ -48,6 +56,10 @@ final class EventLoopContext {
     this.loop = loop;
     this.closeQueue = new CloseQueue(loop);
     this.goOn = goOn;
+    this.maxUnflushedMessages =
+        Math.max(
+            MIN_UNFLUSHED_MESSAGES,
+            dispatcher.state().memory().budget().workingRoom() / ROOM_PER_UNFLUSHED_MESSAGE);
     dispatcher.state().longScriptScheduler().serveOthersWith(this::serveOtherClients);
   }
 
@@ -149,6 +161,7 @@ final class EventLoopContext {
       dropShared();
       buffer = memory.directBuffer(frame.length, frame.length);
       buffer.writeBytes(frame);
+      unflushedBytes += frame.length;
       shared = buffer;
       sharedFrame = frame;
     }
@@ -179,8 +192,52 @@ final class EventLoopContext {
     }
   }
 
+  /**
+   * Counts a message to a client. One turn of the loop can send thousands of messages to each of
+   * thousands of subscribers, so it flushes them before their objects fill the heap.
+   */
+  void countMessage() {
+    if (++unflushedMessages > maxUnflushedMessages || unflushedBytes > MAX_UNFLUSHED_BYTES) {
+      flushEarly();
+    }
+  }
+
+  /** Counts the replies of a batch. Those of one turn may exceed the direct memory. */
+  void countReplies(long bytes) {
+    unflushedBytes += bytes;
+    if (unflushedBytes > MAX_UNFLUSHED_BYTES) {
+      flushEarly();
+    }
+  }
+
+  private void flushEarly() {
+    unflushedMessages = 0;
+    unflushedBytes = 0;
+    for (Connection connection : unflushed.toArray(Connection[]::new)) {
+      connection.flushEarly();
+    }
+    closeKilled();
+  }
+
+  /** Notes a connection with unread replies that a later task will close. For any thread. */
+  void killed(Connection connection) {
+    killed.add(connection);
+  }
+
+  /**
+   * Closes these connections now. A client is evicted to free its memory, and the loop may create
+   * large replies for hundreds of others before it runs its tasks.
+   */
+  void closeKilled() {
+    for (Connection connection = killed.poll(); connection != null; connection = killed.poll()) {
+      connection.discardReplies();
+    }
+  }
+
   private void flush() {
     flushScheduled = false;
+    unflushedMessages = 0;
+    unflushedBytes = 0;
     dropShared();
     while (!unflushed.isEmpty()) {
       unflushed.remove().flush();

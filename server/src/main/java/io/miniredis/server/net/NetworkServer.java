@@ -7,6 +7,7 @@ import io.miniredis.server.config.type.Transport;
 import io.miniredis.server.console.ConsoleConnection;
 import io.miniredis.server.engine.CommandDispatcher;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.faults.Faults;
 import io.miniredis.server.metrics.ProcessStats;
 import io.miniredis.server.net.faults.FaultInjector;
@@ -30,6 +31,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -65,6 +67,7 @@ public final class NetworkServer implements AutoCloseable {
   private final RejectionLog rejectionLog = new RejectionLog();
   private final TlsContextHolder tls;
   private final TlsHandshakes handshakes;
+  private final NetworkBuffers buffers;
   private final Listeners listeners;
   private final FaultInjector faults;
   private final IncrementalTask cronSlices;
@@ -109,6 +112,9 @@ public final class NetworkServer implements AutoCloseable {
     }
     tls = new TlsContextHolder(engine.config());
     handshakes = new TlsHandshakes(new Secured());
+    buffers =
+        new NetworkBuffers(
+            ByteBufAllocator.DEFAULT, PlatformDependent.maxDirectMemory(), engine.memory()::unread);
     listeners =
         new Listeners(
             engine.config(),
@@ -119,7 +125,7 @@ public final class NetworkServer implements AutoCloseable {
                 accepting(new Accepted(), this::paceUnixSocket)
                     .channel(transport.unixServerChannel()),
                 transport.unixAddress()));
-    engine.clientEviction().setOffHeapLimit(ConnectionOutput.MAX_UNREAD);
+    engine.clientEviction().setOffHeapLimit(buffers.maxUnread());
     EventExecutor first = loops.next();
     cronSlices = new IncrementalTask(first, engine.serverCron()::runSlice);
     downtimeDetector = new DowntimeDetector(engine.monotonicMillis(), engine.downtime());
@@ -161,6 +167,7 @@ public final class NetworkServer implements AutoCloseable {
               }
             })
         .option(ChannelOption.SO_BACKLOG, engine.config().integer(Settings.TCP_BACKLOG))
+        .childOption(ChannelOption.ALLOCATOR, buffers)
         .childOption(ChannelOption.RECVBUF_ALLOCATOR, EventLoopContext.oneReadPerTurn())
         .childHandler(accepted);
   }
@@ -208,6 +215,7 @@ public final class NetworkServer implements AutoCloseable {
   private void tick(EventExecutor loop) {
     try {
       downtimeDetector.check();
+      engine.clientEviction().setOffHeapLimit(buffers.maxUnread());
       engine.serverCron().tick();
       cronSlices.start();
       tls.reloadIfDue(engine.clock().nanos());
@@ -348,7 +356,7 @@ public final class NetworkServer implements AutoCloseable {
    * @throws IOException if the event loops have ended
    */
   public ConsoleConnection connect(InetSocketAddress browser) throws IOException {
-    ConsoleChannel channel = new ConsoleChannel(browser);
+    ConsoleChannel channel = new ConsoleChannel(browser, new HeapLease(engine.memory()));
     channel.pipeline().addLast(new AcceptedConsole());
     if (loops.isShuttingDown() || loops.register(channel).cause() != null) {
       throw new IOException("the server is closed");

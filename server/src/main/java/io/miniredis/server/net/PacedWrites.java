@@ -1,6 +1,7 @@
 package io.miniredis.server.net;
 
 import io.miniredis.server.engine.client.DetachedReply;
+import io.miniredis.server.value.HeapSize;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -24,17 +25,19 @@ final class PacedWrites extends ChannelOutboundHandlerAdapter {
 
     private Reply(DetachedReply reply) {
       chunks = new ArrayDeque<>(reply.chunks());
-      chunks.forEach(chunk -> count(chunk, chunk.remaining()));
+      chunks.forEach(chunk -> countWhole(chunk, 1));
     }
 
     /** Drops the bytes that were not sent. */
     void drop() {
-      chunks.forEach(chunk -> count(chunk, -chunk.remaining()));
+      chunks.forEach(chunk -> countWhole(chunk, -1));
       chunks.clear();
     }
   }
 
   private record Write(Object message, ChannelPromise promise) {}
+
+  private static final int CHUNK_OVERHEAD = 64; // its ByteBuffer, and a slot in the queue
 
   private final IntSupplier pieceBytes;
   private final ArrayDeque<Write> writes = new ArrayDeque<>();
@@ -43,6 +46,7 @@ final class PacedWrites extends ChannelOutboundHandlerAdapter {
   private boolean sending;
   private volatile long copiedBytes;
   private volatile long borrowedBytes;
+  private long chunkBytes; // on the heap
   private volatile long directBytes; // of the writes after a reply
 
   /**
@@ -55,6 +59,13 @@ final class PacedWrites extends ChannelOutboundHandlerAdapter {
   /** Counts a reply from now on, and returns the message that writes it. */
   Reply messageOf(DetachedReply reply) {
     return new Reply(reply);
+  }
+
+  /** The array of a chunk stays on the heap until its last byte is sent. */
+  private void countWhole(ByteBuffer chunk, int sign) {
+    count(chunk, sign * (long) chunk.remaining());
+    long array = chunk.isReadOnly() ? 0 : HeapSize.ofBytes(chunk.capacity());
+    chunkBytes += sign * (CHUNK_OVERHEAD + array);
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // only the event loop writes
@@ -74,6 +85,16 @@ final class PacedWrites extends ChannelOutboundHandlerAdapter {
   /** The unsent bytes that are copies on the heap. */
   long copiedBytes() {
     return copiedBytes;
+  }
+
+  /** The heap that the replies take, without the borrowed arrays. For the event loop. */
+  long chunkBytes() {
+    return chunkBytes;
+  }
+
+  /** The number of writes that the channel does not know yet. For the event loop. */
+  int waitingWrites() {
+    return writes.size();
   }
 
   /** The unsent bytes that are borrowed from stored values. */
@@ -139,7 +160,7 @@ final class PacedWrites extends ChannelOutboundHandlerAdapter {
         chunk.position(chunk.position() + some);
         count(chunk, -some);
         if (!chunk.hasRemaining()) {
-          reply.chunks.remove();
+          countWhole(reply.chunks.remove(), -1);
         }
       }
       ctx.write(piece, ctx.voidPromise());
@@ -159,6 +180,11 @@ final class PacedWrites extends ChannelOutboundHandlerAdapter {
 
   @Override
   public void handlerRemoved(ChannelHandlerContext ctx) {
+    dropAll();
+  }
+
+  /** Discards all writes, since the channel is closed. */
+  void dropAll() {
     flushed = 0;
     for (Write write = writes.poll(); write != null; write = writes.poll()) {
       countDirect(write.message, -1);

@@ -22,6 +22,7 @@ final class SourceWriter extends ChannelInboundHandlerAdapter {
 
   private final Channel channel;
   private final OutputSource source;
+  private final Runnable afterTurn;
   private final Runnable send = this::send;
 
   /** Set while a turn is sure to follow: as a task, or when the channel is writable again. */
@@ -29,7 +30,11 @@ final class SourceWriter extends ChannelInboundHandlerAdapter {
 
   private boolean waitsForPeer;
 
-  SourceWriter(Channel channel, OutputSource source) {
+  /**
+   * @param afterTurn counts the bytes that the socket has not taken
+   */
+  SourceWriter(Channel channel, OutputSource source, Runnable afterTurn) {
+    this.afterTurn = afterTurn;
     this.channel = channel;
     this.source = source;
   }
@@ -80,6 +85,7 @@ final class SourceWriter extends ChannelInboundHandlerAdapter {
     try {
       if (channel.isActive()) {
         sendSome();
+        afterTurn.run();
       }
     } catch (IOException | RuntimeException | OutOfMemoryError e) {
       LOG.warn("Closing the connection to {}: {}", SocketAddresses.peer(channel), e.toString());

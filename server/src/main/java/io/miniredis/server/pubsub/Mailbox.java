@@ -69,6 +69,11 @@ public final class Mailbox {
     loop.execute(task);
   }
 
+  /** The heap of the mail that is not delivered yet. */
+  long heapBytes() {
+    return heapBytes.get();
+  }
+
   /** Adds mail. Never blocks. */
   public void put(Mail mail) {
     if (heapBytes.addAndGet(mail.heapBytes()) > CONGESTION_BYTES

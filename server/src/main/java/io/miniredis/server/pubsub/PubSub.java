@@ -37,6 +37,15 @@ public final class PubSub {
     return mailboxes.get(loop);
   }
 
+  /** The heap of the messages that are on their way to an event loop. */
+  public long undeliveredBytes() {
+    long bytes = 0;
+    for (int i = 0; i < mailboxes.size(); i++) { // no iterator: this runs for commands
+      bytes += mailboxes.get(i).heapBytes();
+    }
+    return bytes;
+  }
+
   /** Creates the subscriptions of a new client. */
   public Subscriptions subscriptions(Subscriber subscriber, Mailbox loop) {
     return new Subscriptions(this, subscriber, loop);

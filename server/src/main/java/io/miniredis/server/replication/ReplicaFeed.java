@@ -66,6 +66,7 @@ final class ReplicaFeed implements OutputSource {
   private volatile Backlog.@Nullable Cursor cursor;
   private volatile boolean owesNewline;
   private volatile boolean isDiskless;
+  private volatile boolean hasWholeSnapshot; // a diskless one, sent or queued
   private volatile boolean isUnconfirmed; // from the moment of its snapshot until it has the data
   private volatile long acknowledged = -1;
   private volatile long fsynced = -1;
@@ -217,6 +218,7 @@ final class ReplicaFeed implements OutputSource {
   }
 
   void endDiskless(String mark) {
+    hasWholeSnapshot = true;
     enqueue(RespConnection.ascii(mark));
     enqueue(END_OF_SNAPSHOT);
   }
@@ -352,6 +354,16 @@ final class ReplicaFeed implements OutputSource {
   long heapBytes() {
     Backlog.Cursor from = cursor;
     return from == null ? 0 : from.heapBytes();
+  }
+
+  /** The heap of the snapshot's bytes that it has not been sent. */
+  long snapshotBytes() {
+    return queuedBytes.get() + (snapshot.get() == null ? 0 : PIECE);
+  }
+
+  /** Whether other feeds may have the same arrays as {@link #snapshotBytes}. */
+  boolean sharesSnapshotBytes() {
+    return isDiskless && state == State.SENDS_SNAPSHOT && !hasWholeSnapshot;
   }
 
   // ---- acknowledgements

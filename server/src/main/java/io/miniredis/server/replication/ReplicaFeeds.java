@@ -195,6 +195,22 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
     return bytes;
   }
 
+  /** The heap of the parts of snapshots that wait for replicas to read them. */
+  long snapshotBytes() {
+    long own = 0;
+    long shared = 0;
+    List<ReplicaFeed> all = feeds.get();
+    for (int i = 0; i < all.size(); i++) {
+      ReplicaFeed feed = all.get(i);
+      if (feed.sharesSnapshotBytes()) {
+        shared = Math.max(shared, feed.snapshotBytes());
+      } else {
+        own += feed.snapshotBytes();
+      }
+    }
+    return own + shared;
+  }
+
   /** The part of {@link #bufferBytes} that is kept for partial resynchronizations. */
   public long backlogBytes() {
     return backlog.heapBytes();

@@ -47,7 +47,7 @@ public final class Replication implements ReplicationRole {
     replacer = persistence.replacer();
     snapshots = new SyncSnapshots(engine, scripting, persistence);
     feeds = new ReplicaFeeds(engine, snapshots, this::streamDatabase);
-    engine.memory().includeWorking(feeds::bufferBytes);
+    engine.memory().includeWorking(() -> feeds.bufferBytes() + feeds.snapshotBytes());
     engine.memory().includeWorking(engine.localWrites()::heapBytes);
     engine.serverCron().alsoAtEachTick(feeds::tick);
     engine.changeLog().onQueueAdded(feeds::queueAdded);

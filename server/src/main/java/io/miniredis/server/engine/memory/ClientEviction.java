@@ -62,7 +62,6 @@ public final class ClientEviction {
    */
   public void setOffHeapLimit(long bytes) {
     outside = bytes;
-    configure();
   }
 
   private void configure() {
@@ -83,7 +82,7 @@ public final class ClientEviction {
       evict(Limit.SETTING, limit);
     }
     if (memory.unread() > outside) {
-      evict(Limit.DIRECT_MEMORY, outside);
+      evict(Limit.DIRECT_MEMORY, outside - memory.relayed());
     }
     if (clients > memory.workingRoom() / 2) {
       long beyond = -memory.room() - memory.borrowed.workingBytes() - memory.workingRoom() / 4;
@@ -107,7 +106,23 @@ public final class ClientEviction {
                       session, false, session.buffers().total() + session.buffers().borrowed()))
           .filter(share -> share.bytes >= MemoryBudget.LARGE)
           .max(Comparator.comparingLong(Share::bytes))
-          .ifPresent(share -> close(share.session, Limit.HEAP));
+          .ifPresentOrElse(share -> close(share.session, Limit.HEAP), this::closeSlowReaders);
+    }
+  }
+
+  /** Many small backlogs can fill the heap, too. Closes the largest until there is room. */
+  private void closeSlowReaders() {
+    List<Share> readers =
+        sessionRegistry.all().stream()
+            .filter(session -> session.buffers().unread() > 0)
+            .map(session -> new Share(session, false, Limit.HEAP.bytesOf(session)))
+            .filter(share -> share.bytes >= 1 << MIN_SIZE)
+            .sorted(Comparator.comparingLong(Share::bytes).reversed())
+            .toList();
+    long missing = -memory.room();
+    for (int i = 0; i < readers.size() && missing > 0; i++) {
+      missing -= readers.get(i).bytes;
+      close(readers.get(i).session, Limit.HEAP);
     }
   }
 

@@ -29,6 +29,21 @@ public final class HeapLease implements AutoCloseable {
     }
   }
 
+  /**
+   * Reserves memory for work that can wait. It leaves room for ordinary commands, and aborts no
+   * snapshot.
+   *
+   * @return whether there is enough; if not, nothing is reserved
+   */
+  public boolean tryReserveSpare(long more) {
+    add(more);
+    if (budget.spareRoom() >= 0) {
+      return true;
+    }
+    add(-more);
+    return false;
+  }
+
   /** Counts memory that is allocated already; a negative number frees it. */
   public void add(long more) {
     bytes.addAndGet(more);

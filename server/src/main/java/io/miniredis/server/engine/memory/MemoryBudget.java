@@ -58,6 +58,7 @@ public final class MemoryBudget {
   private final InputQueue inputQueue = new InputQueue();
 
   final AtomicLong leased = new AtomicLong();
+  private final AtomicLong relayed = new AtomicLong();
   private @Nullable SnapshotLimiter snapshots; // set before any command runs
 
   private final AtomicBoolean evictionDue = new AtomicBoolean();
@@ -281,7 +282,7 @@ public final class MemoryBudget {
   }
 
   private long buffered() {
-    long bytes = 0;
+    long bytes = relayed.get();
     for (int i = 0; i < loops.size(); i++) { // no iterator: this runs for commands
       bytes += loops.get(i).buffered();
     }
@@ -290,11 +291,26 @@ public final class MemoryBudget {
 
   /** The bytes of unread replies: they lie outside the heap. */
   public long unread() {
-    long bytes = 0;
+    long bytes = relayed.get();
     for (int i = 0; i < loops.size(); i++) {
       bytes += loops.get(i).unread();
     }
     return bytes;
+  }
+
+  /** The part of {@link #unread} that waits in relayed connections, which have no session. */
+  public long relayed() {
+    return relayed.get();
+  }
+
+  /** Changes {@link #relayed}; by any thread. */
+  public void countRelayed(long bytes) {
+    relayed.addAndGet(bytes);
+  }
+
+  /** The bytes of the heap that are reserved or in use, and are no data. */
+  long transientBytes() {
+    return taken.get() + passing();
   }
 
   /** The bytes below {@link #hardLimit} that are neither used nor reserved; negative above it. */

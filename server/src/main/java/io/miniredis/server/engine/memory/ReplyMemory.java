@@ -3,6 +3,8 @@ package io.miniredis.server.engine.memory;
 import io.miniredis.protocol.ReplySizeLimit;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.client.DetachedReply;
+import io.miniredis.server.value.HeapSize;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,6 +15,7 @@ import java.util.List;
 public final class ReplyMemory implements ReplySizeLimit {
   private static final int COPIES_FOR_SCRIPT = 3; // in chunks, in one array, and as Lua values
   private static final long MAX_FOR_SCRIPT = 256 << 20;
+  private static final int UNCOUNTED_BYTES = 1024; // of a reply on its way to a connection
 
   private final MemoryBudget budget;
   private final MemoryReservations reservations;
@@ -49,6 +52,9 @@ public final class ReplyMemory implements ReplySizeLimit {
    */
   @Override
   public long grow(long size, boolean mayRefuse) {
+    if (size <= MemoryBudget.LARGE) {
+      return mayRefuse && isOverdrawn() ? size - 1 : MemoryBudget.LARGE;
+    }
     long wanted = size + MemoryBudget.LARGE;
     long more = Math.max(0, wanted * copies - reserved);
     long left = budget.room() - more;
@@ -62,6 +68,15 @@ public final class ReplyMemory implements ReplySizeLimit {
     budget.takeAnyway(more);
     reserved += more;
     return wanted;
+  }
+
+  /**
+   * A small reply needs no reservation, unless many of them have passed the point at which {@link
+   * ClientEviction} begins. One write can wake thousands of blocked readers.
+   */
+  private boolean isOverdrawn() {
+    long margin = budget.workingRoom() * 3 / 8;
+    return budget.room() < -margin && budget.transientBytes() > margin;
   }
 
   @Override
@@ -93,19 +108,27 @@ public final class ReplyMemory implements ReplySizeLimit {
 
   /** Takes the replies out of the writer, with the memory that they hold. */
   public DetachedReply detach() {
-    if (reserved == 0 && borrowed.isEmpty() && writer.chunks() <= 1) {
+    if (reserved == 0 && borrowed.isEmpty() && writer.size() <= UNCOUNTED_BYTES) {
       DetachedReply small = DetachedReply.of(writer.toBytes());
       writer.clear();
       return small;
     }
-    long bytes = Math.max(reserved, MemoryBudget.LARGE / 4);
+    long before = reserved;
     List<byte[]> arrays = borrowed;
-    budget.takeAnyway(bytes - reserved);
     reserved = 0;
     borrowed = new ArrayList<>();
+    List<ByteBuffer> chunks = writer.detach();
+    long bytes = heapOfCopies(chunks);
+    budget.takeAnyway(bytes - before);
     return new DetachedReply(
-        writer.detach(),
-        () -> budget.release(bytes),
-        () -> arrays.forEach(budget.borrowed::giveBack));
+        chunks, () -> budget.release(bytes), () -> arrays.forEach(budget.borrowed::giveBack));
+  }
+
+  private static long heapOfCopies(List<ByteBuffer> chunks) {
+    long bytes = 0;
+    for (ByteBuffer chunk : chunks) {
+      bytes += chunk.isReadOnly() ? 0 : HeapSize.ofBytes(chunk.capacity());
+    }
+    return bytes;
   }
 }
