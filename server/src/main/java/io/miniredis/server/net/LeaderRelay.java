@@ -4,6 +4,7 @@ import io.miniredis.server.cluster.group.LeaderWatch;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.client.ClusterRouting;
 import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -51,12 +52,14 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
   private final ChannelHandler serveHere;
   private final Consumer<String> refuse;
   private final Runnable onEnd;
+  private final RelayBuffers buffers;
   private final Queue<Object> early = new ArrayDeque<>(); // epoll reads all when the peer closes
   private Runnable stopListening = () -> {};
   private State state = State.WAITING;
   private @Nullable NodeAddress target;
   private @Nullable SocketChannel upstream;
   private boolean inputEnded;
+  private long earlyBytes;
 
   /**
    * @param configuredSource {@code bind-source-addr}; null if it is not set
@@ -67,12 +70,14 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
   LeaderRelay(
       SocketChannel client,
       LeaderWatch watch,
+      RelayBuffers buffers,
       @Nullable InetSocketAddress configuredSource,
       ChannelHandler serveHere,
       Consumer<String> refuse,
       Runnable onEnd) {
     this.client = client;
     this.watch = watch;
+    this.buffers = buffers;
     this.configuredSource = configuredSource;
     this.serveHere = serveHere;
     this.refuse = refuse;
@@ -96,6 +101,7 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
     if (upstream != null) {
       upstream.close();
     }
+    count();
     onEnd.run();
   }
 
@@ -201,8 +207,9 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
     state = State.RELAYING;
     upstream = leader;
     leader.closeFuture().addListener(closed -> afterWrites(client, ChannelFutureListener.CLOSE));
+    earlyBytes = 0;
     while (!early.isEmpty()) {
-      leader.writeAndFlush(early.remove());
+      leader.writeAndFlush(early.remove()).addListener(written -> execute(this::count));
     }
     leader.config().setAutoRead(true);
     readClient();
@@ -229,17 +236,33 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
   }
 
   /** Reading pauses while the other side does not take the bytes. */
-  private static void copy(Object bytes, Channel from, Channel to) {
-    to.writeAndFlush(bytes);
+  private void copy(Object bytes, Channel from, Channel to) {
+    ChannelFuture write = to.writeAndFlush(bytes);
     if (!to.isWritable()) {
       from.config().setAutoRead(false);
     }
+    if (!write.isDone()) {
+      count();
+      write.addListener(written -> execute(this::count)); // the bytes count until it has returned
+    }
+  }
+
+  private void count() {
+    boolean ended = state == State.ENDED || !client.isOpen();
+    buffers.update(client, ended ? 0 : earlyBytes + unsent(client) + unsent(upstream));
+  }
+
+  private static long unsent(@Nullable Channel channel) {
+    var buffer = channel == null ? null : channel.unsafe().outboundBuffer();
+    return buffer == null ? 0 : buffer.totalPendingWriteBytes();
   }
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object bytes) {
     if (upstream == null) {
       early.add(bytes);
+      earlyBytes += ((ByteBuf) bytes).capacity();
+      count();
     } else {
       copy(bytes, client, upstream);
     }

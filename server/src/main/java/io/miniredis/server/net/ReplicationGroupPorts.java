@@ -6,6 +6,7 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.settings.ConfigException;
 import io.miniredis.server.tls.TlsContext;
 import io.miniredis.server.tls.TlsContextHolder;
@@ -27,8 +28,12 @@ import org.jspecify.annotations.Nullable;
  * node's port in {@code cluster-nodes} does.
  */
 final class ReplicationGroupPorts {
+  private static final int RELAY_BYTES = 4096; // two channels with their pipelines
+  private static final int SENTINEL_BYTES = 4096;
+
   private final Engine engine;
   private final Config config;
+  private final RelayBuffers relayBuffers;
   private final Supplier<@Nullable ClusterNode> node;
   private final TlsContextHolder tls;
   private final ChannelHandler plain;
@@ -52,6 +57,8 @@ final class ReplicationGroupPorts {
     this.acquireSlot = acquireSlot;
     this.engine = engine;
     this.config = engine.config();
+    this.relayBuffers =
+        new RelayBuffers(engine.memory(), engine.stats(), ConnectionOutput.MAX_UNREAD / 2);
     this.node = node;
     this.tls = tls;
     this.plain = plain;
@@ -107,8 +114,10 @@ final class ReplicationGroupPorts {
       return;
     }
     channel.closeFuture().addListener(closed -> engine.sessionRegistry().leave());
+    countUntilClosed(channel, SENTINEL_BYTES);
     TlsContext context = tls.context();
     if (context != null && joined.endpoints().usesTls()) {
+      countUntilClosed(channel, ClientBufferUsage.TLS_BYTES);
       channel.pipeline().addLast(new SslHandler(context.accept()));
     }
     channel.pipeline().addLast(new SentinelConnection(channel, joined.sentinel(), rejections));
@@ -120,17 +129,26 @@ final class ReplicationGroupPorts {
     if (watch.self().equals(watch.leader())) {
       channel.pipeline().addLast(serveHere);
     } else if (admit(channel, joined, false)) { // the leader will see this node's address
+      countUntilClosed(channel, RELAY_BYTES);
       channel
           .pipeline()
           .addLast(
               new LeaderRelay(
                   channel,
                   watch,
+                  relayBuffers,
                   config.sourceAddress(),
                   serveHere,
                   line -> refuse(channel, joined, line),
                   engine.sessionRegistry()::leave));
     }
+  }
+
+  /** Counts the heap of a connection that has no session. */
+  private void countUntilClosed(Channel channel, int bytes) {
+    HeapLease lease = new HeapLease(engine.memory());
+    lease.add(bytes);
+    channel.closeFuture().addListener(closed -> lease.close());
   }
 
   /** Counts a connection, or refuses it by protected mode or {@code maxclients}. */

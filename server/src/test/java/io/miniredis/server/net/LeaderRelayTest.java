@@ -167,6 +167,26 @@ class LeaderRelayTest {
         .hasMessageContaining(error);
   }
 
+  @Test
+  void theBytesThatARelayedClientDoesNotReadCountUntilItLeaves() {
+    group = fixture.start();
+    TestClient follower = fixture.client(group.node(2).port());
+    assertThat(through(2).send("SET", "k", "x".repeat(100_000))).isEqualTo("+OK");
+    long idle = clientBytes(follower);
+
+    try (TestClient slow = new TestClient("127.0.0.1", group.leaderPort(group.node(2)), 4096)) {
+      slow.writeRaw(TestClient.encode("GET", "k").repeat(200));
+      Await.until("the backlog counts", () -> clientBytes(follower) > idle + 32_000);
+    }
+
+    Await.until("the backlog is freed", () -> clientBytes(follower) < idle + 1000);
+  }
+
+  private static long clientBytes(TestClient client) {
+    return Long.parseLong(
+        client.send("INFO", "memory").replaceAll("(?s).*mem_clients_normal:(\\d+).*", "$1"));
+  }
+
   private static TestClient overTls(MiniRedis node, int port) throws IOException {
     return new TestClient(node.sslContext().getSocketFactory().createSocket("127.0.0.1", port));
   }

@@ -19,6 +19,7 @@ import io.miniredis.server.engine.client.GatherStep;
 import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.HashSlot;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -236,16 +237,34 @@ public final class Coordinator implements OtherGroups {
   /** A group without slots has keys only during CLUSTER SETSLOT, so it need not answer. */
   private List<byte[]> askAll(ClusterRpc.Request request, Consumer<WireWriter> arguments) {
     Map<GroupInfo, CompletableFuture<byte[]>> pending = new LinkedHashMap<>();
-    view.topology().groups().forEach(group -> pending.put(group, send(group, request, arguments)));
-    List<byte[]> responses = new ArrayList<>();
-    pending.forEach(
-        (group, response) -> {
-          if (!group.slots().isEmpty()
-              || response.handle((bytes, failure) -> failure == null).join()) {
-            responses.add(await(group, response));
-          }
+    HeapLease early = new HeapLease(memory); // of the responses that wait for the slowest group
+    try {
+      for (GroupInfo group : view.topology().groups()) {
+        pending.put(group, counted(send(group, request, arguments), early));
+      }
+      List<byte[]> responses = new ArrayList<>();
+      pending.forEach(
+          (group, response) -> {
+            if (!group.slots().isEmpty()
+                || response.handle((bytes, failure) -> failure == null).join()) {
+              responses.add(await(group, response));
+            }
+          });
+      return responses;
+    } finally {
+      for (CompletableFuture<byte[]> response : pending.values()) {
+        var unused = response.whenComplete((bytes, failure) -> early.close()); // also a late one
+      }
+    }
+  }
+
+  private static CompletableFuture<byte[]> counted(
+      CompletableFuture<byte[]> response, HeapLease lease) {
+    return response.thenApply(
+        bytes -> {
+          lease.add(HeapSize.ofBytes(bytes.length));
+          return bytes;
         });
-    return responses;
   }
 
   private CompletableFuture<byte[]> send(
