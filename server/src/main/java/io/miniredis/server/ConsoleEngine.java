@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.console.ConsoleConnection;
+import io.miniredis.server.console.ConsoleMemory;
 import io.miniredis.server.console.ConsolePermissions;
 import io.miniredis.server.console.ConsoleProvider;
 import io.miniredis.server.console.ConsoleServer;
@@ -65,6 +66,11 @@ record ConsoleEngine(Engine engine, NetworkServer network) implements ConsoleSer
   @Override
   public ConsoleConnection connect(InetSocketAddress browser) throws IOException {
     return network.connect(browser);
+  }
+
+  @Override
+  public ConsoleMemory openMemory() {
+    return new ConsoleLease(engine.memory());
   }
 
   @Override

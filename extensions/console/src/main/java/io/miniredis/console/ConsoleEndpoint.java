@@ -6,9 +6,11 @@ import io.miniredis.console.api.Api;
 import io.miniredis.console.http.Exchange;
 import io.miniredis.console.http.HostCheck;
 import io.miniredis.console.http.Refusal;
+import io.miniredis.console.http.RequestMemory;
 import io.miniredis.console.http.RequestThreads;
 import io.miniredis.console.http.ServerTls;
 import io.miniredis.console.http.StaticFiles;
+import io.miniredis.server.console.ConsoleMemory;
 import io.miniredis.server.console.ConsoleProvider;
 import io.miniredis.server.console.ConsoleServer;
 import java.io.IOException;
@@ -32,11 +34,13 @@ final class ConsoleEndpoint implements ConsoleProvider.Running {
   private final RequestThreads threads;
   private final HostCheck hosts;
   private final Api api;
+  private final ConsoleMemory account;
   private final HttpServer http;
 
   ConsoleEndpoint(ConsoleServer server, String bind, int port) throws IOException {
     hosts = new HostCheck(server.allowedHosts());
     api = new Api(server);
+    account = server.openMemory();
     try {
       var address =
           new InetSocketAddress(bind.equals("*") ? null : InetAddress.getByName(bind), port);
@@ -55,8 +59,9 @@ final class ConsoleEndpoint implements ConsoleProvider.Running {
   }
 
   private void handle(HttpExchange raw) throws IOException {
-    try (raw) {
-      Exchange exchange = new Exchange(raw, threads, files.contentSecurityPolicy());
+    try (raw;
+        RequestMemory memory = new RequestMemory(account)) {
+      Exchange exchange = new Exchange(raw, threads, memory, files.contentSecurityPolicy());
       try {
         route(exchange);
       } catch (Refusal refusal) {

@@ -20,6 +20,9 @@ public interface ConsoleServer {
    */
   ConsoleConnection connect(InetSocketAddress browser) throws IOException;
 
+  /** Opens the account for the buffers of requests. A console calls this once. */
+  ConsoleMemory openMemory();
+
   /** The permissions of a user, which follow later changes. */
   ConsolePermissions permissions(String user);
 

@@ -73,7 +73,7 @@ public final class Api {
         exchange.reply(Map.of());
       }
       case "terminal" -> {
-        try (UserClient client = UserClient.ofTerminal(server, exchange.peer(), credentials)) {
+        try (UserClient client = UserClient.ofTerminal(server, exchange, credentials)) {
           terminals.serve(exchange, token, client);
         }
       }
@@ -89,7 +89,7 @@ public final class Api {
     if (handler == null) {
       throw new Refusal(404, "Unknown API endpoint.");
     }
-    try (UserClient client = UserClient.ofView(server, exchange.peer(), credentials)) {
+    try (UserClient client = UserClient.ofView(server, exchange, credentials)) {
       var request =
           new UserRequest(exchange, parameters, client, server.permissions(credentials.user()));
       request.tryToRun("CLIENT", "NO-TOUCH", "ON"); // a look at a key must not delay its eviction
@@ -134,7 +134,7 @@ public final class Api {
 
   private Map<String, String> session(Exchange exchange, Credentials credentials)
       throws IOException {
-    UserClient.ofView(server, exchange.peer(), credentials).close();
+    UserClient.ofView(server, exchange, credentials).close();
     return Map.of("token", signIns.add(credentials), "user", credentials.user());
   }
 }

@@ -1,6 +1,7 @@
 package io.miniredis.console.api;
 
 import io.miniredis.console.http.Refusal;
+import io.miniredis.console.http.RequestMemory;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +25,11 @@ final class CursorWalk {
       return false;
     }
 
+    /** The heap that it keeps between the steps. */
+    default long heapBytes() {
+      return 0;
+    }
+
     /** The result so far. */
     Map<String, Object> report() throws IOException;
   }
@@ -38,6 +44,7 @@ final class CursorWalk {
   static void run(UserRequest request, Function<String, List<String>> step, Visitor visitor)
       throws IOException {
     long lastReport = System.nanoTime();
+    RequestMemory.Share memory = request.exchange().memory().newShare();
     String cursor = "0";
     do {
       RespValue page = request.client().call(step.apply(cursor)).orRefuse();
@@ -46,6 +53,7 @@ final class CursorWalk {
       }
       cursor = page.get(0).text();
       visitor.visit(page.get(1).elements());
+      memory.resize(visitor.heapBytes());
       if (System.nanoTime() - lastReport > REPORT_NANOS) {
         request.exchange().emit(visitor.report());
         lastReport = System.nanoTime();

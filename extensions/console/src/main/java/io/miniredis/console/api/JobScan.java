@@ -73,6 +73,11 @@ final class JobScan implements CursorWalk.Visitor {
   }
 
   @Override
+  public long heapBytes() {
+    return firstIds.stream().mapToLong(String::length).sum();
+  }
+
+  @Override
   public Map<String, Object> report() {
     return Map.of("count", count, "ids", List.copyOf(firstIds));
   }

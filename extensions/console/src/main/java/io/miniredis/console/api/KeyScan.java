@@ -81,6 +81,11 @@ final class KeyScan implements CursorWalk.Visitor {
   }
 
   @Override
+  public long heapBytes() {
+    return level.heapBytes();
+  }
+
+  @Override
   public Map<String, Object> report() throws IOException {
     List<Object> rows = new ArrayList<>();
     List<TreeLevel.Node> page = level.page();

@@ -1,11 +1,13 @@
 package io.miniredis.console.api;
 
+import io.miniredis.console.http.RequestMemory;
 import io.miniredis.server.console.ConsolePermissions;
 import io.miniredis.server.console.ConsoleServer;
 import io.miniredis.server.engine.journal.RecordedCommand;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
@@ -22,6 +24,7 @@ final class LiveLists {
   private static final int MAX_ENTRIES = 200;
   private static final int MAX_WORDS = 32;
   private static final int MAX_WORD_BYTES = 512;
+  private static final int OBJECT_BYTES = 48;
   private static final long BATCH_MILLIS = 200;
   private static final Pattern NOTIFICATION =
       Pattern.compile("__key(space|event)@\\d+__:(.*)", Pattern.DOTALL);
@@ -92,16 +95,24 @@ final class LiveLists {
   private static void follow(UserRequest request, Function<RespValue, @Nullable Object> toEntry)
       throws IOException {
     request.exchange().emit(Map.of("entries", List.of(), "skipped", 0));
+    RequestMemory.Share memory = request.exchange().memory().newShare();
     while (true) {
       Deque<Object> entries = new ArrayDeque<>();
+      long bytes = 0;
+      memory.resize(0);
       long skipped = 0;
       long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(BATCH_MILLIS);
       while (System.nanoTime() - end < 0) {
         RespValue message = request.client().poll(BATCH_MILLIS);
         Object entry = message == null ? null : toEntry.apply(message);
-        if (entry != null && entries.add(entry) && entries.size() > MAX_ENTRIES) {
-          entries.remove();
-          skipped++;
+        if (entry != null) {
+          entries.add(entry);
+          bytes += heapOf(entry);
+          if (entries.size() > MAX_ENTRIES) {
+            bytes -= heapOf(entries.remove());
+            skipped++;
+          }
+          memory.resize(bytes);
         }
       }
       if (entries.isEmpty()) {
@@ -110,6 +121,17 @@ final class LiveLists {
         request.exchange().emit(Map.of("entries", List.copyOf(entries), "skipped", skipped));
       }
     }
+  }
+
+  /** The approximate heap of an entry, or of a part of it. */
+  private static long heapOf(Object value) {
+    if (value instanceof Map<?, ?> map) {
+      return heapOf(map.values());
+    }
+    if (value instanceof Collection<?> parts) {
+      return OBJECT_BYTES + parts.stream().mapToLong(LiveLists::heapOf).sum();
+    }
+    return OBJECT_BYTES + (value instanceof String text ? text.length() : 0);
   }
 
   /**

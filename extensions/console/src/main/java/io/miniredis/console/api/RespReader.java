@@ -3,6 +3,7 @@ package io.miniredis.console.api;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.miniredis.console.http.Refusal;
+import io.miniredis.console.http.RequestMemory;
 import io.miniredis.server.console.ConsoleConnection;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -11,24 +12,45 @@ import java.util.List;
 
 /**
  * Parses the replies of a connection, in RESP2 or RESP3. The console shares the server's heap, so
- * the reader keeps only the beginning of a large string or aggregate, and skips the rest.
+ * the reader keeps only the beginning of a large string or aggregate, and skips the rest. It
+ * reserves what it keeps. A handler may hold the replies of one read while it makes the next.
  */
 final class RespReader {
   static final int MAX_STRING_BYTES = 1 << 20;
   private static final int BUDGET_BYTES = 4 << 20;
   private static final int MIN_STRING_BYTES = 256; // are kept even beyond the budget
   private static final int BYTES_PER_VALUE = 64;
+  private static final int HEAP_PER_VALUE = 128; // with its string, and its form for JSON
+  private static final int LINE_STEP = 4096;
   private static final int MAX_DEPTH = 200;
   private static final long TIMEOUT_MILLIS = 15_000;
   private static final RespValue NIL = new RespValue('_', "", List.of(), 0);
 
   private final ConsoleConnection connection;
+  private final RequestMemory memory;
+  private final RequestMemory.Share share;
+  private long earlierBytes; // the heap of the previous read
+  private long keptBytes; // and of this one
   private byte[] chunk = {};
   private int at;
   private long budget;
 
-  RespReader(ConsoleConnection connection) {
+  RespReader(ConsoleConnection connection, RequestMemory memory) {
     this.connection = connection;
+    this.memory = memory;
+    this.share = memory.newShare();
+  }
+
+  /** Releases the memory of all replies so far, which the caller holds no longer. */
+  void forgetReplies() {
+    earlierBytes = 0;
+    keptBytes = 0;
+    share.resize(0);
+  }
+
+  /** Reserves the kept values, and a temporary buffer. */
+  private void reserve(long temporaryBytes) {
+    share.resize(earlierBytes + keptBytes + temporaryBytes);
   }
 
   /** Waits for the first byte of a reply, and returns whether it has come. */
@@ -56,10 +78,13 @@ final class RespReader {
   /** Reads some replies, which share one budget. */
   List<RespValue> read(int count) throws IOException {
     budget = BUDGET_BYTES;
+    earlierBytes = keptBytes;
+    keptBytes = 0;
     List<RespValue> replies = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       replies.add(value(0));
     }
+    reserve(0);
     return replies;
   }
 
@@ -68,6 +93,8 @@ final class RespReader {
       throw new Refusal(422, "The reply is nested too deeply for the console.");
     }
     budget -= BYTES_PER_VALUE;
+    keptBytes += HEAP_PER_VALUE;
+    reserve(0);
     char type = next();
     String line = line();
     return switch (type) {
@@ -88,7 +115,10 @@ final class RespReader {
 
   private RespValue string(char type, long length) throws IOException {
     long room = Math.max(MIN_STRING_BYTES, Math.min(MAX_STRING_BYTES, budget));
-    String text = bytes(length, (int) Math.min(length, room));
+    int kept = (int) Math.min(length, room);
+    reserve(2 * memory.sizeOf(kept)); // the bytes, and their string
+    String text = bytes(length, kept);
+    keptBytes += memory.sizeOf(kept);
     line();
     budget -= text.length();
     return new RespValue(type, text, List.of(), length - text.length());
@@ -98,9 +128,12 @@ final class RespReader {
     List<RespValue> elements = new ArrayList<>();
     for (long i = 0; i < size; i++) {
       boolean fits = budget > -BUDGET_BYTES;
+      long before = keptBytes;
       RespValue element = value(depth + 1);
       if (fits) {
         elements.add(element);
+      } else {
+        keptBytes = before;
       }
     }
     return new RespValue(type, "", elements, size - elements.size());
@@ -126,9 +159,13 @@ final class RespReader {
     for (char c = next(); c != '\n'; c = next()) {
       if (c != '\r' && line.length() < MAX_STRING_BYTES) {
         line.append(c);
+        if (line.length() % LINE_STEP == 0) {
+          reserve(3 * memory.sizeOf(line.length())); // the builder doubles its array
+        }
       }
     }
     budget -= line.length();
+    keptBytes += line.length() < LINE_STEP ? line.length() : memory.sizeOf(line.length());
     return line.toString();
   }
 

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class TreeLevel {
   static final int PAGE = 100;
   static final int MAX_RANKED_BRANCHES = 20_000;
+  private static final int NODE_BYTES = 128; // with its string and its entry, without the name
   private static final int MAX_NAME_BYTES = 4096;
   private static final int MAX_BRANCH_BYTES = 512; // a later colon begins no branch
 
@@ -52,6 +53,8 @@ final class TreeLevel {
   private long keys;
   private long bytes;
   private boolean droppedBranch;
+  private int longestBranch;
+  private int longestLeaf;
 
   /**
    * Creates an empty level.
@@ -77,12 +80,14 @@ final class TreeLevel {
       return;
     }
     if (node.kind == Kind.BRANCH) {
+      longestBranch = Math.max(longestBranch, node.name.length());
       branches.merge(node.name, node, Node::plus);
       if (branches.size() > (bySize ? MAX_RANKED_BRANCHES : PAGE + 1)) {
         branches.pollLastEntry();
         droppedBranch = true;
       }
     } else if (leaves.size() <= PAGE || order.compare(node, leaves.last()) < 0) {
+      longestLeaf = Math.max(longestLeaf, node.name.length());
       leaves.add(node);
       if (leaves.size() > PAGE + 1) {
         leaves.pollLast();
@@ -98,6 +103,12 @@ final class TreeLevel {
     return key.length() > MAX_NAME_BYTES
         ? new Node(key.substring(0, MAX_NAME_BYTES), Kind.LONG_KEY, 1, size)
         : new Node(key, Kind.KEY, 1, size);
+  }
+
+  /** An upper bound of the heap that the nodes take. */
+  long heapBytes() {
+    return (long) branches.size() * (NODE_BYTES + longestBranch)
+        + (long) leaves.size() * (NODE_BYTES + longestLeaf);
   }
 
   /** The first nodes in the order. */

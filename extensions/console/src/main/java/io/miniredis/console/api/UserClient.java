@@ -2,12 +2,14 @@ package io.miniredis.console.api;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.miniredis.console.http.Exchange;
 import io.miniredis.console.http.Refusal;
 import io.miniredis.server.console.ConsoleConnection;
 import io.miniredis.server.console.ConsoleServer;
 import java.io.IOException;
-import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,9 +21,9 @@ final class UserClient implements AutoCloseable {
   private final ConsoleConnection connection;
   private final RespReader replies;
 
-  private UserClient(ConsoleConnection connection) {
+  private UserClient(ConsoleConnection connection, Exchange exchange) {
     this.connection = connection;
-    this.replies = new RespReader(connection);
+    this.replies = new RespReader(connection, exchange.memory());
   }
 
   /**
@@ -29,23 +31,24 @@ final class UserClient implements AutoCloseable {
    *
    * @throws Refusal with the status 401 if the credentials are wrong
    */
-  static UserClient ofView(ConsoleServer server, InetSocketAddress browser, Credentials credentials)
+  static UserClient ofView(ConsoleServer server, Exchange exchange, Credentials credentials)
       throws IOException {
     List<String> hello = new ArrayList<>(List.of("HELLO", "3"));
     if (credentials.password() != null) {
       hello.addAll(List.of("AUTH", credentials.user(), credentials.password()));
     }
-    return new UserClient(server.connect(ViewAddress.of(browser))).authenticate(hello);
+    return new UserClient(server.connect(ViewAddress.of(exchange.peer())), exchange)
+        .authenticate(hello);
   }
 
   /** Opens the connection of a command line as redis-cli does, since Redis 5.0 has no HELLO. */
-  static UserClient ofTerminal(
-      ConsoleServer server, InetSocketAddress browser, Credentials credentials) throws IOException {
-    ofView(server, browser, credentials).close(); // reports protected mode and maxclients
+  static UserClient ofTerminal(ConsoleServer server, Exchange exchange, Credentials credentials)
+      throws IOException {
+    ofView(server, exchange, credentials).close(); // reports protected mode and maxclients
     String user = credentials.user();
     String password = credentials.password();
     boolean isDefault = user.equals("default");
-    UserClient client = new UserClient(server.connect(browser));
+    UserClient client = new UserClient(server.connect(exchange.peer()), exchange);
     if (password == null || (isDefault && server.permissions(user).accepts(null))) {
       return client;
     }
@@ -83,20 +86,25 @@ final class UserClient implements AutoCloseable {
 
   /** Sends commands without reading their replies. Safe for use by any thread. */
   void send(List<List<String>> commands) {
-    StringBuilder resp = new StringBuilder();
+    List<String> lines = new ArrayList<>();
     for (List<String> command : commands) {
-      resp.append('*').append(command.size()).append("\r\n");
+      lines.add("*" + command.size());
       for (String word : command) {
-        resp.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
+        lines.add("$" + word.length());
+        lines.add(word);
       }
     }
+    ByteBuffer resp = ByteBuffer.allocate(lines.stream().mapToInt(line -> line.length() + 2).sum());
+    lines.forEach(line -> resp.put(line.getBytes(ISO_8859_1)).put((byte) '\r').put((byte) '\n'));
     if (!commands.isEmpty()) {
-      connection.send(resp.toString().getBytes(ISO_8859_1));
+      connection.send(
+          resp.hasRemaining() ? Arrays.copyOf(resp.array(), resp.position()) : resp.array());
     }
   }
 
-  /** The next reply or message; null if none begins in time. */
+  /** The next reply or message; null if none begins in time. Earlier replies must be garbage. */
   @Nullable RespValue poll(long millis) throws IOException {
+    replies.forgetReplies();
     return replies.await(millis) ? replies.read(1).get(0) : null;
   }
 

@@ -5,10 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import java.io.BufferedWriter;
-import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
-import java.io.SequenceInputStream;
 import java.io.StringWriter;
 import java.io.Writer;
 import java.net.InetSocketAddress;
@@ -23,16 +22,28 @@ import org.jspecify.annotations.Nullable;
 public final class Exchange {
   private static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int MAX_SMALL_BODY_BYTES = 256 << 10;
+  private static final int PIECE_BYTES = 2048;
+  private static final int COPIES_WHILE_PARSED = 5; // the bytes, their text, a growing string
+  private static final int COPIES_AFTERWARDS = 3; // the values, and the commands that have them
+  private static final int BYTES_PER_VALUE = 64;
 
   private final HttpExchange http;
   private final RequestThreads threads;
+  private final RequestMemory memory;
+  private final RequestMemory.Share bodyMemory;
   private Runnable check = () -> {};
-  private byte[] bodyStart = {};
+  private ByteArrayOutputStream body = new ByteArrayOutputStream();
   private boolean streaming;
   private long lastWrite = System.nanoTime();
 
   /** Wraps a request, and sets the headers that every response has. */
-  public Exchange(HttpExchange http, RequestThreads threads, String contentSecurityPolicy) {
+  public Exchange(
+      HttpExchange http,
+      RequestThreads threads,
+      RequestMemory memory,
+      String contentSecurityPolicy) {
+    this.memory = memory;
+    this.bodyMemory = memory.newShare();
     this.http = http;
     this.threads = threads;
     Headers headers = http.getResponseHeaders();
@@ -56,6 +67,10 @@ public final class Exchange {
     return http.getRemoteAddress();
   }
 
+  public RequestMemory memory() {
+    return memory;
+  }
+
   /** Refuses a request with another method. */
   public void requireMethod(String method) {
     if (!http.getRequestMethod().equals(method)) {
@@ -66,8 +81,27 @@ public final class Exchange {
 
   /** Reads the beginning of the body, since a body in chunks declares no length. Call it once. */
   public boolean hasLargeBody() throws IOException {
-    bodyStart = http.getRequestBody().readNBytes(MAX_SMALL_BODY_BYTES + 1);
-    return bodyStart.length > MAX_SMALL_BODY_BYTES;
+    return readBodyBeyond(MAX_SMALL_BODY_BYTES);
+  }
+
+  /** Reads the body until it ends or exceeds a size, and returns whether it exceeds it. */
+  private boolean readBodyBeyond(int bytes) throws IOException {
+    byte[] piece = new byte[PIECE_BYTES];
+    while (body.size() <= bytes) {
+      int length = http.getRequestBody().read(piece);
+      if (length < 0) {
+        return false;
+      }
+      bodyMemory.resize(COPIES_AFTERWARDS * memory.sizeOf(body.size() + length));
+      body.write(piece, 0, length);
+    }
+    return true;
+  }
+
+  private String takeBody() {
+    String text = body.toString(UTF_8);
+    body = new ByteArrayOutputStream();
+    return text;
   }
 
   /** Runs a check after each event or heartbeat of a stream. Its refusal ends the stream. */
@@ -80,13 +114,15 @@ public final class Exchange {
     if (!Objects.toString(header("Content-Type"), "").startsWith("application/json")) {
       throw new Refusal(415, "The content type must be application/json.");
     }
-    byte[] body =
-        new SequenceInputStream(new ByteArrayInputStream(bodyStart), http.getRequestBody())
-            .readNBytes(maxBytes + 1);
-    if (body.length > maxBytes) {
+    if (readBodyBeyond(maxBytes)) {
       throw new Refusal(413, "The request is larger than " + maxBytes + " bytes.");
     }
-    return Parameters.of(JsonReader.parse(new String(body, UTF_8)));
+    long copy = memory.sizeOf(body.size());
+    long values = (long) BYTES_PER_VALUE * Math.min(body.size() / 3, JsonReader.MAX_VALUES);
+    bodyMemory.resize(COPIES_WHILE_PARSED * copy + values);
+    Parameters parameters = Parameters.of(JsonReader.parse(takeBody()));
+    bodyMemory.resize(COPIES_AFTERWARDS * copy + values);
+    return parameters;
   }
 
   /** Sends the whole response as JSON. */
@@ -97,23 +133,23 @@ public final class Exchange {
 
   /** Sends a refusal, as the last event if the response has begun. */
   public void refuse(Refusal refusal) throws IOException {
-    var body = Map.of("refusal", String.valueOf(refusal.getMessage()), "status", refusal.status());
+    var event = Map.of("refusal", String.valueOf(refusal.getMessage()), "status", refusal.status());
     if (streaming) {
-      write(body, "\n");
+      write(event, "\n");
     } else {
       StringWriter json = new StringWriter();
-      JsonWriter.write(body, json);
+      JsonWriter.write(event, json);
       send(refusal.status(), "application/json", json.toString().getBytes(UTF_8));
     }
   }
 
-  void send(int status, String type, byte[] body) throws IOException {
+  void send(int status, String type, byte[] content) throws IOException {
     http.getResponseHeaders().set("Content-Type", type + "; charset=utf-8");
     if (http.getRequestMethod().equals("HEAD")) {
       http.sendResponseHeaders(status, -1);
     } else {
-      http.sendResponseHeaders(status, body.length);
-      http.getResponseBody().write(body);
+      http.sendResponseHeaders(status, content.length);
+      http.getResponseBody().write(content);
     }
   }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Parses the JSON of a request into maps, lists, strings, longs and booleans. */
 final class JsonReader {
   private static final int MAX_DEPTH = 16;
-  private static final int MAX_VALUES = 20_000;
+  static final int MAX_VALUES = 20_000;
   private static final Pattern INTEGER = Pattern.compile("-?\\d{1,18}");
 
   private final String text;
