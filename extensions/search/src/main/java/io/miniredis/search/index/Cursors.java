@@ -3,8 +3,11 @@ package io.miniredis.search.index;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.config.SearchSettings;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.memory.HeapLease;
+import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +21,9 @@ public final class Cursors {
 
   private final Engine engine;
   private final Map<Long, Cursor> byId = new HashMap<>();
+  private final Map<SearchIndex, Integer> countByIndex = new HashMap<>();
+  private final HeapLease lease;
+  private long heapBytes; // of all open cursors
 
   /** The rest of a result. */
   public interface Pages {
@@ -36,6 +42,7 @@ public final class Cursors {
     private final SearchIndex index;
     private final long maxIdleMillis;
     private long lastRead;
+    private long countedBytes; // while it is open
 
     private Cursor(long id, SearchIndex index, Pages pages, long count, long maxIdleMillis) {
       this.id = id;
@@ -48,6 +55,7 @@ public final class Cursors {
 
   Cursors(Engine engine) {
     this.engine = engine;
+    lease = new HeapLease(engine.memory());
     engine.serverCron().alsoAtEachTick(this::expire);
   }
 
@@ -62,7 +70,7 @@ public final class Cursors {
       throw SearchError.LIMIT_OVER.of(
           "INDEX_CURSOR_LIMIT of " + limit + " has been reached for an index");
     }
-    if (heapBytes() > HEAP_SHARE * engine.memory().heapLimit()) {
+    if (takeTooMuchMemory()) {
       throw SearchError.LIMIT_OVER.of("Open cursors take too much memory; read or delete them");
     }
     long maxIdle =
@@ -79,14 +87,17 @@ public final class Cursors {
    * Closes the cursors that were idle too long or have lost their index, and returns their number.
    */
   public synchronized int expire() {
-    int before = byId.size();
-    if (before > 0) {
-      long now = engine.monotonicMillis().now();
-      byId.values()
-          .removeIf(
-              cursor -> cursor.index.isDropped() || now - cursor.lastRead >= cursor.maxIdleMillis);
+    if (byId.isEmpty()) {
+      return 0;
     }
-    return before - byId.size();
+    long now = engine.monotonicMillis().now();
+    List<Cursor> expired =
+        byId.values().stream()
+            .filter(
+                cursor -> cursor.index.isDropped() || now - cursor.lastRead >= cursor.maxIdleMillis)
+            .toList();
+    expired.forEach(this::remove);
+    return expired.size();
   }
 
   public synchronized int size() {
@@ -94,23 +105,43 @@ public final class Cursors {
   }
 
   public synchronized long size(SearchIndex index) {
-    return byId.values().stream().filter(cursor -> cursor.index == index).count();
+    return countByIndex.getOrDefault(index, 0);
   }
 
-  private synchronized long heapBytes() {
-    return byId.values().stream().mapToLong(cursor -> cursor.pages.heapBytes()).sum();
+  /** Cursors may stay for minutes, so they leave half of the working memory to commands. */
+  private synchronized boolean takeTooMuchMemory() {
+    MemoryBudget memory = engine.memory();
+    return heapBytes > HEAP_SHARE * memory.heapLimit()
+        || (heapBytes > MemoryBudget.LARGE && memory.room() < memory.workingRoom() / 2);
   }
 
   /** Opens a cursor for its next page. */
   public synchronized void keep(Cursor cursor) {
     cursor.lastRead = engine.monotonicMillis().now();
-    byId.put(cursor.id, cursor);
+    cursor.countedBytes = cursor.pages.heapBytes();
+    Cursor replaced = byId.put(cursor.id, cursor);
+    count(cursor, 1);
+    if (replaced != null) {
+      count(replaced, -1);
+    }
+  }
+
+  private Cursor remove(Cursor cursor) {
+    byId.remove(cursor.id);
+    count(cursor, -1);
+    return cursor;
+  }
+
+  private void count(Cursor cursor, int sign) {
+    countByIndex.merge(cursor.index, sign, (a, b) -> a + b == 0 ? null : a + b);
+    heapBytes += sign * cursor.countedBytes;
+    lease.add(sign * cursor.countedBytes);
   }
 
   /** Closes a cursor, and returns it; null if the index has no such cursor. */
   public synchronized @Nullable Cursor take(SearchIndex index, long id) {
     Cursor cursor = byId.get(id);
-    return cursor != null && cursor.index == index ? byId.remove(id) : null;
+    return cursor != null && cursor.index == index ? remove(cursor) : null;
   }
 
   /** Ids are random, so that one from before a restart finds no other client's cursor. */

@@ -91,6 +91,29 @@ class WorkingMemoryTest extends SearchTestBase {
   }
 
   @Test
+  void aCursorCountsAsWorkingMemoryUntilItIsClosed() {
+    long before = room();
+    String page = send("FT.AGGREGATE idx * LOAD 1 big SORTBY 1 @n MAX 10 WITHCURSOR COUNT 1");
+    assertThat(room()).isLessThan(before - 700_000);
+
+    given("FT.CURSOR DEL idx " + page.substring(page.lastIndexOf(':') + 1, page.length() - 1));
+    assertThat(room()).isGreaterThan(before - 100_000);
+  }
+
+  @Test
+  void cursorsLeaveTheLastWorkingMemoryToCommands() {
+    String open = "FT.AGGREGATE idx * LOAD 1 big SORTBY 1 @n MAX 8 WITHCURSOR COUNT 1";
+    given(open, open);
+
+    assertThat(send(open)).contains("Open cursors take too much memory");
+    assertThat(room()).isPositive();
+  }
+
+  private long room() {
+    return Long.parseLong(send("INFO memory").replaceAll("(?s).*jvm_heap_room:(-?\\d+).*", "$1"));
+  }
+
+  @Test
   void highlightedTextsDoNotAddUp() {
     given("FT.ALTER idx SKIPINITIALSCAN SCHEMA ADD big TEXT");
     assertThat(send("FT.SEARCH idx aa RETURN 1 big HIGHLIGHT LIMIT 0 5")).startsWith("[:100 ");
