@@ -28,15 +28,17 @@ final class ConnectionOutput {
   private static final int SMALL_PIECE = 16 * 1024;
   private static final long LONG_BACKLOG = 1 << 20;
   private static final int SMALL_FRAME = 1024;
+  private static final long DIRECT_MEMORY = PlatformDependent.maxDirectMemory();
 
   /** The objects of a write that waits: Netty's entry in the queue, and the handles of a buffer. */
   private static final int WRITE_OVERHEAD = 400;
 
   /**
    * The limit for the unread output of all clients. The rest of the direct memory is for buffers
-   * that are larger than their content.
+   * that are larger than their content, and for the 4 MiB that even an idle pool keeps.
    */
-  static final long MAX_UNREAD = PlatformDependent.maxDirectMemory() / 4 * 3;
+  static final long MAX_UNREAD =
+      Math.max(DIRECT_MEMORY / 2, DIRECT_MEMORY - Math.max(8 << 20, DIRECT_MEMORY / 4));
 
   private final Channel channel;
   private final Clock clock;

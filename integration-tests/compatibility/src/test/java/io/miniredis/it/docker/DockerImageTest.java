@@ -14,15 +14,21 @@ import io.miniredis.testkit.ServerImage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.startupcheck.StartupCheckStrategy;
@@ -106,7 +112,7 @@ class DockerImageTest {
   @Test
   void theHeapStaysBelowTheContainersMemory() throws Exception {
     String arguments = inContainer("tr '\\0' ' ' </proc/1/cmdline");
-    assertThat(arguments).contains("-Xmx128m", "-XX:MaxDirectMemorySize=16m");
+    assertThat(arguments).contains("-Xmx120m", "-XX:MaxDirectMemorySize=16m");
 
     try (Jedis jedis = connect(server)) {
       String value = "x".repeat(1 << 20);
@@ -202,6 +208,7 @@ class DockerImageTest {
   @Test
   void aSmallContainerKeepsAnIndexThatItCannotUseAndNamesItsLimitOnce() throws Exception {
     try (Jedis jedis = connect(server)) {
+      jedis.flushAll(); // the data of other tests would not fit
       jedis.sendCommand(SearchCommand.CREATE, "kept", "PREFIX", "1", "k:", "SCHEMA", "t", "TEXT");
       jedis.save();
       jedis.sendCommand(SearchCommand.DROPINDEX, "kept");
@@ -225,6 +232,27 @@ class DockerImageTest {
           .containsOnlyOnce("the container's memory limit of 128 MiB")
           .containsOnlyOnce("kept, but not used: search needs 192 MiB")
           .doesNotContain("-Xmx");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"128 MiB, 128", "192 MiB, 192", "256 MiB, 256", "512 MiB, 512", "1 GiB, 1024"})
+  void eachSizeHoldsTheDataThatThePageNames(String size, long mib) throws IOException {
+    Path page = Path.of(System.getProperty("mini-redis.root", "."), "docs/memory.md");
+    Matcher row =
+        Pattern.compile("(?m)^\\| " + size + "[^|]*\\| (\\d+) MiB").matcher(Files.readString(page));
+    assertThat(row.find()).isTrue();
+    try (GenericContainer<?> sized = container()) {
+      sized
+          .withCreateContainerCmdModifier(
+              create -> host(create).withMemory(mib << 20).withMemorySwap(mib << 20))
+          .waitingFor(Wait.forLogMessage(".*Ready to accept.*", 1))
+          .start();
+      try (Jedis jedis = connect(sized)) {
+        Matcher limit = Pattern.compile("jvm_heap_limit:(\\d+)").matcher(jedis.info("memory"));
+        assertThat(limit.find()).isTrue();
+        assertThat(Long.parseLong(limit.group(1)) >> 20).isEqualTo(Long.parseLong(row.group(1)));
+      }
     }
   }
 
@@ -315,6 +343,7 @@ class DockerImageTest {
         first.getDockerClient().stopContainerCmd(first.getContainerId()).withTimeout(20).exec();
       }
       try (GenericContainer<?> second = container("--appendonly", "yes")) {
+        second.waitingFor(Wait.forLogMessage(".*Ready to accept.*", 1)); // LOADING is healthy too
         second.withCreateContainerCmdModifier(mounted).start();
         try (Jedis jedis = connect(second)) {
           assertThat(jedis.get("key")).isEqualTo("value");
