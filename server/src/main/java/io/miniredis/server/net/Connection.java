@@ -720,7 +720,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     if (balancer == null || session.counters().commands() < LoopBalancer.MIN_COMMANDS) {
       return;
     }
-    LoopBalancer.Loop target = balancer.loopFor(session);
+    EventLoops.Loop target = balancer.loopFor(session);
     if (target.context() != loop() && isAtRest() && session.isMovable() && binding.isMovable()) {
       stopReading();
       binding.moveTo(target, this::leaving, this::arrived);

@@ -4,7 +4,6 @@ import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.client.SessionRegistry;
 import io.miniredis.server.engine.clock.Clock;
 import io.netty.channel.EventLoop;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,10 +27,7 @@ final class LoopBalancer {
   private static final double ALL_THE_TIME = 0.95;
   private static final double NANOS_PER_SECOND = 1e9;
 
-  /** An event loop with the things that its connections share. */
-  record Loop(EventLoop executor, EventLoopContext context) {}
-
-  private final List<Loop> loops;
+  private final EventLoops loops;
   private final SessionRegistry sessions;
   private final Clock clock;
   private final LoopScaler scaler;
@@ -39,7 +35,7 @@ final class LoopBalancer {
   private final long[] commands;
   private long sampled;
 
-  LoopBalancer(List<Loop> loops, SessionRegistry sessions, Clock clock) {
+  LoopBalancer(EventLoops loops, SessionRegistry sessions, Clock clock) {
     this.loops = loops;
     this.sessions = sessions;
     this.clock = clock;
@@ -51,14 +47,14 @@ final class LoopBalancer {
 
   /** Begins to take samples, on a thread that no command can occupy. */
   void start(EventLoop sampler) {
-    loops.forEach(loop -> loop.context.balancer = this);
+    loops.balanceWith(this);
     int millis = LoopScaler.SAMPLE_MILLIS;
     var unused =
         sampler.scheduleWithFixedDelay(this::sample, millis, millis, TimeUnit.MILLISECONDS);
   }
 
   /** The loop that should serve a client now. Any thread may ask. */
-  Loop loopFor(Session session) {
+  EventLoops.Loop loopFor(Session session) {
     int count = sessions.count() <= FEW_CLIENTS ? loops.size() : scaler.inUse();
     return loops.get((int) ((session.id() - 1) % count));
   }
@@ -80,7 +76,11 @@ final class LoopBalancer {
     long finished = 0;
     boolean stalled = false;
     for (int i = 0; i < loops.size(); i++) {
-      LoopLoad load = loops.get(i).context.load;
+      EventLoops.Loop loop = loops.find(i);
+      if (loop == null) {
+        continue;
+      }
+      LoopLoad load = loop.context().load;
       long worked = load.busyNanos(now) - busyNanos[i];
       long ran = load.commands() - commands[i];
       busyNanos[i] += worked;

@@ -82,12 +82,12 @@ final class LoopBinding {
    * @param leaving runs last on the old loop
    * @param arrived runs on the new loop, unless the channel has closed
    */
-  void moveTo(LoopBalancer.Loop target, Runnable leaving, Runnable arrived) {
+  void moveTo(EventLoops.Loop target, Runnable leaving, Runnable arrived) {
     moving = true;
     channel.deregister().addListener(left -> leave(target, leaving, arrived));
   }
 
-  private void leave(LoopBalancer.Loop target, Runnable leaving, Runnable arrived) {
+  private void leave(EventLoops.Loop target, Runnable leaving, Runnable arrived) {
     if (!channel.isOpen()) {
       moving = false;
       return;

@@ -5,7 +5,6 @@ import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.Transport;
 import io.miniredis.server.console.ConsoleConnection;
-import io.miniredis.server.engine.CommandDispatcher;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.faults.Faults;
@@ -21,28 +20,24 @@ import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.IoEventLoop;
-import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.ThreadPerTaskExecutor;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -60,10 +55,9 @@ public final class NetworkServer implements AutoCloseable {
   private static final int STUCK_SECONDS = 2;
 
   private final Engine engine;
-  private final EventLoopGroup loops;
-  private final EventLoopGroup acceptors;
+  private final EventLoops loops;
+  private final ReentrantEventLoop acceptor;
   private final NettyTransport transport;
-  private final Map<EventExecutor, EventLoopContext> states = new IdentityHashMap<>();
   private final RejectionLog rejectionLog = new RejectionLog();
   private final TlsContextHolder tls;
   private final TlsHandshakes handshakes;
@@ -79,7 +73,7 @@ public final class NetworkServer implements AutoCloseable {
       CompletableFuture.completedFuture(null);
 
   /**
-   * Starts an event loop for each of the engine's dispatchers, without listening sockets.
+   * Starts the first event loop, without listening sockets.
    *
    * @throws IllegalArgumentException if the wanted transport is not available
    */
@@ -88,27 +82,20 @@ public final class NetworkServer implements AutoCloseable {
     OpenFileLimit.enforce(engine.config(), engine.dispatchers().size(), ProcessStats::maxOpenFiles);
     NettyWarmup.await();
     this.transport = NettyTransport.of(wanted);
-    List<CommandDispatcher> dispatchers = engine.dispatchers();
-    loops = loops(dispatchers.size(), new EventLoopThreadFactory("mini-redis"));
-    int i = 0;
-    for (EventExecutor executor : loops) {
-      ReentrantEventLoop loop = (ReentrantEventLoop) executor;
-      engine.pubsub().mailbox(i).bind(task -> executeIfOpen(loop, task));
-      states.put(
-          loop,
-          new EventLoopContext(dispatchers.get(i++), loop::executeAfterIo, loop::runPendingTasks));
-    }
+    loops = new EventLoops(engine, transport.handlers());
     faults =
         new FaultInjector(engine, session -> ((Connection) session.clientConnection()).channel);
     // A single loop accepts by itself, which saves two wake-ups for each connection.
-    acceptors =
-        dispatchers.size() == 1 && transport.isSynchronous()
-            ? loops
-            : loops(1, new DefaultThreadFactory("mini-redis-accept", true));
+    acceptor =
+        loops.size() == 1 && transport.isSynchronous()
+            ? loops.first()
+            : new ReentrantEventLoop(
+                new ThreadPerTaskExecutor(new DefaultThreadFactory("mini-redis-accept", true)),
+                transport.handlers());
     if (engine.config().integer(Settings.IO_THREADS) == 0
-        && dispatchers.size() > 1
+        && loops.size() > 1
         && transport.canMoveChannels()) {
-      startBalancer();
+      new LoopBalancer(loops, engine.sessionRegistry(), engine.clock()).start(acceptor);
     }
     tls = new TlsContextHolder(engine.config());
     handshakes = new TlsHandshakes(new Secured());
@@ -126,7 +113,7 @@ public final class NetworkServer implements AutoCloseable {
                     .channel(transport.unixServerChannel()),
                 transport.unixAddress()));
     engine.clientEviction().setOffHeapLimit(buffers.maxUnread());
-    EventExecutor first = loops.next();
+    EventExecutor first = loops.first();
     cronSlices = new IncrementalTask(first, engine.serverCron()::runSlice);
     downtimeDetector = new DowntimeDetector(engine.monotonicMillis(), engine.downtime());
     TimerWakeup.start(engine.clock(), engine.timerQueue(), engine.busy(), first, downtimeDetector);
@@ -137,38 +124,20 @@ public final class NetworkServer implements AutoCloseable {
         });
   }
 
-  private void startBalancer() {
-    List<LoopBalancer.Loop> all = new ArrayList<>();
-    for (EventExecutor loop : loops) {
-      all.add(new LoopBalancer.Loop((EventLoop) loop, Objects.requireNonNull(states.get(loop))));
-    }
-    new LoopBalancer(all, engine.sessionRegistry(), engine.clock()).start(acceptors.next());
-  }
-
-  private EventLoopGroup loops(int count, ThreadFactory threads) {
-    return new MultiThreadIoEventLoopGroup(count, threads, transport.handlers()) {
-      @Override
-      protected IoEventLoop newChild(Executor executor, IoHandlerFactory handlers, Object... args) {
-        return new ReentrantEventLoop(this, executor, handlers);
-      }
-    };
-  }
-
   private ServerBootstrap accepting(ChannelHandler accepted, Consumer<Channel> setUpListener) {
     return new ServerBootstrap()
-        .group(acceptors, loops)
+        .group(acceptor)
         .handler(
             new ChannelInitializer<>() {
               @Override
               protected void initChannel(Channel listener) {
                 listener.pipeline().addLast(new AcceptFailureHandler(handshakes::hasPaused));
                 setUpListener.accept(listener);
+                listener.pipeline().addLast(new HandOver(accepted));
                 pauseWhileDelayed(listener);
               }
             })
         .option(ChannelOption.SO_BACKLOG, engine.config().integer(Settings.TCP_BACKLOG))
-        .childOption(ChannelOption.ALLOCATOR, buffers)
-        .childOption(ChannelOption.RECVBUF_ALLOCATOR, EventLoopContext.oneReadPerTurn())
         .childHandler(accepted);
   }
 
@@ -176,17 +145,16 @@ public final class NetworkServer implements AutoCloseable {
    * @param batch the setting for the number of connections to accept at a time
    */
   private ServerBootstrap tcp(ChannelHandler accepted, Setting<Integer> batch) {
-    var acceptor = new ServerChannelRecvByteBufAllocator();
-    engine.config().follow(batch, acceptor::maxMessagesPerRead);
+    var batches = new ServerChannelRecvByteBufAllocator();
+    engine.config().follow(batch, batches::maxMessagesPerRead);
     return accepting(
             accepted,
             listener ->
                 listener
                     .pipeline()
                     .addLast(
-                        new AcceptBackpressure(
-                            acceptor::maxMessagesPerRead, handshakes::hasPaused)))
-        .option(ChannelOption.RECVBUF_ALLOCATOR, acceptor)
+                        new AcceptBackpressure(batches::maxMessagesPerRead, handshakes::hasPaused)))
+        .option(ChannelOption.RECVBUF_ALLOCATOR, batches)
         .channel(transport.serverChannel())
         .option(ChannelOption.SO_REUSEADDR, true); // Netty sets TCP_NODELAY by itself
   }
@@ -228,10 +196,16 @@ public final class NetworkServer implements AutoCloseable {
     }
   }
 
-  /** The event loops that execute commands, in the order of the engine's dispatchers. */
+  /**
+   * The event loops that execute commands, in the order of the engine's dispatchers. The first
+   * always exists. For one that has had no connection yet, the caller runs the task.
+   */
   public List<Executor> eventLoops() {
     List<Executor> all = new ArrayList<>();
-    loops.forEach(all::add);
+    for (int i = 0; i < loops.size(); i++) {
+      int index = i;
+      all.add(task -> loops.executeAfterItsWork(index, task));
+    }
     return all;
   }
 
@@ -242,7 +216,7 @@ public final class NetworkServer implements AutoCloseable {
    * @throws IllegalStateException if called on an event loop
    */
   public void awaitQuiescence() {
-    new QuiescenceBarrier(loops).await();
+    new QuiescenceBarrier(loops.existing()).await();
   }
 
   /** The direct memory of the network buffers in the whole JVM, in bytes. */
@@ -339,7 +313,7 @@ public final class NetworkServer implements AutoCloseable {
     CompletableFuture<@Nullable Void> delay = new CompletableFuture<>();
     acceptDelay = delay;
     Runnable end = () -> delay.complete(null);
-    loops.iterator().next().schedule(end, ACCEPT_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+    loops.first().schedule(end, ACCEPT_DELAY_MILLIS, TimeUnit.MILLISECONDS);
     return end;
   }
 
@@ -358,7 +332,7 @@ public final class NetworkServer implements AutoCloseable {
   public ConsoleConnection connect(InetSocketAddress browser) throws IOException {
     ConsoleChannel channel = new ConsoleChannel(browser, new HeapLease(engine.memory()));
     channel.pipeline().addLast(new AcceptedConsole());
-    if (loops.isShuttingDown() || loops.register(channel).cause() != null) {
+    if (loops.first().isShuttingDown() || loops.next().register(channel).cause() != null) {
       throw new IOException("the server is closed");
     }
     return channel.peer();
@@ -391,26 +365,16 @@ public final class NetworkServer implements AutoCloseable {
   @Override
   public void close() {
     endReservation();
-    if (acceptors != loops) { // an event loop closes its own sockets when it ends
+    if (acceptor != loops.first()) { // an event loop closes its own sockets when it ends
       listeners.close();
-      acceptors.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
+      acceptor.end().awaitUninterruptibly();
     }
-    if (!loops
-        .shutdownGracefully(0, 2, TimeUnit.SECONDS)
-        .awaitUninterruptibly(STUCK_SECONDS, TimeUnit.SECONDS)) {
+    if (!loops.close(STUCK_SECONDS, TimeUnit.SECONDS)) {
       LOG.warn("An event loop is stuck in a command: shutting down without waiting for it");
     } else {
       engine.timerQueue().runDue(engine.clock().nanos()); // the remaining work of a killed script
     }
     handshakes.close();
-  }
-
-  private EventLoopContext state(Channel channel) {
-    EventLoopContext state = states.get(channel.eventLoop());
-    if (state == null) {
-      throw new IllegalStateException("a connection on an event loop that is not this server's");
-    }
-    return state;
   }
 
   private boolean acquireSlot() {
@@ -449,13 +413,39 @@ public final class NetworkServer implements AutoCloseable {
       return null;
     }
     engine.stats().connectionsReceived.increment();
-    Connection connection = Connection.begin(channel, engine, state(channel));
+    Connection connection = Connection.begin(channel, engine, loops.contextOf(channel));
     faults.update(connection.session);
     return connection;
   }
 
   private void keepAlive(Channel channel) {
     KeepAlive.set(channel, engine.config().integer(Settings.TCP_KEEPALIVE));
+  }
+
+  /**
+   * Gives each new connection to an event loop. Netty's bootstrap would need a group for that, and
+   * a group creates all its loops at once.
+   */
+  private final class HandOver extends ChannelInboundHandlerAdapter {
+    private final RecvByteBufAllocator reads = EventLoopContext.oneReadPerTurn();
+    private final ChannelHandler accepted;
+
+    HandOver(ChannelHandler accepted) {
+      this.accepted = accepted;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object connection) {
+      Channel channel = (Channel) connection;
+      try {
+        channel.config().setAllocator(buffers).setRecvByteBufAllocator(reads);
+        channel.pipeline().addLast(accepted);
+        loops.next().register(channel); // which closes the channel if it fails
+      } catch (RuntimeException | Error e) {
+        channel.unsafe().closeForcibly();
+        throw e;
+      }
+    }
   }
 
   private final class Accepted extends ChannelInitializer<Channel> {

@@ -1,8 +1,5 @@
 package io.miniredis.server.net;
 
-import io.netty.channel.EventLoopGroup;
-import io.netty.util.concurrent.EventExecutor;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
@@ -21,13 +18,11 @@ final class QuiescenceBarrier {
   private static final int MAX_ROUNDS = 1000;
   private static final long PATIENCE_SECONDS = 10; // a loop may be busy with a very slow command
 
-  private final List<ReentrantEventLoop> loops = new ArrayList<>();
+  private final List<ReentrantEventLoop> loops;
   private final LongAdder given = new LongAdder();
 
-  QuiescenceBarrier(EventLoopGroup group) {
-    for (EventExecutor loop : group) {
-      loops.add((ReentrantEventLoop) loop);
-    }
+  QuiescenceBarrier(List<ReentrantEventLoop> loops) {
+    this.loops = loops;
   }
 
   /**

@@ -1,11 +1,12 @@
 package io.miniredis.server.net;
 
-import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.util.concurrent.Future;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,8 +25,13 @@ final class ReentrantEventLoop extends SingleThreadIoEventLoop {
   private boolean inIo;
   private volatile @Nullable LongAdder counter;
 
-  ReentrantEventLoop(IoEventLoopGroup parent, Executor executor, IoHandlerFactory handlers) {
-    super(parent, executor, handlers);
+  ReentrantEventLoop(Executor threads, IoHandlerFactory handlers) {
+    super(null, threads, handlers);
+  }
+
+  /** Begins to end the loop, without a quiet period. */
+  Future<?> end() {
+    return shutdownGracefully(0, 2, TimeUnit.SECONDS);
   }
 
   /** Counts submitted tasks from now on; null ends that. */

@@ -39,7 +39,7 @@ class PushMessagesTest {
     Commands.define(ServerParts.around(engine, Disk.real()));
   }
 
-  private static final class NoLifecycle implements ServerControl {
+  static final class NoLifecycle implements ServerControl {
     @Override
     public int port() {
       return 0;

@@ -7,34 +7,24 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.IoEventLoop;
-import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.ThreadPerTaskExecutor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** An event loop closes its channels before it ends, whatever it is doing. */
 class ReentrantEventLoopTest {
-  private final MultiThreadIoEventLoopGroup group =
-      new MultiThreadIoEventLoopGroup(
-          1, new EventLoopThreadFactory("ending"), NioIoHandler.newFactory()) {
-        @Override
-        protected IoEventLoop newChild(
-            Executor executor, IoHandlerFactory handlers, Object... args) {
-          return new ReentrantEventLoop(this, executor, handlers);
-        }
-      };
-  private final EventExecutor loop = group.next();
+  private final ReentrantEventLoop loop =
+      new ReentrantEventLoop(
+          new ThreadPerTaskExecutor(new EventLoopThreadFactory("ending")),
+          NioIoHandler.newFactory());
   private final AtomicBoolean removed = new AtomicBoolean();
 
   @Test
@@ -70,7 +60,7 @@ class ReentrantEventLoopTest {
 
   private Channel connect(int port) {
     Bootstrap bootstrap =
-        new Bootstrap().group(group).channel(NioSocketChannel.class).handler(new Removal());
+        new Bootstrap().group(loop).channel(NioSocketChannel.class).handler(new Removal());
     return bootstrap
         .connect(InetAddress.getLoopbackAddress(), port)
         .syncUninterruptibly()
@@ -78,7 +68,7 @@ class ReentrantEventLoopTest {
   }
 
   private void end() {
-    group.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
+    loop.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 
   private void assertEnded(Channel channel, Socket peer) throws IOException {
