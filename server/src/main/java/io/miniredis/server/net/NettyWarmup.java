@@ -25,8 +25,13 @@ public final class NettyWarmup {
     // the static initializer does it
   }
 
+  /** Whether Netty is that of {@code mini-redis-embedded}, which nobody else uses. */
+  static boolean isRelocated() {
+    return Channel.class.getName().startsWith("io.miniredis.");
+  }
+
   private static @Nullable Thread start() {
-    if (!Channel.class.getName().startsWith("io.miniredis.")) {
+    if (!isRelocated()) {
       return null;
     }
     setDefault("io.netty.jfr.enabled", "false"); // its events load 170 classes

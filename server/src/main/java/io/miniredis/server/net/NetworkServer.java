@@ -122,6 +122,7 @@ public final class NetworkServer implements AutoCloseable {
           mainThread = Thread.currentThread();
           scheduleTick(first);
         });
+    NettyThreadLocals.remove();
   }
 
   private ServerBootstrap accepting(ChannelHandler accepted, Consumer<Channel> setUpListener) {
@@ -217,6 +218,7 @@ public final class NetworkServer implements AutoCloseable {
    */
   public void awaitQuiescence() {
     new QuiescenceBarrier(loops.existing()).await();
+    NettyThreadLocals.remove();
   }
 
   /** The direct memory of the network buffers in the whole JVM, in bytes. */
@@ -252,7 +254,11 @@ public final class NetworkServer implements AutoCloseable {
    * @throws io.miniredis.server.settings.ConfigException if the TLS settings are invalid
    */
   public void listen(boolean freePort, boolean freeTlsPort) throws IOException {
-    listeners.open(freePort, freeTlsPort);
+    try {
+      listeners.open(freePort, freeTlsPort);
+    } finally {
+      NettyThreadLocals.remove();
+    }
   }
 
   /**
@@ -264,11 +270,15 @@ public final class NetworkServer implements AutoCloseable {
    */
   public void listenForReplicationGroup(Supplier<@Nullable ClusterNode> node, boolean freePorts)
       throws IOException {
-    new ReplicationGroupPorts(
-            engine, node, tls, new Accepted(), new AcceptedTls(), this::acquireSlot, rejectionLog)
-        .open(
-            accepted -> new TcpListener(tcp(accepted, Settings.MAX_NEW_CONNECTIONS_PER_CYCLE)),
-            freePorts);
+    try {
+      new ReplicationGroupPorts(
+              engine, node, tls, new Accepted(), new AcceptedTls(), this::acquireSlot, rejectionLog)
+          .open(
+              accepted -> new TcpListener(tcp(accepted, Settings.MAX_NEW_CONNECTIONS_PER_CYCLE)),
+              freePorts);
+    } finally {
+      NettyThreadLocals.remove();
+    }
   }
 
   /**
@@ -278,6 +288,7 @@ public final class NetworkServer implements AutoCloseable {
     suspended = true;
     listeners.close();
     reservation = new PortReservation(port(), tlsPort());
+    NettyThreadLocals.remove();
   }
 
   /**
@@ -287,7 +298,11 @@ public final class NetworkServer implements AutoCloseable {
    * @throws IOException if a socket cannot be opened; none is open then
    */
   public void resume(Runnable prepare) throws IOException {
-    listeners.reopen();
+    try {
+      listeners.reopen();
+    } finally {
+      NettyThreadLocals.remove();
+    }
     endReservation();
     try {
       prepare.run();
@@ -375,6 +390,7 @@ public final class NetworkServer implements AutoCloseable {
       engine.timerQueue().runDue(engine.clock().nanos()); // the remaining work of a killed script
     }
     handshakes.close();
+    NettyThreadLocals.remove();
   }
 
   private boolean acquireSlot() {

@@ -1,5 +1,6 @@
 package io.miniredis.server.outbound;
 
+import io.miniredis.backport.Timeouts;
 import io.miniredis.server.tls.TlsContext;
 import io.miniredis.server.tls.TlsException;
 import java.io.BufferedInputStream;
@@ -182,8 +183,8 @@ public final class RespConnection implements AutoCloseable {
 
     private void writePiece(byte[] bytes, int offset, int length) throws IOException {
       CompletableFuture<Boolean> written = new CompletableFuture<>();
-      written
-          .completeOnTimeout(false, Math.max(MIN_SEND_MILLIS, timeoutMillis), TimeUnit.MILLISECONDS)
+      Timeouts.completeOnTimeout(
+              written, false, Math.max(MIN_SEND_MILLIS, timeoutMillis), TimeUnit.MILLISECONDS)
           .thenAccept(
               inTime -> {
                 if (!inTime) {

@@ -1,5 +1,6 @@
 package io.miniredis.server.persistence;
 
+import io.miniredis.backport.Timeouts;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.SavePoint;
@@ -639,8 +640,8 @@ public final class Persistence {
     String refusal = gate.awaitCurrent();
     if (refusal == null) {
       refusal =
-          gate.confirm()
-              .completeOnTimeout(NO_COMMIT, CONFIRMATION_SECONDS, TimeUnit.SECONDS)
+          Timeouts.<@Nullable String>completeOnTimeout(
+                  gate.confirm(), NO_COMMIT, CONFIRMATION_SECONDS, TimeUnit.SECONDS)
               .join();
     }
     if (refusal == null) {

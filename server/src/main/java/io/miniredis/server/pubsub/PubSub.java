@@ -3,6 +3,8 @@ package io.miniredis.server.pubsub;
 import io.miniredis.server.value.HeapReservation;
 import io.miniredis.server.value.bytes.GlobPattern;
 import io.miniredis.server.value.bytes.Slice;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -26,7 +28,10 @@ public final class PubSub {
   private volatile MessageGate eventGate = MessageGate.OPEN;
   private volatile Runnable changed = () -> {};
   private final AtomicInteger subscribers = new AtomicInteger();
-  private final ThreadLocal<Search> searches = ThreadLocal.withInitial(Search::new);
+
+  /** Weak: a thread of the embedding program must not keep the server's class loader. */
+  private final ThreadLocal<Reference<Search>> searches =
+      ThreadLocal.withInitial(() -> new WeakReference<>(new Search()));
 
   public PubSub(int eventLoops) {
     mailboxes = IntStream.range(0, eventLoops).mapToObj(i -> new Mailbox(i, backpressure)).toList();
@@ -173,7 +178,16 @@ public final class PubSub {
 
   private @Nullable Topic find(ChannelKind kind, Slice name) {
     Topics topics = topics(kind);
-    return topics.isEmpty() ? null : searches.get().find(topics, name);
+    return topics.isEmpty() ? null : search().find(topics, name);
+  }
+
+  private Search search() {
+    Search search = searches.get().get();
+    if (search == null) {
+      search = new Search();
+      searches.set(new WeakReference<>(search));
+    }
+    return search;
   }
 
   Topics topics(ChannelKind kind) {

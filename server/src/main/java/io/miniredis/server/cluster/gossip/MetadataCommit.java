@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.gossip;
 
+import io.miniredis.backport.Timeouts;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.rpc.ClusterThreads;
@@ -59,10 +60,11 @@ public final class MetadataCommit implements CommitBarrier {
 
   @Override
   public void await(Executor batching, Consumer<Boolean> result) {
-    var unused =
+    CompletableFuture<Boolean> commit =
         CompletableFuture.supplyAsync(
-                () -> ClusterThreads.await(this::tryCommit, MAX_WAIT_MILLIS), threads::onWorker)
-            .orTimeout(MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+            () -> ClusterThreads.await(this::tryCommit, MAX_WAIT_MILLIS), threads::onWorker);
+    var unused =
+        Timeouts.completeOnTimeout(commit, false, MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS)
             .whenComplete((committed, failure) -> result.accept(failure == null && committed));
   }
 

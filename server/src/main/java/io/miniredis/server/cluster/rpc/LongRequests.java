@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.rpc;
 
+import io.miniredis.backport.Timeouts;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.engine.memory.MemoryBudget;
@@ -161,9 +162,11 @@ public final class LongRequests {
     }
     job.askedNanos = System.nanoTime();
     if (!ClusterThreads.await(
-        job.response
-            .handle((bytes, failure) -> true)
-            .completeOnTimeout(false, POLL_MILLIS, TimeUnit.MILLISECONDS))) {
+        Timeouts.completeOnTimeout(
+            job.response.handle((bytes, failure) -> true),
+            false,
+            POLL_MILLIS,
+            TimeUnit.MILLISECONDS))) {
       out.bytes(new byte[0]).flag(false);
       return;
     }

@@ -1,7 +1,13 @@
 package io.miniredis.server.engine.changelog;
 
 import io.miniredis.server.value.bytes.Slice;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
@@ -59,15 +65,20 @@ public final class ChangeLog {
 
   private final ReentrantLock lock = new ReentrantLock();
   private final AtomicLong unitBytes = new AtomicLong(); // of large units that are being collected
-  private final ThreadLocal<Effects> units = unitsCountedIn(unitBytes);
+  private final Map<Thread, Effects> units = Collections.synchronizedMap(new WeakHashMap<>());
+
+  /** Weak: a thread of the embedding program must keep neither this log nor its class loader. */
+  private final ThreadLocal<Reference<Effects>> ownUnit = ThreadLocal.withInitial(this::newUnit);
+
   private volatile List<Follower> followers = List.of(); // replaced while all shards are locked
   private volatile boolean on;
   private QueueListener queueListener = (database, key) -> {}; // set before any command runs
   private int selected = NONE;
 
-  /** Static, so that a thread's unit does not keep this log alive. */
-  private static ThreadLocal<Effects> unitsCountedIn(AtomicLong bytes) {
-    return ThreadLocal.withInitial(() -> new Effects(bytes::addAndGet));
+  private Reference<Effects> newUnit() {
+    Effects unit = new Effects(unitBytes::addAndGet);
+    units.put(Thread.currentThread(), unit);
+    return new WeakReference<>(unit);
   }
 
   /** The heap that large units and the backlogs of followers take. */
@@ -124,7 +135,7 @@ public final class ChangeLog {
 
   /** The unit of effects that this thread collects. */
   public Effects unit() {
-    return units.get();
+    return Objects.requireNonNull(ownUnit.get().get());
   }
 
   /** Logs the deletion of a key that expired or was evicted. */
@@ -149,7 +160,7 @@ public final class ChangeLog {
 
   /** Hands over this thread's unit. To be called before it unlocks its shards. */
   public void commit() {
-    Effects unit = units.get();
+    Effects unit = unit();
     if (unit.isEmpty() && !unit.hasMessages()) {
       unit.trim(); // room was made for a command that changed nothing
       return;

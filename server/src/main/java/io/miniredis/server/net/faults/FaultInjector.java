@@ -1,5 +1,6 @@
 package io.miniredis.server.net.faults;
 
+import io.miniredis.backport.Timeouts;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.faults.Fault;
@@ -64,7 +65,9 @@ public final class FaultInjector {
       LOG.info("fault set: {}", rule); // with its seed, to reproduce a failed test
     }
     rules.add(rule);
-    update().completeOnTimeout(null, PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+    Timeouts.completeOnTimeout(
+            update().thenApply(done -> true), false, PATIENCE_SECONDS, TimeUnit.SECONDS)
+        .join();
     return rule;
   }
 

@@ -1,0 +1,19 @@
+package io.miniredis.server.net;
+
+import io.netty.util.concurrent.FastThreadLocal;
+import io.netty.util.concurrent.FastThreadLocalThread;
+
+/**
+ * Netty leaves thread-local values in each thread that creates or closes a channel. In a thread of
+ * the embedding program they would keep the server's class loader for as long as that thread lives.
+ */
+final class NettyThreadLocals {
+  private NettyThreadLocals() {}
+
+  /** Removes those of the current thread, unless it is an event loop or Netty is shared. */
+  static void remove() {
+    if (NettyWarmup.isRelocated() && !(Thread.currentThread() instanceof FastThreadLocalThread)) {
+      FastThreadLocal.removeAll();
+    }
+  }
+}
