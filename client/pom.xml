@@ -79,11 +79,20 @@
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <archive>
-            <manifestEntries>
-              <Automatic-Module-Name>io.miniredis.client</Automatic-Module-Name>
-            </manifestEntries>
-          </archive>
+          <!-- Else the jar of the last build would get a second descriptor. -->
+          <forceCreation>true</forceCreation>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.moditect</groupId>
+        <artifactId>moditect-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <packaged.jar>${project.build.directory}/${project.build.finalName}.jar</packaged.jar>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -116,6 +116,36 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Lucene is Java 21, so it goes where Java 17 and its tools do not look. -->
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>lucene</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.lucene</groupId>
+                  <artifactId>lucene-core</artifactId>
+                  <includes>org/**</includes>
+                </artifactItem>
+                <!-- Search uses only its stemmers. -->
+                <artifactItem>
+                  <groupId>org.apache.lucene</groupId>
+                  <artifactId>lucene-analysis-common</artifactId>
+                  <includes>org/tartarus/**</includes>
+                </artifactItem>
+              </artifactItems>
+              <overWriteReleases>true</overWriteReleases>
+              <outputDirectory>${project.build.outputDirectory}/META-INF/versions/21</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
@@ -182,6 +212,15 @@
                   <pattern>org.tartarus</pattern>
                   <shadedPattern>io.miniredis.shaded.tartarus</shadedPattern>
                 </relocation>
+                <!-- The same two again, for the names of their files. -->
+                <relocation>
+                  <pattern>META-INF/versions/21/org/apache/lucene</pattern>
+                  <shadedPattern>META-INF/versions/21/io/miniredis/shaded/lucene</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>META-INF/versions/21/org/tartarus</pattern>
+                  <shadedPattern>META-INF/versions/21/io/miniredis/shaded/tartarus</shadedPattern>
+                </relocation>
                 <relocation>
                   <pattern>org.locationtech.jts</pattern>
                   <shadedPattern>io.miniredis.shaded.jts</shadedPattern>
@@ -205,13 +244,20 @@
                     <exclude>**/module-info.class</exclude>
                   </excludes>
                 </filter>
-                <!-- Search uses only the stemmers of this library, and only Double Metaphone of the next. -->
+                <!-- Its services and licence; its classes are in this module's own jar. -->
                 <filter>
-                  <artifact>org.apache.lucene:lucene-analysis-common</artifact>
+                  <artifact>org.apache.lucene:*</artifact>
                   <includes>
-                    <include>org/tartarus/**</include>
+                    <include>META-INF/**</include>
                   </includes>
                 </filter>
+                <filter>
+                  <artifact>org.apache.lucene:lucene-analysis-common</artifact>
+                  <excludes>
+                    <exclude>**</exclude>
+                  </excludes>
+                </filter>
+                <!-- Search uses only Double Metaphone. -->
                 <filter>
                   <artifact>commons-codec:commons-codec</artifact>
                   <includes>
@@ -233,7 +279,7 @@
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <manifestEntries>
-                    <Automatic-Module-Name>io.miniredis.server</Automatic-Module-Name>
+                    <Multi-Release>true</Multi-Release>
                     <Implementation-Title>Mini-Redis</Implementation-Title>
                     <Implementation-Version>${project.version}</Implementation-Version>
                   </manifestEntries>
@@ -242,6 +288,11 @@
             </configuration>
           </execution>
         </executions>
+      </plugin>
+
+      <plugin>
+        <groupId>org.moditect</groupId>
+        <artifactId>moditect-maven-plugin</artifactId>
       </plugin>
 
       <plugin>

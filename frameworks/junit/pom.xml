@@ -174,6 +174,7 @@
           </classpathDependencyExcludes>
           <systemPropertyVariables>
             <junit-consoles>${project.build.directory}/junit-consoles</junit-consoles>
+            <packaged.jar>${project.build.directory}/${project.build.finalName}.jar</packaged.jar>
           </systemPropertyVariables>
         </configuration>
         <executions>

@@ -1,19 +1,26 @@
 package io.miniredis.embedded;
 
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
+import java.lang.module.ModuleDescriptor.Provides;
+import java.lang.module.ModuleFinder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +35,7 @@ class ShadedJarTest {
   private static final Pattern LIBRARY =
       Pattern.compile(
           "L(io/netty|org/apache/(lucene|commons/codec)|org/tartarus|org/locationtech)/");
+  private static final String SERVICES = "META-INF/services/";
   private static final long MEBIBYTE = 1 << 20;
   private static final int CLASS_VERSION_OF_JAVA_17 = 61;
 
@@ -35,12 +43,12 @@ class ShadedJarTest {
   void everyClassIsInOurPackages() throws IOException {
     assertThat(entries().filter(name -> name.endsWith(".class")))
         .isNotEmpty()
-        .allMatch(name -> name.startsWith("io/miniredis/"))
+        .allMatch(name -> name.matches("(META-INF/versions/21/)?io/miniredis/.*|module-info.class"))
         .anyMatch(name -> name.startsWith("io/miniredis/shaded/netty/channel/nio/"));
   }
 
   @Test
-  void everyClassButThoseOfLuceneIsJava17OrOlder() throws IOException {
+  void onlyLuceneIsNewerThanJava17AndOnlyJava21SeesIt() throws IOException {
     List<String> newer = new ArrayList<>();
     try (JarFile jar = new JarFile(JAR.toFile())) {
       for (ZipEntry entry : jar.stream().filter(e -> e.getName().endsWith(".class")).toList()) {
@@ -49,7 +57,45 @@ class ShadedJarTest {
         }
       }
     }
-    assertThat(newer).allMatch(name -> name.matches("io/miniredis/shaded/(lucene|tartarus)/.*"));
+    assertThat(newer)
+        .allMatch(
+            name -> name.matches("META-INF/versions/21/io/miniredis/shaded/(lucene|tartarus)/.*"));
+  }
+
+  @Test
+  void theModuleExportsTheApiAlone() {
+    assertThat(descriptor().exports())
+        .extracting(ModuleDescriptor.Exports::source)
+        .containsExactlyInAnyOrder(
+            "io.miniredis.server", "io.miniredis.server.faults", "io.miniredis.server.settings");
+  }
+
+  @Test
+  void theModuleHasTheServicesOfTheClassPath() throws IOException {
+    Map<String, List<String>> files = new HashMap<>();
+    try (JarFile jar = new JarFile(JAR.toFile())) {
+      for (String name : entries().filter(it -> it.matches(SERVICES + ".+")).toList()) {
+        files.put(
+            name.substring(SERVICES.length()),
+            text(jar, name).lines().filter(line -> line.startsWith("io.")).toList());
+      }
+    }
+    files.keySet().removeIf(service -> service.matches(".*(TokenizerFactory|SortFieldProvider)"));
+
+    assertThat(
+            descriptor().provides().stream().collect(toMap(Provides::service, Provides::providers)))
+        .isEqualTo(files);
+    assertThat(descriptor().uses()).containsAll(files.keySet());
+  }
+
+  @Test
+  @Tag("slow")
+  void aClosedServerLetsItsClassLoaderGo(@TempDir Path directory) throws Exception {
+    // From Java 18 on, the JDK's cache of method handles has soft references to record classes.
+    List<String> flags = List.of("-XX:SoftRefLRUPolicyMSPerMB=0", "-Ddirectory=" + directory);
+    String tests = Path.of("target", "test-classes").toString();
+    assertThat(run(flags, UnloadingProgram.class, JAR.toString(), tests))
+        .contains("the class loader is collected");
   }
 
   @Test
@@ -152,6 +198,10 @@ class ShadedJarTest {
     assertThat(loaded)
         .as("Netty's events for the Flight Recorder")
         .noneMatch(name -> name.matches(".*\\.netty\\.buffer\\.\\w+Event"));
+  }
+
+  private static ModuleDescriptor descriptor() {
+    return ModuleFinder.of(JAR).find("io.miniredis.server").orElseThrow().descriptor();
   }
 
   private static Stream<String> entries() throws IOException {

@@ -14,9 +14,9 @@ import java.util.regex.Pattern;
 
 /** The page, its modules and its libraries, from the class path. */
 public final class StaticFiles {
-  private static final String OWN = "/io/miniredis/console/static/";
-  private static final String PREACT = "/META-INF/resources/webjars/preact/10.28.0/";
-  private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/";
+  private static final String OWN = "io/miniredis/console/static/";
+  private static final String PREACT = "META-INF/resources/webjars/preact/10.28.0/";
+  private static final String UPLOT = "META-INF/resources/webjars/uplot/1.6.30/";
   private static final Map<String, String> LIBRARIES =
       Map.of(
           "lib/preact.js", PREACT + "dist/preact.module.js",
@@ -70,8 +70,9 @@ public final class StaticFiles {
     }
   }
 
+  /** Asks the class loader: on the module path, each WebJar is a module of its own. */
   private static byte[] read(String resource) throws IOException {
-    try (InputStream in = StaticFiles.class.getResourceAsStream(resource)) {
+    try (InputStream in = StaticFiles.class.getClassLoader().getResourceAsStream(resource)) {
       if (in == null) {
         throw notFound();
       }

@@ -12,6 +12,11 @@ public final class LuceneSupport {
   private static final int MIN_JAVA = 21;
   private static final long MIN_PROCESS_MIB = 192;
 
+  /** The name is relocated with Lucene, which the embedded jar has in META-INF/versions. */
+  private static final boolean IS_VISIBLE =
+      LuceneSupport.class.getClassLoader().getResource("org/apache/lucene/util/Version.class")
+          != null;
+
   private LuceneSupport() {}
 
   public static boolean isPresent(Engine engine) {
@@ -23,6 +28,10 @@ public final class LuceneSupport {
     int java = Runtime.version().feature();
     if (java < MIN_JAVA) {
       return "search needs Java " + MIN_JAVA + " or newer, and this is Java " + java;
+    }
+    if (!IS_VISIBLE) {
+      return "search cannot find Lucene: a jar that repackages mini-redis-embedded needs"
+          + " 'Multi-Release: true' in its manifest";
     }
     long mib = engine.memory().limits().process() >> 20;
     return mib < MIN_PROCESS_MIB
