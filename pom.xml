@@ -52,7 +52,6 @@
     <module>distribution/bom</module>
     <module>frameworks/spring</module>
     <module>frameworks/junit</module>
-    <module>frameworks/spring-boot-3</module>
     <module>frameworks/spring-boot</module>
     <module>client</module>
     <module>frameworks/queue-spring-boot-starter</module>
@@ -325,11 +324,6 @@
       <dependency>
         <groupId>io.miniredis</groupId>
         <artifactId>mini-redis-spring</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.miniredis</groupId>
-        <artifactId>mini-redis-spring-boot-3</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

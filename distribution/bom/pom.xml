@@ -74,11 +74,6 @@
       </dependency>
       <dependency>
         <groupId>io.miniredis</groupId>
-        <artifactId>mini-redis-spring-boot-3</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.miniredis</groupId>
         <artifactId>mini-redis-spring-boot</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -55,19 +55,15 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <dependency>
-      <groupId>io.miniredis</groupId>
-      <artifactId>mini-redis-spring-boot-3</artifactId>
-    </dependency>
     <!-- Which Spring Boot it is, is the application's own affair. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-data-redis</artifactId>
+      <artifactId>spring-boot-autoconfigure</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-autoconfigure</artifactId>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-test</artifactId>
       <scope>provided</scope>
     </dependency>
 
@@ -193,7 +189,7 @@
                 </additionalClasspathDependency>
                 <additionalClasspathDependency>
                   <groupId>org.springframework.boot</groupId>
-                  <artifactId>spring-boot-test</artifactId>
+                  <artifactId>spring-boot-test-autoconfigure</artifactId>
                   <version>${spring-boot3.version}</version>
                 </additionalClasspathDependency>
                 <additionalClasspathDependency>

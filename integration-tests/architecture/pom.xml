@@ -92,17 +92,6 @@
     </dependency>
     <dependency>
       <groupId>io.miniredis</groupId>
-      <artifactId>mini-redis-spring-boot-3</artifactId>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.miniredis</groupId>
       <artifactId>mini-redis-queue-spring-boot-starter</artifactId>
       <scope>test</scope>
       <exclusions>

@@ -40,9 +40,9 @@ record MiniRedisContextCustomizer(ServerSettings settings) implements ContextCus
     }
     ConfigurableEnvironment environment = context.getEnvironment();
     MutablePropertySources sources = environment.getPropertySources();
-    sources.addFirst(new MapPropertySource(BEAN, properties));
+    sources.addFirst(new MapPropertySource(RedisPropertySource.TEMPLATES, properties));
     sources.addAfter(
-        BEAN,
+        RedisPropertySource.TEMPLATES,
         RedisPropertySource.ofServer(environment, () -> ServerAddress.of(running.server().uri())));
   }
 

@@ -30,13 +30,11 @@ record NodesContextCustomizer(NodesDescriptor descriptor) implements ContextCust
     if (context.getBeanFactory() instanceof DefaultSingletonBeanRegistry registry) {
       registry.registerDisposableBean(bean, running.stop()::run);
     }
-    Map<String, Object> properties = new LinkedHashMap<>();
-    properties.put("mini-redis.enabled", "false"); // the single server of the auto-configuration
-    properties.putAll(running.properties());
+    Map<String, Object> properties = new LinkedHashMap<>(running.properties());
     ConfigurableEnvironment environment = context.getEnvironment();
     MutablePropertySources sources = environment.getPropertySources();
-    sources.addFirst(new MapPropertySource(bean, properties));
-    sources.addAfter(bean, address(environment, running.nodes()));
+    sources.addFirst(new MapPropertySource(RedisPropertySource.TEMPLATES, properties));
+    sources.addAfter(RedisPropertySource.TEMPLATES, address(environment, running.nodes()));
   }
 
   private static RedisPropertySource address(ConfigurableEnvironment environment, Object nodes) {

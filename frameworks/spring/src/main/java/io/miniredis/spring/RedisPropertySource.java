@@ -8,9 +8,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 
 /**
  * The properties {@code spring.data.redis.*} with the address of the test's server, which hide
@@ -23,7 +25,17 @@ public final class RedisPropertySource extends EnumerablePropertySource<Object> 
   /** The name of this source in an environment. */
   public static final String NAME = "mini-redis-address";
 
+  /** The name of the source with an annotation's {@code springProperties}, which comes first. */
+  public static final String TEMPLATES = "mini-redis-spring-properties";
+
   private static final String PREFIX = "spring.data.redis.";
+
+  /** That of Spring Boot 2, which many applications have kept for their own factories. */
+  private static final String OLD_PREFIX = "spring.redis.";
+
+  private static final boolean IS_SPRING_5 =
+      !ClassUtils.isPresent(
+          "org.springframework.aot.AotDetector", Environment.class.getClassLoader());
   private static final List<String> NODE_LISTS =
       List.of("sentinel.nodes", "cluster.nodes", "masterreplica.nodes");
   private static final Pattern DATABASE_OF_URL = Pattern.compile(".*//.*/(\\d+)(\\?.*)?");
@@ -32,17 +44,24 @@ public final class RedisPropertySource extends EnumerablePropertySource<Object> 
       new LinkedHashMap<>();
   private final Environment application;
   private final Supplier<@Nullable ServerAddress> server;
+  private final boolean hasOldPrefix;
 
   private RedisPropertySource(
       Environment application, Supplier<@Nullable ServerAddress> server, String database) {
     super(NAME);
     this.application = application;
     this.server = server;
+    this.hasOldPrefix =
+        IS_SPRING_5
+            || Stream.concat(Stream.of("host", "port", "url"), NODE_LISTS.stream())
+                .flatMap(name -> Stream.of(name, name + "[0]"))
+                .anyMatch(name -> application.containsProperty(OLD_PREFIX + name));
     put("host", ServerAddress::host);
     put("port", address -> Integer.toString(address.port()));
     put("url", address -> address.uri() + (database.equals("0") ? "" : "/" + database));
     put("database", address -> database);
     put("ssl.enabled", address -> Boolean.toString(address.usesTls()));
+    replace("ssl", address -> Boolean.toString(address.usesTls())); // until Spring Boot 3.0
     put(
         "password",
         has("password") ? RedisPropertySource::passwordOrEmpty : ServerAddress::password);
@@ -93,7 +112,9 @@ public final class RedisPropertySource extends EnumerablePropertySource<Object> 
 
   /** A value may refer to a variable that only production has: {@code ${REDIS_URL}}. */
   private static String lenient(Environment application, String name) {
-    return application.resolvePlaceholders("${" + PREFIX + name + ":}").strip();
+    return application
+        .resolvePlaceholders("${" + PREFIX + name + ":${" + OLD_PREFIX + name + ":}}")
+        .strip();
   }
 
   private static String passwordOrEmpty(ServerAddress address) {
@@ -117,10 +138,14 @@ public final class RedisPropertySource extends EnumerablePropertySource<Object> 
 
   private void put(String name, Function<ServerAddress, @Nullable String> value) {
     values.put(PREFIX + name, value);
+    if (hasOldPrefix) {
+      values.put(OLD_PREFIX + name, value);
+    }
   }
 
   private boolean has(String name) {
-    return application.containsProperty(PREFIX + name);
+    return application.containsProperty(PREFIX + name)
+        || application.containsProperty(OLD_PREFIX + name);
   }
 
   @Override

@@ -13,48 +13,73 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.core.io.Resource;
 
 /**
- * The server of a Spring context, and the temporary copies of its data files. Stops with the
- * context.
+ * The server of a Spring context, and the temporary copies of its data files. It starts at its
+ * first use.
  */
-final class ContextServer implements AutoCloseable {
+final class ContextServer {
   private static final Logger LOG = LoggerFactory.getLogger(ContextServer.class);
 
+  private final ConfigurableEnvironment environment;
   private final List<Path> copies = new ArrayList<>();
-  private final MiniRedis server;
+  private @Nullable MiniRedis server;
+  private boolean isStarting;
+  private boolean isClosed;
 
-  /**
-   * Starts the server.
-   *
-   * @throws RuntimeException if a setting is invalid, or a data file is missing or damaged
-   */
-  ContextServer(MiniRedisProperties properties) {
-    try {
-      MiniRedis.Builder builder = MiniRedis.builder().port(properties.port());
-      properties.config().forEach((name, value) -> configure(builder, name, value));
-      if (!properties.password().isEmpty()) {
-        builder.password(properties.password());
-      }
-      for (Resource resource : properties.load()) {
-        builder.load(file(resource));
-      }
-      server = builder.build();
-      LOG.info(
-          "Mini-Redis listens on {}:{} until this Spring context is closed; its data is in memory only",
-          server.host(),
-          server.port());
-    } catch (RuntimeException e) {
-      deleteCopies();
-      throw e;
-    }
+  ContextServer(ConfigurableEnvironment environment) {
+    this.environment = environment;
   }
 
-  MiniRedis server() {
+  /**
+   * Returns the server, after starting it if necessary.
+   *
+   * @return null during the start: its settings may refer to the application's values
+   * @throws RuntimeException if a setting is invalid, or a data file is missing or damaged
+   */
+  synchronized @Nullable MiniRedis start() {
+    if (server == null && !isStarting) {
+      if (isClosed) {
+        throw new IllegalStateException("Mini-Redis does not start for a closed Spring context");
+      }
+      isStarting = true;
+      try {
+        server = start(MiniRedisProperties.of(environment));
+      } finally {
+        isStarting = false;
+      }
+    }
     return server;
+  }
+
+  private MiniRedis start(MiniRedisProperties properties) {
+    MiniRedis.Builder builder = MiniRedis.builder().port(properties.port());
+    properties.config().forEach((name, value) -> configure(builder, name, value));
+    if (!properties.password().isEmpty()) {
+      builder.password(properties.password());
+    }
+    for (String location : properties.load()) {
+      builder.load(file(new DefaultResourceLoader().getResource(location)));
+    }
+    MiniRedis started = builder.build();
+    LOG.info(
+        "Mini-Redis listens on {}:{} until this Spring context is closed, in place of the Redis of"
+            + " spring.data.redis.*; mini-redis.enabled=false turns that off",
+        started.host(),
+        started.port());
+    return started;
+  }
+
+  synchronized void takeBaseline() {
+    if (server != null && server.isRunning()) {
+      server.setBaseline(server.snapshot());
+    }
   }
 
   private static void configure(MiniRedis.Builder builder, String name, String value) {
@@ -103,9 +128,11 @@ final class ContextServer implements AutoCloseable {
     }
   }
 
-  @Override
-  public void close() {
-    server.close();
+  synchronized void close() {
+    isClosed = true;
+    if (server != null) {
+      server.close();
+    }
     deleteCopies();
   }
 }

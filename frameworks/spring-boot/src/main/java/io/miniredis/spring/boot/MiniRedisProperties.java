@@ -1,25 +1,88 @@
 package io.miniredis.spring.boot;
 
+import java.lang.reflect.RecordComponent;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import org.springframework.boot.context.properties.ConfigurationProperties;
+import java.util.stream.Stream;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.core.io.Resource;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.util.ClassUtils;
 
 /**
- * The properties {@code mini-redis.*} of an application.
+ * The properties {@code mini-redis.*}: the options of the server's builder. An empty text means the
+ * default.
  *
- * @param enabled whether to add a server to the context
- * @param port the port to listen on; 0 for a free one
- * @param password the password for clients, which Spring's clients use; empty for none
  * @param config any settings of redis.conf, by their names
- * @param load data that the server loads at its start, in this order: RDB files, append-only files
- *     or text files of commands, for example {@code classpath:seed.redis}
+ * @param load locations of initial data, for example {@code classpath:seed.redis}
  */
-@ConfigurationProperties("mini-redis")
-public record MiniRedisProperties(
-    @DefaultValue("true") boolean enabled,
+record MiniRedisProperties(
     @DefaultValue("0") int port,
     @DefaultValue("") String password,
     @DefaultValue Map<String, String> config,
-    @DefaultValue List<Resource> load) {}
+    @DefaultValue List<String> load) {
+  private static final String PREFIX = "mini-redis";
+  private static final List<String> OPTIONS =
+      Stream.of(MiniRedisProperties.class.getRecordComponents())
+          .map(RecordComponent::getName)
+          .map(name -> name.replaceAll("(?=[A-Z])", "-").toLowerCase(Locale.ROOT))
+          .toList();
+
+  static MiniRedisProperties of(ConfigurableEnvironment environment) {
+    if (ClassUtils.isPresent(
+        "org.springframework.boot.context.properties.bind.Binder",
+        MiniRedisProperties.class.getClassLoader())) {
+      return Binder.get(environment).bindOrCreate(PREFIX, MiniRedisProperties.class);
+    }
+    refuse(given(environment), "needs Spring Boot. Define a MiniRedis bean instead");
+    return new MiniRedisProperties(0, "", Map.of(), List.of());
+  }
+
+  static void refuseUnknown(ConfigurableEnvironment environment) {
+    List<String> known = OPTIONS.stream().map(MiniRedisProperties::optionOf).toList();
+    refuse(
+        given(environment).filter(name -> !known.contains(optionOf(name))),
+        "is unknown. The options are enabled, " + String.join(", ", OPTIONS));
+  }
+
+  /** Refuses every option, because {@code owner} configures the context's server. */
+  static void refuseAll(ConfigurableEnvironment environment, String owner) {
+    refuse(
+        given(environment),
+        "would be ignored, because the server comes from " + owner + ". Set the option there");
+  }
+
+  private static void refuse(Stream<String> names, String problem) {
+    names
+        .findFirst()
+        .ifPresent(
+            name -> {
+              throw new IllegalStateException("the property " + name + " " + problem);
+            });
+  }
+
+  /** The options in the context's own sources. System properties serve other readers too. */
+  private static Stream<String> given(ConfigurableEnvironment environment) {
+    return environment.getPropertySources().stream()
+        .filter(
+            source ->
+                !source
+                    .getName()
+                    .equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME))
+        .flatMap(
+            source ->
+                source instanceof EnumerablePropertySource<?> names
+                    ? Stream.of(names.getPropertyNames())
+                    : Stream.empty())
+        .filter(name -> name.startsWith(PREFIX + "."))
+        .filter(name -> !List.of("enabled", "queue").contains(optionOf(name)));
+  }
+
+  /** {@code heaplimit} for every spelling that Spring Boot binds, with or without the prefix. */
+  private static String optionOf(String name) {
+    return name.replaceAll("^" + PREFIX + "\\.|[-_]|[.\\[].*", "").toLowerCase(Locale.ROOT);
+  }
+}

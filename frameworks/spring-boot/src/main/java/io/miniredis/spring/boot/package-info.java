@@ -1,6 +1,6 @@
 /**
  * A server for each application context. With this module on the class path of the tests, Spring
- * Boot connects to that server and needs no other Redis. Works with Spring Boot 4 and 3.
+ * connects to that server instead of the Redis that the application's properties name.
  */
 @NullMarked
 package io.miniredis.spring.boot;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.miniredis.server.MiniRedis;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
@@ -64,7 +66,7 @@ class ContextsTest {
   }
 
   @Test
-  void theAutoConfigurationCanBeDisabled() {
+  void theServerCanBeDisabled() {
     try (var context = run(Application.class, "mini-redis.enabled=false")) {
       assertThat(context.getBeanNamesForType(MiniRedis.class)).isEmpty();
       assertThat(context.getBean(LettuceConnectionFactory.class).getPort()).isEqualTo(6379);
@@ -105,11 +107,43 @@ class ContextsTest {
     }
   }
 
+  @Configuration(proxyBeanMethods = false)
+  static class WithoutRedis {}
+
+  /** A server would fail to start, since its port is taken. */
   @Test
-  void aContextWithoutRedisStartsNoServer() {
-    try (var context = run(MiniRedisAutoConfiguration.class)) {
+  void aContextWithoutRedisStartsNoServer() throws IOException {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        var context =
+            run(
+                WithoutRedis.class,
+                "spring.data.redis.host=production",
+                "mini-redis.port=" + taken.getLocalPort())) {
       assertThat(context.containsBean("miniRedis")).isTrue();
       assertThat(context.getBeanFactory().containsSingleton("miniRedis")).isFalse();
+      assertThat(catchThrowable(() -> context.getBean(MiniRedis.class)))
+          .hasStackTraceContaining(Integer.toString(taken.getLocalPort()));
+    }
+  }
+
+  @Test
+  void aMisspeltOptionIsRefused() {
+    assertThat(catchThrowable(() -> run(WithoutRedis.class, "mini-redis.pasword=secret")))
+        .hasMessageContaining("mini-redis.pasword is unknown. The options are enabled, port,");
+  }
+
+  @Test
+  void anOptionBesideTheApplicationsOwnServerIsRefused() {
+    assertThat(catchThrowable(() -> run(WithItsOwnServer.class, "mini-redis.load[0]=seed.redis")))
+        .hasMessageContaining("mini-redis.load[0] would be ignored")
+        .hasMessageContaining("the bean 'own'");
+  }
+
+  @Test
+  void theInitializerRefusesAContextThatHasStarted() {
+    try (var context = run(WithoutRedis.class)) {
+      assertThat(catchThrowable(() -> new MiniRedisInitializer().initialize(context)))
+          .hasMessageContaining("before refresh()");
     }
   }
 

@@ -1,30 +1,35 @@
 package io.miniredis.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miniredis.junit.MiniRedisCluster;
 import io.miniredis.server.MiniRedis;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails;
+import org.springframework.boot.test.context.TestConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Primary;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.test.context.TestContext;
+import org.springframework.test.context.TestContextManager;
+import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 
-/** Tests connection details that the application provides, as {@code @ServiceConnection} does. */
+/** Tests connection details that the application or the test provides. */
 class CustomConnectionDetailsBoot4Test {
   private final ApplicationContextRunner contexts =
       new ApplicationContextRunner()
-          .withConfiguration(
-              AutoConfigurations.of(
-                  MiniRedisAutoConfiguration.class,
-                  DataRedisDetailsAutoConfiguration.class,
-                  DataRedisAutoConfiguration.class));
+          .withInitializer(new MiniRedisInitializer())
+          .withConfiguration(AutoConfigurations.of(DataRedisAutoConfiguration.class));
 
   @Configuration(proxyBeanMethods = false)
-  static class Details {
+  static class OfTheApplication {
     @Bean
+    @Primary
     DataRedisConnectionDetails details() {
       return new DataRedisConnectionDetails() {
         @Override
@@ -35,10 +40,23 @@ class CustomConnectionDetailsBoot4Test {
     }
   }
 
+  @TestConfiguration(proxyBeanMethods = false)
+  static class OfTheTest extends OfTheApplication {}
+
   @Test
-  void comeFirst() {
+  void thoseOfTheApplicationGiveWay() {
     contexts
-        .withUserConfiguration(Details.class)
+        .withUserConfiguration(OfTheApplication.class)
+        .run(
+            context ->
+                assertThat(context.getBean(LettuceConnectionFactory.class).getPort())
+                    .isEqualTo(context.getBean(MiniRedis.class).port()));
+  }
+
+  @Test
+  void thoseOfTheTestComeFirst() {
+    contexts
+        .withUserConfiguration(OfTheTest.class)
         .run(
             context -> {
               assertThat(context.getBean(LettuceConnectionFactory.class).getHostName())
@@ -46,6 +64,18 @@ class CustomConnectionDetailsBoot4Test {
               assertThat(context.getEnvironment().getProperty("spring.data.redis.port", int.class))
                   .isEqualTo(context.getBean(MiniRedis.class).port());
             });
+  }
+
+  @SpringJUnitConfig(OfTheApplication.class)
+  @MiniRedisCluster(masters = 1)
+  static class BesideACluster {}
+
+  @Test
+  void thoseOfTheApplicationAreRefusedBesideACluster() {
+    TestContext test = new TestContextManager(BesideACluster.class).getTestContext();
+
+    assertThatThrownBy(test::getApplicationContext)
+        .hasStackTraceContaining("the bean 'details' would connect the Spring context to another");
   }
 
   @Test
