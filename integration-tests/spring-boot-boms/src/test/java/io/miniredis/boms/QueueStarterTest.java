@@ -9,6 +9,7 @@ import io.miniredis.junit.MiniRedisTest;
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
+import io.miniredis.spring.queue.QueueAutoConfiguration;
 import io.miniredis.spring.queue.QueueListener;
 import io.miniredis.spring.queue.QueueTemplate;
 import io.miniredis.spring.queue.RepeatingJob;
@@ -76,6 +77,22 @@ class QueueStarterTest {
           .isEqualTo(3);
       server.clock().advance(Duration.ofDays(1));
       assertThat(mailer.sent.take()).isEqualTo("digest");
+    }
+  }
+
+  @Nested
+  @SpringBootTest(
+      classes = QueueAutoConfiguration.class,
+      properties = {
+        "spring.data.redis.sentinel.master=main",
+        "spring.data.redis.sentinel.nodes=production:26379"
+      })
+  @DirtiesContext
+  class ImportedByHand {
+    @Test
+    void jobsStayInTheJvm(@Autowired QueueTemplate jobs, @Autowired MiniRedis server) {
+      jobs.put("emails", EMAIL);
+      assertThat(server.execute("EXISTS", "emails").number()).isOne();
     }
   }
 

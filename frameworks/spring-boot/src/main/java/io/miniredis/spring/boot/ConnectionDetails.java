@@ -11,8 +11,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -33,6 +36,7 @@ final class ConnectionDetails implements InvocationHandler {
       List.of(
           "org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails",
           "org.springframework.boot.autoconfigure.data.redis.RedisConnectionDetails");
+  private static final String REDISSONS_STARTER = "org.redisson.spring.starter.RedissonProperties";
   private static final String TEST_CONFIGURATION =
       "org.springframework.boot.test.context.TestConfiguration";
 
@@ -50,6 +54,9 @@ final class ConnectionDetails implements InvocationHandler {
       Environment environment,
       Supplier<@Nullable ServerAddress> server) {
     Class<?> type = type(beans);
+    if (type == null || ClassUtils.isPresent(REDISSONS_STARTER, beans.getBeanClassLoader())) {
+      beans.addBeanPostProcessor(new SingleServer());
+    }
     if (type == null || testDeclares(beans, type)) {
       return;
     }
@@ -141,6 +148,7 @@ final class ConnectionDetails implements InvocationHandler {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // a proxy has no other identity
   public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
     return switch (method.getName()) {
       case "getPassword" -> address().password();
@@ -163,5 +171,20 @@ final class ConnectionDetails implements InvocationHandler {
   private ServerAddress address() {
     return Objects.requireNonNull(
         server.get(), "the MiniRedis bean cannot depend on the connection details of Redis");
+  }
+
+  /** For those who choose between Sentinel, cluster and one server by Boot's properties class. */
+  private static final class SingleServer implements BeanPostProcessor {
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+      String type = bean.getClass().getName();
+      if (type.startsWith("org.springframework.boot.") && type.endsWith("RedisProperties")) {
+        BeanWrapper properties = new BeanWrapperImpl(bean);
+        Stream.of("sentinel", "cluster", "masterreplica")
+            .filter(properties::isWritableProperty)
+            .forEach(group -> properties.setPropertyValue(group, null));
+      }
+      return bean;
+    }
   }
 }

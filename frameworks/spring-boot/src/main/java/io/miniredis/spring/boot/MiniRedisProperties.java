@@ -78,7 +78,7 @@ record MiniRedisProperties(
                     ? Stream.of(names.getPropertyNames())
                     : Stream.empty())
         .filter(name -> name.startsWith(PREFIX + "."))
-        .filter(name -> !List.of("enabled", "queue").contains(optionOf(name)));
+        .filter(name -> !List.of("enabled", "queue", "run").contains(optionOf(name)));
   }
 
   /** {@code heaplimit} for every spelling that Spring Boot binds, with or without the prefix. */
