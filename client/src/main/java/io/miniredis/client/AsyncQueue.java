@@ -172,7 +172,8 @@ public final class AsyncQueue<T> {
 
   /** See {@link Queue#get()}. */
   public CompletableFuture<Job<T>> get() {
-    return getFrom(List.of(name));
+    return decoded(
+        pendingCalls.get(List.of(name), leaseMillis).take(1), jobs -> decode(jobs.get(0)));
   }
 
   /** See {@link Queue#get(Duration)}. */
@@ -208,8 +209,26 @@ public final class AsyncQueue<T> {
     return decoded(takeNowait(atLeastOne(most)), this::decodeAll);
   }
 
-  CompletableFuture<Job<T>> getFrom(List<String> names) {
-    return decoded(pendingCalls.get(names, leaseMillis).take(1), jobs -> decode(jobs.get(0)));
+  /** Gets a job of one of {@code queues}, of which this is the first. */
+  CompletableFuture<Job<T>> getFrom(List<Queue<T>> queues) {
+    List<String> names = namesOf(queues);
+    return decoded(
+        pendingCalls.get(names, leaseMillis).take(1),
+        jobs -> queues.get(names.indexOf(jobs.get(0).queue())).async().decode(jobs.get(0)));
+  }
+
+  /** One command reads all of {@code queues}, with the connection and the lease of this one. */
+  List<String> namesOf(List<Queue<T>> queues) {
+    for (Queue<T> queue : queues) {
+      if (queue.async().pendingCalls != pendingCalls) {
+        throw new IllegalArgumentException(queue + " belongs to another client than " + this);
+      }
+      if (queue.async().leaseMillis != leaseMillis) {
+        throw new IllegalArgumentException(
+            queue + " has another lease than " + this + ": call withLease on all or on none");
+      }
+    }
+    return queues.stream().map(Queue::name).toList();
   }
 
   private CompletableFuture<List<RawJob>> takeNowait(int most) {
@@ -460,5 +479,10 @@ public final class AsyncQueue<T> {
   /** See {@link Queue#shutdown}. */
   public CompletableFuture<Void> shutdown(boolean immediate) {
     return toVoid(link.send(QueueCommands.shutdown(key, immediate)));
+  }
+
+  @Override
+  public String toString() {
+    return "queue " + name;
   }
 }

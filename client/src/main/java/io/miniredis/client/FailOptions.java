@@ -1,17 +1,22 @@
 package io.miniredis.client;
 
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Options of {@link Queue#fail}. Each method returns a changed copy.
- *
- * @param delay time until the next attempt, null for the queue's backoff
- * @param error a description that is stored with the job; null for none
- * @param dead whether to give up the job without further attempts
- */
-public record FailOptions(@Nullable Duration delay, @Nullable String error, boolean dead) {
+/** Options of {@link Queue#fail}. Each method returns a changed copy. */
+public final class FailOptions {
   private static final FailOptions DEFAULT = new FailOptions(null, null, false);
+
+  private final @Nullable Duration delay;
+  private final @Nullable String error;
+  private final boolean dead;
+
+  private FailOptions(@Nullable Duration delay, @Nullable String error, boolean dead) {
+    this.delay = delay;
+    this.error = error;
+    this.dead = dead;
+  }
 
   /** Retries the job after the queue's backoff, while attempts are left. */
   public static FailOptions defaults() {
@@ -31,5 +36,38 @@ public record FailOptions(@Nullable Duration delay, @Nullable String error, bool
   /** Gives the job up at once, however many attempts are left. */
   public FailOptions deadNow() {
     return new FailOptions(delay, error, true);
+  }
+
+  /** The time until the next attempt; null for the queue's backoff. */
+  public @Nullable Duration delay() {
+    return delay;
+  }
+
+  /** The description that is stored with the job; null for none. */
+  public @Nullable String error() {
+    return error;
+  }
+
+  /** Whether the job is given up without further attempts. */
+  public boolean dead() {
+    return dead;
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof FailOptions options
+        && Objects.equals(delay, options.delay)
+        && Objects.equals(error, options.error)
+        && dead == options.dead;
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(delay, error, dead);
+  }
+
+  @Override
+  public String toString() {
+    return "FailOptions[delay=" + delay + ", error=" + error + ", dead=" + dead + "]";
   }
 }

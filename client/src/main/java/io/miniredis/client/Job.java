@@ -1,6 +1,8 @@
 package io.miniredis.client;
 
+import java.util.Arrays;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A job that was delivered to this consumer. It is leased: unless {@link Queue#taskDone}
@@ -26,5 +28,20 @@ public record Job<T>(
   /** Creates a job without headers, for example for the test of a handler. */
   public Job(String queue, String id, T payload, int deliveries, long delivery) {
     this(queue, id, payload, deliveries, delivery, Map.of());
+  }
+
+  /** Compares payloads that are arrays by their content. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Job<?> that && Arrays.deepEquals(parts(), that.parts());
+  }
+
+  @Override
+  public int hashCode() {
+    return Arrays.deepHashCode(parts());
+  }
+
+  private Object[] parts() {
+    return new Object[] {queue, id, payload, deliveries, delivery, headers};
   }
 }

@@ -2,6 +2,7 @@ package io.miniredis.client;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -80,5 +81,68 @@ public record JobInfo<T>(
             ? List.of()
             : Replies.list(facts.get("attempts")).stream().map(JobAttempt::read).toList(),
         facts.optional("finished").map(millis -> Instant.ofEpochMilli(Long.parseLong(millis))));
+  }
+
+  /** Compares the encoded payloads by their content, and leaves out the codecs. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof JobInfo<?> that && Arrays.deepEquals(parts(), that.parts());
+  }
+
+  @Override
+  public int hashCode() {
+    return Arrays.deepHashCode(parts());
+  }
+
+  private Object[] parts() {
+    return new Object[] {
+      id,
+      state,
+      bytes,
+      deliveries,
+      priority,
+      put,
+      dueIn,
+      error,
+      group,
+      origin,
+      consumer,
+      progress,
+      attempts,
+      finished
+    };
+  }
+
+  @Override
+  public String toString() {
+    return "JobInfo[id="
+        + id
+        + ", state="
+        + state
+        + ", bytes="
+        + bytes.length
+        + ", deliveries="
+        + deliveries
+        + ", priority="
+        + priority
+        + ", put="
+        + put
+        + ", dueIn="
+        + dueIn
+        + ", error="
+        + error
+        + ", group="
+        + group
+        + ", origin="
+        + origin
+        + ", consumer="
+        + consumer
+        + ", progress="
+        + progress
+        + ", attempts="
+        + attempts
+        + ", finished="
+        + finished
+        + "]";
   }
 }

@@ -2,7 +2,6 @@ package io.miniredis.client;
 
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.SslOptions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -100,6 +99,8 @@ public final class MiniRedisQueues implements AutoCloseable {
    * Returns a job of the first queue that has one, in the order of {@code queues}; waits while all
    * are empty.
    *
+   * @throws IllegalArgumentException if the queues are of another client, or differ in {@link
+   *     Queue#withLease}
    * @throws QueueShutDownException if all queues are shut down and empty
    * @throws InterruptedException if interrupted before a job arrived
    */
@@ -112,11 +113,11 @@ public final class MiniRedisQueues implements AutoCloseable {
     if (queues.isEmpty()) {
       throw new IllegalArgumentException("at least one queue is needed");
     }
-    List<String> names = new ArrayList<>(queues.size());
-    for (Queue<T> queue : queues) {
-      names.add(queue.name());
+    AsyncQueue<T> first = queues.get(0).async();
+    if (first.pendingCalls() != pendingCalls) {
+      throw new IllegalArgumentException(first + " belongs to another client");
     }
-    return queues.get(0).async().getFrom(names);
+    return first.getFrom(List.copyOf(queues));
   }
 
   /**

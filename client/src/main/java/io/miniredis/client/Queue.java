@@ -442,4 +442,9 @@ public final class Queue<T> {
         ? unexpected
         : new QueueException(String.valueOf(cause), cause);
   }
+
+  @Override
+  public String toString() {
+    return async.toString();
+  }
 }

@@ -155,8 +155,13 @@ public final class QueueAdmin<T> {
    *
    * @param every the interval, in whole milliseconds
    * @throws QueueShutDownException if the queue is shut down
+   * @throws IllegalArgumentException if {@code options} have a time zone
    */
   public void repeat(String name, Duration every, T payload, RepeatOptions options) {
+    if (!options.zone().equals(ZoneOffset.UTC)) {
+      throw new IllegalArgumentException(
+          "a time zone needs a cron expression, but " + name + " has an interval");
+    }
     repeat(schedule(name).add("EVERY").add(every.toMillis()), name, payload, options);
   }
 

@@ -3,6 +3,7 @@ package io.miniredis.client;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -48,12 +49,46 @@ public record RepeatInfo<T>(
         facts.text("name"),
         facts.optional("every").map(millis -> Duration.ofMillis(Long.parseLong(millis))),
         facts.optional("cron"),
-        new RepeatOptions(
-            facts.optional("zone").map(ZoneId::of).orElse(RepeatOptions.defaults().zone()),
-            facts.optional("missed").equals(Optional.of("run"))),
+        RepeatOptions.defaults()
+            .zone(facts.optional("zone").map(ZoneId::of).orElse(RepeatOptions.defaults().zone()))
+            .runMissed(facts.optional("missed").equals(Optional.of("run"))),
         Replies.bytes(facts.get("payload")),
         codec,
         Instant.ofEpochMilli(facts.number("next")),
         facts.optional("pending"));
+  }
+
+  /** Compares the encoded payloads by their content, and leaves out the codecs. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof RepeatInfo<?> that && Arrays.deepEquals(parts(), that.parts());
+  }
+
+  @Override
+  public int hashCode() {
+    return Arrays.deepHashCode(parts());
+  }
+
+  private Object[] parts() {
+    return new Object[] {name, every, cron, options, bytes, next, pending};
+  }
+
+  @Override
+  public String toString() {
+    return "RepeatInfo[name="
+        + name
+        + ", every="
+        + every
+        + ", cron="
+        + cron
+        + ", options="
+        + options
+        + ", bytes="
+        + bytes.length
+        + ", next="
+        + next
+        + ", pending="
+        + pending
+        + "]";
   }
 }

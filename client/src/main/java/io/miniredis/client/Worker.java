@@ -70,7 +70,8 @@ public final class Worker implements AutoCloseable {
    * Returns a builder for a worker of several queues. It takes each job from the first queue that
    * has one.
    *
-   * @throws IllegalArgumentException if {@code queues} is empty
+   * @throws IllegalArgumentException if {@code queues} is empty, or they differ in their client or
+   *     in {@link Queue#withLease}
    */
   public static <T> WorkerBuilder builder(List<Queue<T>> queues, Handler<T> handler) {
     Map<String, Codec<T>> codecs = new HashMap<>();
@@ -354,5 +355,10 @@ public final class Worker implements AutoCloseable {
     late.forEach(LeasedJob::interrupt);
     runner.whenIdle().completeOnTimeout(null, 1, TimeUnit.SECONDS).join();
     endIfNothingLeft();
+  }
+
+  @Override
+  public String toString() {
+    return "worker " + options.name();
   }
 }

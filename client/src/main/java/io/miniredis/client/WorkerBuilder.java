@@ -1,7 +1,6 @@
 package io.miniredis.client;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +11,7 @@ public final class WorkerBuilder {
   private static final int MAX_NAME_LENGTH = 512;
 
   private final AsyncQueue<?> queue;
-  private final List<String> names = new ArrayList<>();
+  private final List<String> names;
   private final JobRunner.Body body;
   private int concurrency = 10;
   private int prefetch;
@@ -26,9 +25,7 @@ public final class WorkerBuilder {
 
   <T> WorkerBuilder(List<Queue<T>> queues, JobRunner.Body body) {
     this.queue = first(queues);
-    for (Queue<T> each : queues) {
-      names.add(each.name());
-    }
+    this.names = first(queues).namesOf(queues);
     this.body = body;
     if (queue.leaseMillis() == 0) {
       throw new IllegalArgumentException(
@@ -81,9 +78,9 @@ public final class WorkerBuilder {
 
   /**
    * Sets the lease: how long the server waits for a heartbeat before it delivers a job again. By
-   * default that of {@link Queue#withLease} of the first queue, else the {@linkplain
-   * QueueOptions#lease() option} of each job's queue; if that is zero, a job runs at most once.
-   * Handlers may take longer, because leases are extended while they run.
+   * default that of {@link Queue#withLease}, else the {@linkplain QueueOptions#lease() option} of
+   * each job's queue; if that is zero, a job runs at most once. Handlers may take longer, because
+   * leases are extended while they run.
    *
    * @param lease at least 10 ms, in whole milliseconds
    */
@@ -134,7 +131,7 @@ public final class WorkerBuilder {
     Worker worker =
         new Worker(
             queue,
-            List.copyOf(names),
+            names,
             new WorkerOptions(
                 name == null ? WorkerName.next() : name,
                 concurrency,

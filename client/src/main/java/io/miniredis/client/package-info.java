@@ -6,6 +6,9 @@
  *
  * <p>Names and rules follow Python's {@code asyncio.Queue}. Consumers are remote and can fail, so a
  * delivered job is leased: it is delivered again unless it is acknowledged in time.
+ *
+ * <p>The records that describe the server's state, such as {@link io.miniredis.client.QueueInfo},
+ * may gain components, and the enums constants. Read such a record by its accessors.
  */
 @NullMarked
 package io.miniredis.client;

@@ -32,6 +32,7 @@ record ListenerFinder(
    * @throws IllegalStateException with the name of a method that is wrong
    */
   List<Listener> find() {
+    ListenerSettings.refuseUnknown(environment);
     Map<String, Listener> byQueue = new LinkedHashMap<>();
     for (String bean : beans.getBeanNamesForType(Object.class)) {
       Class<?> type = AutoProxyUtils.determineTargetClass(beans, bean);

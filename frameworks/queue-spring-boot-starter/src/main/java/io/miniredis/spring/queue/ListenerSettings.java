@@ -4,11 +4,16 @@ import io.miniredis.client.QueueOptions;
 import io.miniredis.client.WorkerBuilder;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** The settings of one listener: its queue's properties, else its attributes, else the defaults. */
 final class ListenerSettings {
@@ -16,6 +21,11 @@ final class ListenerSettings {
 
   /** Below the 30 seconds that Spring and Kubernetes wait. */
   private static final Duration DEFAULT_GRACE = Duration.ofSeconds(25);
+
+  private static final Pattern KNOWN =
+      Pattern.compile(
+          "enabled|autostartup|(defaults|listeners\\..+)\\."
+              + "(concurrency|prefetch|grace|maxdeliveries|backoff|timelimit|deadletter)");
 
   private final QueueListener attributes;
   private final Environment environment;
@@ -29,6 +39,27 @@ final class ListenerSettings {
     this.queue = environment.resolveRequiredPlaceholders(attributes.value());
     if (queue.isBlank()) {
       throw new IllegalArgumentException("the name of the queue is empty");
+    }
+  }
+
+  /** Fails for a misspelt property. Kubernetes may add environment variables with this prefix. */
+  static void refuseUnknown(Environment environment) {
+    ConfigurationPropertyName prefix = ConfigurationPropertyName.of(PREFIX);
+    for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+      if (source instanceof IterableConfigurationPropertySource names
+          && !(source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource)) {
+        for (ConfigurationPropertyName name : names.filter(prefix::isAncestorOf)) {
+          String rest = name.subName(prefix.getNumberOfElements()).toString();
+          if (!KNOWN.matcher(rest.replace("-", "").replace('[', '.').replace("]", "")).matches()) {
+            throw new IllegalStateException(
+                "the property "
+                    + name
+                    + " is unknown. There are enabled and auto-startup; and below defaults and"
+                    + " listeners.QUEUE: concurrency, prefetch, grace, max-deliveries, backoff,"
+                    + " time-limit and dead-letter");
+          }
+        }
+      }
     }
   }
 

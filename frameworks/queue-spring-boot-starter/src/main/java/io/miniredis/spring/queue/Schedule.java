@@ -35,11 +35,14 @@ record Schedule(
     }
     RepeatOptions options = RepeatOptions.defaults().runMissed(job.runMissed());
     String zone = environment.resolveRequiredPlaceholders(job.zone());
+    if (cron.isEmpty() && !zone.equals("UTC")) {
+      throw new IllegalArgumentException("the zone of @RepeatingJob needs cron, not every");
+    }
     return new Schedule(
         prefix(environment) + (name.isEmpty() ? method : name),
         every,
         cron,
-        cron.isEmpty() || zone.equals("UTC") ? options : options.zone(ZoneId.of(zone)),
+        zone.equals("UTC") ? options : options.zone(ZoneId.of(zone)),
         environment.resolveRequiredPlaceholders(job.payload()));
   }
 

@@ -490,4 +490,28 @@ class QueueListenerTest {
                     .hasStackTraceContaining("@QueueListener " + bean.getName() + ".wrong: ")
                     .hasStackTraceContaining(reason));
   }
+
+  @Test
+  void aMisspeltPropertyEndsTheStart() {
+    application
+        .withPropertyValues("mini-redis.queue.listeners.emails.concurency=2")
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasMessageContaining("listeners.emails.concurency is unknown"));
+  }
+
+  static class IntervalWithZone {
+    @QueueListener("digests")
+    @RepeatingJob(every = "1d", zone = "Europe/Berlin")
+    void digest() {}
+  }
+
+  @Test
+  void anIntervalTakesNoTimeZone() {
+    application
+        .withBean(IntervalWithZone.class)
+        .run(context -> assertThat(context).getFailure().hasMessageContaining("needs cron"));
+  }
 }
