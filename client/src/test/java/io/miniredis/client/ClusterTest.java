@@ -56,7 +56,7 @@ class ClusterTest {
     try (JobFlow flow = new JobFlow(emails)) {
       flow.continuesAfter(() -> cluster.failover(cluster.masterOf(NAME)));
       flow.continuesAfter(() -> cluster.moveSlots(SLOT, SLOT, otherMaster()));
-      flow.continuesAfter(() -> cluster.stop(cluster.masterOf(NAME)));
+      flow.continuesAfter(() -> cluster.masterOf(NAME).takeDown());
       flow.assertEachJobWasPutOnceAndDone();
     }
   }

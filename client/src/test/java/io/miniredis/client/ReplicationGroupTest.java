@@ -26,7 +26,7 @@ class ReplicationGroupTest {
     try (MiniRedisQueues queues = MiniRedisQueues.connect(uri);
         JobFlow flow = new JobFlow(queues.queue("emails", Codec.string()))) {
       flow.continuesAfter(group::failover);
-      flow.continuesAfter(() -> group.stop(group.leader()));
+      flow.continuesAfter(() -> group.leader().takeDown());
       flow.assertEachJobWasPutOnceAndDone();
     }
     assertThat(group.execute(2, "EXISTS", "emails").number()).isOne();
@@ -76,11 +76,11 @@ class ReplicationGroupTest {
   void jobsFlowWhenTheLeaderHangsWithOpenConnections() throws Exception {
     MiniRedis replica = group.replicas().get(0);
     String other = ",127.0.0.1:" + replica.port();
-    group.stop(replica); // so that the client reaches the leader through the proxy
+    replica.takeDown(); // so that the client reaches the leader through the proxy
     try (TcpProxy leader = new TcpProxy(group.leader().port());
         MiniRedisQueues queues = MiniRedisQueues.connect(leader.uri() + other + "?timeout=10m");
         JobFlow flow = new JobFlow(queues.queue("emails", Codec.string()))) {
-      group.start(replica);
+      replica.bringUp();
       flow.continuesAfter(
           () -> {
             leader.hold();
@@ -100,7 +100,7 @@ class ReplicationGroupTest {
 
   @Test
   void aPutThatNoNodeAcceptsFailsWithTheLastRefusal() {
-    try (MiniRedis server = MiniRedis.builder().port(0).build();
+    try (MiniRedis server = MiniRedis.builder().port(0).start();
         MiniRedisQueues queues = MiniRedisQueues.connect(server.uri() + "?timeout=3s")) {
       server.faults().on("Q.PUT").error("READONLY for ever");
 

@@ -63,7 +63,7 @@ final class ServerProcess {
             .config("appendfsync", "always")
             .port(0)
             .clock(clock)
-            .build();
+            .start();
     System.out.println(server.port());
     BufferedReader steps =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

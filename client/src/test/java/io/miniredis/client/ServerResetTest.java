@@ -15,7 +15,7 @@ class ServerResetTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private final MiniRedis server =
-      MiniRedis.builder().clock(InstantSource.fixed(Instant.now())).build();
+      MiniRedis.builder().clock(InstantSource.fixed(Instant.now())).start();
   private final MiniRedisQueues queues = MiniRedisQueues.connect(server.uri());
   private final Queue<String> queue = queues.queue("q", Codec.string());
 

@@ -39,7 +39,7 @@ final class TestServer implements AutoCloseable {
 
   private TestServer(ManualTime clock, MiniRedis.Builder builder) {
     this.clock = clock;
-    server = builder.port(0).clock(clock).build();
+    server = builder.port(0).clock(clock).start();
     raw = new TestClient(server.port()).timeout(Duration.ZERO);
   }
 

@@ -26,7 +26,7 @@ import java.time.Duration;
 final class EndlessQueueExample implements Example {
   @Override
   public void run(PrintStream out, Arguments arguments) {
-    try (MiniRedis server = MiniRedis.builder().port(arguments.port(0)).config("save", "").build();
+    try (MiniRedis server = MiniRedis.builder().port(arguments.port(0)).config("save", "").start();
         MiniRedisQueues queues = MiniRedisQueues.connect(server.uri())) {
       out.println("the server listens on port " + server.port() + "; Ctrl-C stops it");
       AsyncQueue<String> queue = queues.queue("numbers", Codec.string()).async();

@@ -14,7 +14,7 @@ final class RedisJobsExample implements Example {
   @Override
   public void run(PrintStream out, Arguments arguments) throws InterruptedException {
     WorkLog log = new WorkLog(out);
-    try (MiniRedis server = MiniRedis.builder().port(arguments.port(0)).config("save", "").build();
+    try (MiniRedis server = MiniRedis.builder().port(arguments.port(0)).config("save", "").start();
         MiniRedisQueues queues = MiniRedisQueues.connect(server.uri())) {
       out.println("the server listens on port " + server.port());
       Queue<String> queue = queues.queue("jobs", Codec.string());

@@ -33,7 +33,7 @@ final class SemanticSearchExample implements Example {
   @Override
   public void run(PrintStream out, Arguments arguments) throws IOException {
     try (MiniRedis server =
-        MiniRedis.builder().port(arguments.port(0)).config("save", "").build()) {
+        MiniRedis.builder().port(arguments.port(0)).config("save", "").start()) {
       List<Sentence> tips = load("tips");
       index(server, tips);
       out.println(tips.size() + " tips are indexed");

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.backport.Lists;
+import io.miniredis.server.NodeOptions.Ports;
 import io.miniredis.server.ServerSnapshot.Shard;
 import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.cluster.local.LocalNetwork;
@@ -12,8 +13,8 @@ import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.Config;
-import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.clock.AdjustableClock;
 import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.engine.host.ClockAdvancer;
@@ -27,13 +28,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
@@ -48,22 +50,23 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * try (EmbeddedCluster cluster = MiniRedis.cluster(3).replicas(1).start()) {
  *   RedisClusterClient client = RedisClusterClient.create(cluster.uri());
- *   cluster.stop(cluster.masterOf("cart:7"));
+ *   cluster.masterOf("cart:7").takeDown();
  * }
  * }</pre>
  *
- * <p>A method that changes the cluster returns when all nodes know the change. One thread at a time
- * may call these, while any number of clients work. They throw {@link IllegalArgumentException} for
- * a server that is no node of this cluster.
+ * <p>A method that changes the cluster returns when all nodes know the change, and so do {@link
+ * MiniRedis#takeDown} and {@link MiniRedis#bringUp} of a node. One thread at a time may call these,
+ * while any number of clients work. They throw {@link IllegalArgumentException} for a server that
+ * is no node of this cluster.
  */
 public final class EmbeddedCluster implements AutoCloseable {
-  private final Consumer<MiniRedis.Builder> settings;
+  private final NodeOptions options;
   private final boolean hasSlots; // false within an EmbeddedReplicationGroup
   private final LocalNetwork network;
-  private final List<MiniRedis> nodes = new CopyOnWriteArrayList<>();
+  private final List<EmbeddedNode> nodes = new CopyOnWriteArrayList<>();
   private final List<NodeAddress> addresses = new ArrayList<>();
   private final List<List<NodeAddress>> groups = new ArrayList<>();
-  private final Map<Integer, PortReservation> stoppedPorts = new ConcurrentHashMap<>(); // by node
+  private final Map<Integer, PortReservation> reservedPorts = new ConcurrentHashMap<>(); // by node
   final int size; // the number of nodes
   final AdjustableClock time;
   final @Nullable CommandJournal journal;
@@ -71,51 +74,62 @@ public final class EmbeddedCluster implements AutoCloseable {
   private volatile @Nullable ServerSnapshot baseline;
   private volatile boolean closed;
 
-  EmbeddedCluster(Builder builder, boolean hasSlots) {
-    this.hasSlots = hasSlots;
+  EmbeddedCluster(NodeOptions options) {
+    this.options = options;
+    hasSlots = options.hasSlots;
+    size = options.size;
     network = hasSlots ? new LocalNetwork() : LocalNetwork.withMajorities();
-    settings = builder.settings;
-    size = builder.masters * (1 + builder.replicas);
-    time = new AdjustableClock(nodeBuilder().clock);
-    journal = CommandJournal.of(nodeBuilder().config());
+    time = new AdjustableClock(options.common().clock);
+    journal = CommandJournal.of(options.common().config());
     clockAdvancer =
         new ClockAdvancer(
-            () -> running().map(MiniRedis::engine).toList(),
+            () -> running().map(EmbeddedCluster::engine).toList(),
             time,
-            () -> running().forEach(MiniRedis::awaitQuiescence));
+            () -> running().forEach(node -> node.server().awaitQuiescence()));
+    Map<Integer, EmbeddedServer> onFreePorts = new HashMap<>();
     try {
-      IntStream.range(0, builder.masters).forEach(i -> groups.add(new ArrayList<>()));
-      for (int i = 0; i < size; i++) {
-        MiniRedis node =
-            nodeBuilder()
-                .port(0)
-                .config("sentinel-port", "0")
-                .config("leader-port", "0")
-                .buildNode(this);
-        nodes.add(node);
-        addresses.add(new NodeAddress(node.host(), node.port(), 0));
-        groups.get(i % builder.masters).add(Lists.last(addresses));
-      }
-      nodes.forEach(node -> join(node.parts(), node.port()));
+      startNodes(onFreePorts);
       converge();
     } catch (RuntimeException | Error e) {
       close();
+      onFreePorts.values().forEach(EmbeddedServer::close);
       throw e;
     }
   }
 
-  private MiniRedis.Builder nodeBuilder() {
-    MiniRedis.Builder builder =
-        MiniRedis.builder().config("io-threads", "1").config("cluster-snapshot-log-size", "4mb");
-    settings.accept(builder);
-    if (builder.freeTlsPort) {
-      throw new ConfigException("an embedded " + kind() + " does not support TLS");
+  /**
+   * A node needs the addresses of all to join, so those with a free port listen first. One with a
+   * fixed port joins before it listens: a client may be trying that port already.
+   */
+  private void startNodes(Map<Integer, EmbeddedServer> onFreePorts) {
+    IntStream.range(0, options.masters).forEach(i -> groups.add(new ArrayList<>()));
+    String host = ConnectionUri.host(options.common().config());
+    for (int i = 0; i < size; i++) {
+      int port = options.port(Settings.PORT, i);
+      if (port == 0) {
+        EmbeddedServer server = startServer(i);
+        onFreePorts.put(i, server);
+        port = server.port();
+      }
+      addresses.add(new NodeAddress(host, port, 0));
+      groups.get(i % options.masters).add(Lists.last(addresses));
     }
-    return builder.config("cluster-enabled", hasSlots ? "yes" : "no");
+    for (int i = 0; i < size; i++) {
+      EmbeddedServer listening = onFreePorts.get(i);
+      if (listening != null) {
+        join(listening.parts(), listening.port());
+      }
+      nodes.add(new EmbeddedNode(this, listening == null ? startServer(i) : listening));
+    }
   }
 
-  private String kind() {
-    return hasSlots ? "cluster" : "replication group";
+  private EmbeddedServer startServer(int index) {
+    return new EmbeddedServer(
+        options.node(
+            options.port(Settings.PORT, index),
+            options.port(Settings.SENTINEL_PORT, index),
+            options.port(Settings.LEADER_PORT, index)),
+        this);
   }
 
   private String shape() {
@@ -147,7 +161,9 @@ public final class EmbeddedCluster implements AutoCloseable {
     return HashSlot.of(Slice.of(key.getBytes(UTF_8)));
   }
 
-  /** All nodes, stopped ones included: first the initial masters, in the order of their slots. */
+  /**
+   * All nodes, also those that are down: first the initial masters, in the order of their slots.
+   */
   public List<MiniRedis> nodes() {
     return List.copyOf(nodes);
   }
@@ -162,18 +178,43 @@ public final class EmbeddedCluster implements AutoCloseable {
     return addresses.stream().map(NodeAddress::endpoint).toList();
   }
 
-  /** The URI of a running node, from which a client discovers the others. */
+  /** The address that the nodes listen on: see {@link MiniRedis#host}. */
+  public String host() {
+    return node(0).host();
+  }
+
+  /**
+   * The port of the first running node, from which a client discovers the others.
+   *
+   * @throws IllegalStateException if no node is running
+   */
+  public int port() {
+    return firstRunning().port();
+  }
+
+  /**
+   * The URI of the first running node, from which a client discovers the others.
+   *
+   * @throws IllegalStateException if no node is running
+   */
   public String uri() {
-    return running()
-        .findFirst()
-        .orElseThrow(() -> new IllegalStateException("no node is running"))
-        .uri();
+    return firstRunning().uri();
+  }
+
+  private MiniRedis firstRunning() {
+    return running().findFirst().orElseThrow(() -> new IllegalStateException("no node is running"));
+  }
+
+  /** Whether any node runs: false while all are down, and after {@link #stop}. */
+  public boolean isRunning() {
+    return running().findAny().isPresent();
   }
 
   /** The masters that are running and not cut off. */
   public List<MiniRedis> masters() {
     return running()
         .filter(node -> clusterNode(node).hasLeader() && clusterNode(node).isMaster())
+        .map(MiniRedis.class::cast)
         .toList();
   }
 
@@ -196,6 +237,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     return running()
         .filter(
             other -> group.contains(clusterNode(other).self()) && !clusterNode(other).isMaster())
+        .map(MiniRedis.class::cast)
         .toList();
   }
 
@@ -204,19 +246,29 @@ public final class EmbeddedCluster implements AutoCloseable {
    * MiniRedis#execute(String...)}.
    */
   public Reply execute(String... words) {
+    return onMaster(master -> master.execute(words));
+  }
+
+  /** Runs a command with binary arguments: see {@link #execute(String...)}. */
+  public Reply execute(byte[]... words) {
+    return onMaster(master -> master.execute(words));
+  }
+
+  private Reply onMaster(Function<MiniRedis, Reply> command) {
+    requireOpen();
     MiniRedis first =
         masters().stream()
             .findFirst()
             .orElseThrow(() -> new IllegalStateException("no master is running"));
     try {
-      return first.execute(words);
+      return command.apply(first);
     } catch (CommandException e) {
       String error = String.valueOf(e.getMessage());
       if (!error.startsWith("MOVED ")) {
         throw e;
       }
-      return node(indexOf(Integer.parseInt(error.substring(error.lastIndexOf(':') + 1))))
-          .execute(words);
+      return command.apply(
+          node(indexOf(Integer.parseInt(error.substring(error.lastIndexOf(':') + 1)))));
     }
   }
 
@@ -224,16 +276,20 @@ public final class EmbeddedCluster implements AutoCloseable {
    * The commands that clients have sent to any node, in one order. A command that was redirected is
    * there twice.
    *
-   * @throws IllegalStateException if the cluster has no {@linkplain Builder#journal journal}
+   * @throws IllegalStateException if the cluster has no {@linkplain ServerOptions#journal()
+   *     journal}
    */
   public Journal journal() {
-    return Journal.of(journal, node(0).engine().commands());
+    return Journal.of(journal, engine(node(0)).commands());
   }
 
   /** Describes the keys of each master and the last commands: see {@link MiniRedis#report}. */
   public String report() {
     List<String> parts = new ArrayList<>();
-    masters().forEach(master -> parts.add("Node " + indexOf(master) + ". " + master.keys()));
+    masters()
+        .forEach(
+            master ->
+                parts.add("Node " + indexOf(master) + ". " + EmbeddedServer.of(master).keys()));
     if (journal != null) {
       parts.add(journal().toString());
     }
@@ -304,11 +360,9 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
   }
 
-  /**
-   * Stops a node as a crash does. A replica takes over from a master; without one the cluster is
-   * down until the node {@linkplain #start starts} again.
-   */
-  public void stop(MiniRedis node) {
+  /** Ends the server of a node as a crash does. */
+  void takeDown(EmbeddedNode node) {
+    requireOpen();
     int index = indexOf(node);
     network.setConnected(List.of(addresses.get(index)), false);
     closeKeepingPorts(index);
@@ -317,8 +371,8 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   private void closeKeepingPorts(int index) {
     node(index).close();
-    Config config = node(index).engine().config();
-    stoppedPorts.computeIfAbsent(
+    Config config = engine(node(index)).config();
+    reservedPorts.computeIfAbsent(
         index,
         unused ->
             new PortReservation(
@@ -327,35 +381,38 @@ public final class EmbeddedCluster implements AutoCloseable {
                 config.integer(Settings.LEADER_PORT)));
   }
 
-  /**
-   * Starts a stopped node on its old port, with the data of its shard.
-   *
-   * @return the new server, which replaces the stopped one in {@link #nodes}
-   * @throws IllegalStateException if the node is running
-   */
-  public MiniRedis start(MiniRedis node) {
-    int index = indexOf(node);
-    if (node(index).isRunning()) {
-      throw new IllegalStateException("the node is running");
+  /** Gives a node a new server on its old ports, with the data of its shard. */
+  void bringUp(EmbeddedNode node) {
+    requireOpen();
+    if (node.isRunning()) {
+      throw new IllegalStateException("the server is running");
     }
+    int index = indexOf(node);
     closeKeepingPorts(index); // waits for a SHUTDOWN that is under way
     network.setConnected(List.of(addresses.get(index)), true);
-    MiniRedis.Builder builder = nodeBuilder().port(addresses.get(index).port());
-    for (Setting<Integer> port : List.of(Settings.SENTINEL_PORT, Settings.LEADER_PORT)) {
-      builder.config(port.name(), node(index).engine().config().text(port));
-    }
-    nodes.set(index, builder.buildNode(this));
-    requireNonNull(stoppedPorts.remove(index)).close();
+    Config old = engine(node).config();
+    MiniRedis.Builder builder =
+        options.node(
+            addresses.get(index).port(),
+            old.integer(Settings.SENTINEL_PORT),
+            old.integer(Settings.LEADER_PORT));
+    node.replaceServer(new EmbeddedServer(builder, this));
+    requireNonNull(reservedPorts.remove(index)).close();
     skipTicks(MonotonicMillis::now);
     converge();
-    return node(index);
   }
 
   /**
    * Cuts nodes off from all other nodes until {@link #heal}. Clients still reach them, and get
    * CLUSTERDOWN. Replicas take over from masters that are cut off.
+   *
+   * @throws IllegalArgumentException if no node is named
    */
   public void partition(MiniRedis... minority) {
+    requireOpen();
+    if (minority.length == 0) {
+      throw new IllegalArgumentException("partition needs the nodes to cut off");
+    }
     network.setConnected(
         Stream.of(minority).map(node -> addresses.get(indexOf(node))).toList(), false);
     converge();
@@ -363,6 +420,7 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   /** Ends all partitions. */
   public void heal() {
+    requireOpen();
     network.setConnected(addresses, true);
     converge();
   }
@@ -375,9 +433,14 @@ public final class EmbeddedCluster implements AutoCloseable {
    * @throws IllegalStateException if the cluster is closed
    */
   public void reset() {
+    reset(MiniRedis.Connections.KEEP);
+  }
+
+  /** As {@link #reset()}, with a choice for the connections of clients. */
+  public void reset(MiniRedis.Connections connections) {
     ServerSnapshot target = baseline;
     if (target != null) {
-      restore(target);
+      restore(target, connections);
       return;
     }
     List<Shard> shards =
@@ -385,8 +448,9 @@ public final class EmbeddedCluster implements AutoCloseable {
             .mapToObj(i -> new Shard(i, SlotSet.share(i, groups.size())))
             .toList();
     restoreRoles(shards);
-    for (MiniRedis node : nodes) { // masters first: replicas must not get older writes afterwards
-      reset(node, () -> node.resetNode(MiniRedis.Connections.KEEP));
+    for (EmbeddedNode node :
+        nodes) { // masters first: replicas must not get older writes afterwards
+      reset(node, () -> node.server().resetNode(connections));
     }
     restoreSlots(shards);
   }
@@ -410,14 +474,17 @@ public final class EmbeddedCluster implements AutoCloseable {
       throw new IllegalStateException("a snapshot needs a master for each shard and each slot");
     }
     List<ServerState> ofMasters =
-        shards.stream().map(shard -> node(shard.master()).captureNode(true)).toList();
+        shards.stream().map(shard -> nodes.get(shard.master()).server().captureNode(true)).toList();
     List<ServerState> states = new ArrayList<>();
     for (int i = 0; i < size; i++) {
       ServerState ofMaster = ofMasters.get(i % groups.size());
       if (shards.get(i % groups.size()).master() == i) {
         states.add(ofMaster);
       } else {
-        states.add(node(i).isRunning() ? node(i).captureNode(false) : ofMaster.withoutData());
+        states.add(
+            node(i).isRunning()
+                ? nodes.get(i).server().captureNode(false)
+                : ofMaster.withoutData());
       }
     }
     return new ServerSnapshot(states, shards, shape());
@@ -432,13 +499,18 @@ public final class EmbeddedCluster implements AutoCloseable {
    * @throws IllegalStateException if the cluster is closed
    */
   public void restore(ServerSnapshot snapshot) {
+    restore(snapshot, MiniRedis.Connections.KEEP);
+  }
+
+  private void restore(ServerSnapshot snapshot, MiniRedis.Connections connections) {
     requireFits(snapshot);
     restoreRoles(snapshot.shards);
     if (snapshot.shards.stream().anyMatch(s -> !slotsOf(node(s.master())).equals(s.slots()))) {
-      restoreNodes(i -> snapshot.nodes.get(i).withoutData()); // a test's limits may hinder a move
+      // a test's limits may hinder a move
+      restoreNodes(i -> snapshot.nodes.get(i).withoutData(), MiniRedis.Connections.KEEP);
     }
     restoreSlots(snapshot.shards);
-    restoreNodes(snapshot.nodes::get);
+    restoreNodes(snapshot.nodes::get, connections);
   }
 
   /**
@@ -458,20 +530,20 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   private void requireFits(ServerSnapshot snapshot) {
     snapshot.requireShape(shape());
-    IntStream.range(0, size).forEach(i -> snapshot.nodes.get(i).requireFits(node(i).engine()));
+    IntStream.range(0, size).forEach(i -> snapshot.nodes.get(i).requireFits(engine(node(i))));
   }
 
-  private void requireOpen() {
+  void requireOpen() {
     if (closed) {
-      throw new IllegalStateException("the " + kind() + " is closed");
+      throw new IllegalStateException("the " + options.kind() + " is closed");
     }
   }
 
   private void restoreRoles(List<Shard> shards) {
     requireOpen();
-    running().forEach(node -> node.engine().busy().forceKill());
+    running().forEach(node -> engine(node).busy().forceKill());
     heal();
-    nodes.stream().filter(node -> !node.isRunning()).forEach(this::start);
+    nodes.stream().filter(node -> !node.isRunning()).forEach(this::bringUp);
     shards.stream()
         .map(shard -> node(shard.master()))
         .filter(node -> !clusterNode(node).isMaster())
@@ -482,18 +554,18 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   /** Brings all nodes to the latest tick of any, since they share the due times of jobs. */
   private void skipTicks(ToLongFunction<MonotonicMillis> tick) {
-    List<MonotonicMillis> clocks = running().map(node -> node.engine().monotonicMillis()).toList();
+    List<MonotonicMillis> clocks = running().map(node -> engine(node).monotonicMillis()).toList();
     clocks.stream()
         .mapToLong(tick)
         .max()
         .ifPresent(latest -> clocks.forEach(clock -> clock.skipTo(latest)));
   }
 
-  private void restoreNodes(IntFunction<ServerState> states) {
+  private void restoreNodes(IntFunction<ServerState> states, MiniRedis.Connections connections) {
     for (int i = 0; i < size; i++) {
-      MiniRedis node = node(i);
+      EmbeddedNode node = nodes.get(i);
       ServerState state = states.apply(i);
-      reset(node, () -> node.restoreNode(MiniRedis.Connections.KEEP, state));
+      reset(node, () -> node.server().restoreNode(connections, state));
     }
   }
 
@@ -515,15 +587,34 @@ public final class EmbeddedCluster implements AutoCloseable {
     move(slots, master);
   }
 
-  /** Stops all nodes. */
+  /** Stops all nodes for good, and frees everything. Has no effect if the cluster has stopped. */
+  public void stop() {
+    close();
+  }
+
+  /** The same as {@link #stop}, for try-with-resources. */
   @Override
   public void close() {
     closed = true;
-    running().forEach(node -> node.engine().busy().forceKill());
+    running().forEach(node -> engine(node).busy().forceKill());
     network.setConnected(addresses, false);
     nodes.forEach(MiniRedis::close);
-    stoppedPorts.values().forEach(PortReservation::close);
+    reservedPorts.values().forEach(PortReservation::close);
     network.deleteLogs();
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** The kind, the addresses of the nodes, and whether they have stopped. */
+  @Override
+  public String toString() {
+    return "Mini-Redis "
+        + options.kind()
+        + " at "
+        + String.join(",", addresses())
+        + (closed ? " (stopped)" : "");
   }
 
   private void change(Runnable work) {
@@ -540,91 +631,92 @@ public final class EmbeddedCluster implements AutoCloseable {
     running().forEach(node -> clusterNode(node).refresh());
   }
 
-  private Stream<MiniRedis> running() {
+  private Stream<EmbeddedNode> running() {
     return nodes.stream().filter(MiniRedis::isRunning);
   }
 
   int indexOf(MiniRedis node) {
-    ClusterNode joined = node.parts().cluster().node();
-    return indexOf(joined == null ? node.port() : joined.self().port());
+    int index = nodes().indexOf(node);
+    if (index < 0) {
+      throw notANode(node.port());
+    }
+    return index;
   }
 
   private int indexOf(int port) {
     return IntStream.range(0, addresses.size())
         .filter(i -> addresses.get(i).port() == port)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "the server on port " + port + " is not a node of this " + kind()));
+        .orElseThrow(() -> notANode(port));
+  }
+
+  private IllegalArgumentException notANode(int port) {
+    return new IllegalArgumentException(
+        "the server on port " + port + " is not a node of this " + options.kind());
+  }
+
+  static Engine engine(MiniRedis node) {
+    return EmbeddedServer.of(node).engine();
   }
 
   private static ClusterNode clusterNode(MiniRedis node) {
-    return requireNonNull(node.parts().cluster().node());
+    return requireNonNull(EmbeddedServer.of(node).parts().cluster().node());
   }
 
   private static SlotSet slotsOf(MiniRedis node) {
     return clusterNode(node).topology().own().slots();
   }
 
-  /** Configures and starts a cluster. Each node has one event loop and a free port. */
-  public static final class Builder {
+  /** Configures and starts a cluster. Each node has one event loop. */
+  public static final class Builder extends ServerOptions<Builder> {
     private static final int MAX_MASTERS = 100;
     private static final int MAX_REPLICAS = 10;
 
     private final int masters;
     private int replicas;
-    private Consumer<MiniRedis.Builder> settings = node -> {};
+    private Ports ports = Ports.of("ports");
 
     Builder(int masters) {
-      this.masters = within("masters", masters, 1, MAX_MASTERS);
+      this.masters = NodeOptions.within("masters", masters, 1, MAX_MASTERS);
+    }
+
+    @Override
+    Builder self() {
+      return this;
     }
 
     /** The number of replicas of each master, 0 (the default) to 10. */
     public Builder replicas(int count) {
-      replicas = within("replicas", count, 0, MAX_REPLICAS);
+      replicas = NodeOptions.within("replicas", count, 0, MAX_REPLICAS);
       return this;
     }
 
-    /** Sets a setting of all nodes, by its name in redis.conf. */
-    public Builder config(String name, String... values) {
-      return eachNode(node -> node.config(name, values));
-    }
-
     /**
-     * The maximum heap that all nodes take together, in bytes: see {@link
-     * MiniRedis.Builder#heapLimit}. Each node has an equal part.
+     * The port of each node, in the order of {@link EmbeddedCluster#nodes}: the masters, then the
+     * first replica of each, and so on. 0 is a free port; with no ports, the default, all are free.
      */
-    public Builder heapLimit(long bytes) {
-      return eachNode(node -> node.heapLimit(bytes));
-    }
-
-    /** Keeps one {@link Journal} for all nodes: see {@link MiniRedis.Builder#journal()}. */
-    public Builder journal() {
-      return eachNode(MiniRedis.Builder::journal);
-    }
-
-    /** Configures all nodes: password, clock, settings. The cluster chooses their ports. */
-    public Builder eachNode(Consumer<MiniRedis.Builder> more) {
-      settings = settings.andThen(more);
+    public Builder ports(int... ports) {
+      this.ports = Ports.of("ports", ports);
       return this;
     }
 
     /**
-     * Starts the nodes, and returns when all slots are served.
+     * Starts a new cluster, and returns when all slots are served. A failed start leaves nothing
+     * running.
      *
-     * @throws io.miniredis.server.settings.ConfigException if a setting is invalid
+     * @throws ConfigException if the nodes would not honor a setting, or there is not one port for
+     *     each node
+     * @throws UncheckedIOException if a port is taken
      */
     public EmbeddedCluster start() {
-      return new EmbeddedCluster(this, true);
+      int size = masters * (1 + replicas);
+      return new EmbeddedCluster(
+          new NodeOptions(this, masters, size, true, Map.of(Settings.PORT, ports)));
     }
 
-    static int within(String name, int value, int min, int max) {
-      if (value < min || value > max) {
-        throw new IllegalArgumentException(
-            name + " must be from " + min + " to " + max + ", was " + value);
-      }
-      return value;
+    @Override
+    public String toString() {
+      return describe("a cluster (masters=" + masters + ", replicas=" + replicas + ")");
     }
   }
 }

@@ -1,10 +1,15 @@
 package io.miniredis.server;
 
+import io.miniredis.server.NodeOptions.Ports;
 import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.settings.ConfigException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * A replication group within this JVM, for tests of failover. Its nodes are ordinary servers that
@@ -14,16 +19,17 @@ import java.util.function.Consumer;
  * <pre>{@code
  * try (EmbeddedReplicationGroup group = MiniRedis.replicationGroup(3).start()) {
  *   RedisClient client = RedisClient.create(group.sentinelUri());
- *   group.stop(group.leader());
+ *   group.leader().takeDown();
  * }
  * }</pre>
  *
  * <p>The replication group has a leader while a majority of its nodes is running and connected. No
  * acknowledged write is lost, whatever happens to the nodes.
  *
- * <p>A method that changes the replication group returns when all nodes know the change. One thread
- * at a time may call these, while any number of clients work. They throw {@link
- * IllegalArgumentException} for a server that is not a node of this replication group.
+ * <p>A method that changes the replication group returns when all nodes know the change, and so do
+ * {@link MiniRedis#takeDown} and {@link MiniRedis#bringUp} of a node. One thread at a time may call
+ * these, while any number of clients work. They throw {@link IllegalArgumentException} for a server
+ * that is not a node of this replication group.
  */
 public final class EmbeddedReplicationGroup implements AutoCloseable {
   private final EmbeddedCluster shard;
@@ -32,7 +38,7 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
     this.shard = shard;
   }
 
-  /** All nodes, stopped ones included. The first is the initial leader. */
+  /** All nodes, also those that are down. The first is the initial leader. */
   public List<MiniRedis> nodes() {
     return shard.nodes();
   }
@@ -48,12 +54,13 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
    * @throws IllegalStateException if the replication group has lost its majority
    */
   public MiniRedis leader() {
+    shard.requireOpen();
     return shard.masters().stream()
         .findFirst()
         .orElseThrow(
             () ->
                 new IllegalStateException(
-                    "the replication group has no leader: a majority of its nodes is stopped or partitioned"));
+                    "the replication group has no leader: a majority of its nodes is down or partitioned"));
   }
 
   /** The running nodes beside the leader, also those that are cut off. */
@@ -70,12 +77,33 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
    * @throws IllegalStateException if no node is running
    */
   public String uri() {
-    MiniRedis last =
-        nodes().stream()
-            .filter(MiniRedis::isRunning)
-            .reduce((earlier, later) -> later)
-            .orElseThrow(() -> new IllegalStateException("no node is running"));
-    return ConnectionUri.of(config(last), leaderPort(last), 0);
+    return ConnectionUri.of(config(lastRunning()), port(), 0);
+  }
+
+  /** The address that the nodes listen on: see {@link MiniRedis#host}. */
+  public String host() {
+    return shard.host();
+  }
+
+  /**
+   * The port of the {@linkplain #uri single endpoint}.
+   *
+   * @throws IllegalStateException if no node is running
+   */
+  public int port() {
+    return leaderPort(lastRunning());
+  }
+
+  private MiniRedis lastRunning() {
+    return nodes().stream()
+        .filter(MiniRedis::isRunning)
+        .reduce((earlier, later) -> later)
+        .orElseThrow(() -> new IllegalStateException("no node is running"));
+  }
+
+  /** Whether any node runs: false while all are down, and after {@link #stop}. */
+  public boolean isRunning() {
+    return shard.isRunning();
   }
 
   /** The port on which a node serves the leader's data. */
@@ -95,12 +123,12 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
         .toList();
   }
 
-  /** The name by which clients ask the Sentinels: {@code mymaster}, unless a setting changes it. */
+  /** The name by which clients ask the Sentinels: {@code mymaster} by default. */
   public String masterName() {
     return config(node(0)).get(Settings.SENTINEL_MASTER_NAME);
   }
 
-  /** The password of the Sentinels: empty, unless {@code sentinel-password} sets one. */
+  /** The password of the Sentinels: empty if they have none. */
   public String sentinelPassword() {
     return config(node(0)).get(Settings.SENTINEL_PASSWORD);
   }
@@ -119,7 +147,7 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
   }
 
   private Config config(MiniRedis node) {
-    return node(shard.indexOf(node)).engine().config();
+    return EmbeddedCluster.engine(node(shard.indexOf(node))).config();
   }
 
   /** Runs a command on the leader: see {@link MiniRedis#execute(String...)}. */
@@ -132,11 +160,16 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
     return leader().execute(database, words);
   }
 
+  /** Runs a command with binary arguments. */
+  public Reply execute(byte[]... words) {
+    return leader().execute(words);
+  }
+
   /**
    * The commands that clients have sent to any node, in one order.
    *
-   * @throws IllegalStateException if the replication group has no {@linkplain Builder#journal
-   *     journal}
+   * @throws IllegalStateException if the replication group has no {@linkplain
+   *     ServerOptions#journal() journal}
    */
   public Journal journal() {
     return shard.journal();
@@ -168,21 +201,6 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
     return shard.failover(replica);
   }
 
-  /** Stops a node as a crash does. A replica takes over from a leader, if a majority remains. */
-  public void stop(MiniRedis node) {
-    shard.stop(node);
-  }
-
-  /**
-   * Starts a stopped node on its old ports, with the replicated data.
-   *
-   * @return the new server, which replaces the stopped one in {@link #nodes}
-   * @throws IllegalStateException if the node is running
-   */
-  public MiniRedis start(MiniRedis node) {
-    return shard.start(node);
-  }
-
   /**
    * Cuts each of these nodes off from all other nodes until {@link #heal}. Clients still reach
    * them, and get MASTERDOWN. A replica takes over from a leader, if a majority remains.
@@ -205,6 +223,11 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
    */
   public void reset() {
     shard.reset();
+  }
+
+  /** As {@link #reset()}, with a choice for the connections of clients. */
+  public void reset(MiniRedis.Connections connections) {
+    shard.reset(connections);
   }
 
   /**
@@ -242,53 +265,87 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
     return shard.baseline();
   }
 
-  /** Stops all nodes. */
+  /** Stops all nodes for good, and frees everything. Has no effect if they have stopped. */
+  public void stop() {
+    close();
+  }
+
+  /** The same as {@link #stop}, for try-with-resources. */
   @Override
   public void close() {
     shard.close();
   }
 
-  /** Configures and starts a replication group. Each node has one event loop and free ports. */
-  public static final class Builder {
+  /** The addresses of the nodes and of the Sentinels, and whether they have stopped. */
+  @Override
+  public String toString() {
+    return shard + ", Sentinels at " + String.join(",", sentinels());
+  }
+
+  /**
+   * Configures and starts a replication group. Each node has one event loop and three ports. A list
+   * of ports has one for each node, in the order of {@link EmbeddedReplicationGroup#nodes}. 0 is a
+   * free port; with an empty list, the default, all are free.
+   */
+  public static final class Builder extends ServerOptions<Builder> {
     private static final int MAX_NODES = 11;
 
-    private final EmbeddedCluster.Builder shard = new EmbeddedCluster.Builder(1);
+    private final int nodes;
+    private final Map<Setting<Integer>, Ports> ports = new HashMap<>();
 
     Builder(int nodes) {
-      shard.replicas(EmbeddedCluster.Builder.within("nodes", nodes, 1, MAX_NODES) - 1);
+      this.nodes = NodeOptions.within("nodes", nodes, 1, MAX_NODES);
     }
 
-    /** Sets a setting of all nodes, by its name in redis.conf. */
-    public Builder config(String name, String... values) {
-      return eachNode(node -> node.config(name, values));
-    }
-
-    /**
-     * The most heap that all nodes take together, in bytes: see {@link
-     * MiniRedis.Builder#heapLimit}. Each node has an equal part.
-     */
-    public Builder heapLimit(long bytes) {
-      return eachNode(node -> node.heapLimit(bytes));
-    }
-
-    /** Keeps one {@link Journal} for all nodes: see {@link MiniRedis.Builder#journal()}. */
-    public Builder journal() {
-      return eachNode(MiniRedis.Builder::journal);
-    }
-
-    /** Configures all nodes: password, clock, settings. Their ports are chosen automatically. */
-    public Builder eachNode(Consumer<MiniRedis.Builder> more) {
-      shard.eachNode(more);
+    @Override
+    Builder self() {
       return this;
     }
 
+    /** The port of each node, which the Sentinels name. The first node is the initial leader. */
+    public Builder ports(int... ports) {
+      this.ports.put(Settings.PORT, Ports.of("ports", ports));
+      return this;
+    }
+
+    /** The port on which each node answers as a Sentinel. */
+    public Builder sentinelPorts(int... ports) {
+      this.ports.put(Settings.SENTINEL_PORT, Ports.of("sentinelPorts", ports));
+      return this;
+    }
+
+    /** The port on which each node serves the leader's data, for plain clients. */
+    public Builder leaderPorts(int... ports) {
+      this.ports.put(Settings.LEADER_PORT, Ports.of("leaderPorts", ports));
+      return this;
+    }
+
+    /** The name by which clients ask the Sentinels; {@code mymaster} by default. */
+    public Builder masterName(String name) {
+      return config("sentinel-master-name", name);
+    }
+
+    /** The password of the Sentinels; none if it is empty, which is the default. */
+    public Builder sentinelPassword(String password) {
+      return config("sentinel-password", password);
+    }
+
     /**
-     * Starts the nodes, and returns when the first one leads.
+     * Starts a new replication group, and returns when its first node leads. A failed start leaves
+     * nothing running.
      *
-     * @throws io.miniredis.server.settings.ConfigException if a setting is invalid
+     * @throws ConfigException if the nodes would not honor a setting, or a list has not one port
+     *     for each node
+     * @throws UncheckedIOException if a port is taken
      */
     public EmbeddedReplicationGroup start() {
-      return new EmbeddedReplicationGroup(new EmbeddedCluster(shard, false));
+      return new EmbeddedReplicationGroup(
+          new EmbeddedCluster(new NodeOptions(this, 1, nodes, false, Map.copyOf(ports))));
+    }
+
+    @Override
+    public String toString() {
+      return describe("a replication group (nodes=" + nodes + ")");
     }
   }
 }

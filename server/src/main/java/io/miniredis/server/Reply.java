@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The server's reply to {@link MiniRedis#execute}: nil, a text, a number or a list of replies. */
@@ -87,6 +88,17 @@ public final class Reply {
 
   private IllegalStateException typeMismatch(String kind) {
     return new IllegalStateException("the reply is not a " + kind + ", but " + this);
+  }
+
+  /** Equal replies have the same kind and content: the number 1 is not the text "1". */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Reply reply && Objects.deepEquals(value, reply.value);
+  }
+
+  @Override
+  public int hashCode() {
+    return value instanceof byte[] bytes ? Arrays.hashCode(bytes) : Objects.hashCode(value);
   }
 
   @Override

@@ -59,7 +59,7 @@ class BadStartTest {
   }
 
   private static void refused(MiniRedis.Builder builder, String line) {
-    assertThatThrownBy(builder::build)
+    assertThatThrownBy(builder::start)
         .isInstanceOfAny(ConfigException.class, UncheckedIOException.class)
         .hasMessage(line);
   }

@@ -28,8 +28,8 @@ class ClusterSnapshotTest {
       cluster.execute("SET", "b", "left over");
       cluster.execute("ACL", "DELUSER", "app");
       cluster.moveSlots(0, 16_383, cluster.masterOf("foo"));
-      cluster.stop(cluster.masterOf("a"));
-      cluster.stop(cluster.node(2));
+      cluster.masterOf("a").takeDown();
+      cluster.node(2).takeDown();
 
       cluster.reset();
 
@@ -53,8 +53,9 @@ class ClusterSnapshotTest {
     long delivery = cluster.execute("Q.GET", "q").list().get(0).list().get(4).number();
 
     cluster.restore(snapshot);
-    cluster.stop(cluster.node(0));
-    cluster.failover(cluster.start(cluster.node(0)));
+    cluster.node(0).takeDown();
+    cluster.node(0).bringUp();
+    cluster.failover(cluster.node(0));
 
     assertThat(cluster.execute("Q.GET", "q", "NOWAIT").isNil()).isTrue();
     cluster.clock().advance(Duration.ofMinutes(11));
@@ -91,8 +92,9 @@ class ClusterSnapshotTest {
     }
     assertThatThrownBy(cluster.node(0)::snapshot)
         .hasMessageContaining("EmbeddedCluster.snapshot()");
-    assertThatThrownBy(cluster.node(0)::stop).hasMessageContaining("EmbeddedCluster.stop(node)");
-    cluster.stop(cluster.node(1));
+    assertThatThrownBy(() -> cluster.node(0).bringUp(MiniRedis.Data.DISCARD))
+        .hasMessageContaining("a node gets the data of its shard");
+    cluster.node(1).takeDown();
     assertThatThrownBy(cluster::snapshot).hasMessageContaining("needs a master");
     cluster.close();
     assertThatThrownBy(() -> cluster.restore(snapshot)).hasMessage("the cluster is closed");

@@ -23,7 +23,7 @@ class DataImportTest {
   }
 
   private static MiniRedis load(Path path) {
-    return MiniRedis.builder().load(path).build();
+    return MiniRedis.builder().load(path).start();
   }
 
   private static TestClient client(MiniRedis server) {
@@ -36,7 +36,7 @@ class DataImportTest {
             MiniRedis.builder()
                 .config("dir", directory.toString())
                 .config("appendonly", appendOnly ? "yes" : "no")
-                .build();
+                .start();
         TestClient client = client(server)) {
       client.pipeline(commands);
       if (!appendOnly) {
@@ -108,7 +108,7 @@ class DataImportTest {
     keep(false, "SET k old", "SET other v");
     Path snapshot = directory.resolve("dump.rdb");
     Path text = file("SET k v\nSET third v");
-    try (MiniRedis server = MiniRedis.builder().load(text).load(snapshot).build();
+    try (MiniRedis server = MiniRedis.builder().load(text).load(snapshot).start();
         TestClient client = client(server)) {
       assertThat(client.send("GET", "k")).isEqualTo("old");
       assertThat(client.send("DBSIZE")).isEqualTo(":3");
@@ -160,7 +160,7 @@ class DataImportTest {
   void aServerWithPersistenceLoadsItsOwnFiles() throws Exception {
     Path seed = file("SET a 1");
     assertThatThrownBy(
-            () -> MiniRedis.builder().config("dir", directory.toString()).load(seed).build())
+            () -> MiniRedis.builder().config("dir", directory.toString()).load(seed).start())
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("load(...)");
   }
@@ -171,8 +171,8 @@ class DataImportTest {
     Path seed = file("SET k v");
     MiniRedis.Builder builder =
         MiniRedis.builder().config("appendonly", "no").config("save", "").load(seed);
-    try (MiniRedis server = builder.build();
-        MiniRedis another = builder.build();
+    try (MiniRedis server = builder.start();
+        MiniRedis another = builder.start();
         TestClient client = client(server)) {
       assertThat(another.port()).isPositive();
       assertThat(client.send("GET", "k")).isEqualTo("v");
@@ -183,11 +183,11 @@ class DataImportTest {
   void settingNamesAreCaseInsensitive() {
     MiniRedis.Builder builder =
         MiniRedis.builder().config("DIR", directory.toString()).config("AppendOnly", "yes");
-    try (MiniRedis server = builder.build();
+    try (MiniRedis server = builder.start();
         TestClient client = client(server)) {
       client.send("SET", "k", "v");
     }
-    try (MiniRedis server = builder.build();
+    try (MiniRedis server = builder.start();
         TestClient client = client(server)) {
       assertThat(client.send("GET", "k")).isEqualTo("v");
     }

@@ -23,7 +23,7 @@ class EarlyClientTest {
         .port(0)
         .config("dir", folder.toString())
         .onListening(beforeLoading)
-        .build();
+        .start();
   }
 
   @Test

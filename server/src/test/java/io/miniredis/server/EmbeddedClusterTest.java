@@ -25,10 +25,11 @@ class EmbeddedClusterTest {
         "FUNCTION", "LOAD", "#!lua name=l\nredis.register_function('f', function() return 7 end)");
     MiniRedis first = cluster.masterOf("b");
 
-    cluster.stop(first);
+    first.takeDown();
     assertThat(nodes.send(1, "GET b")).isEqualTo("-MOVED 3300 " + nodes.address(2));
     cluster.execute("APPEND", "b", "y");
-    cluster.failover(cluster.start(first));
+    first.bringUp();
+    cluster.failover(first);
 
     assertThat(nodes.client(0).pipeline("STRLEN b", "FCALL f 0")).containsExactly(":2500001", ":7");
   }
@@ -37,10 +38,10 @@ class EmbeddedClusterTest {
   void withoutAReplicaTheClusterIsDownUntilTheMasterReturns() {
     EmbeddedCluster cluster = nodes.start(2, 0);
     cluster.execute("SET", "a", "1");
-    cluster.stop(cluster.node(1));
+    cluster.node(1).takeDown();
     assertThat(nodes.send(0, "GET b")).isEqualTo(DOWN);
     assertThat(nodes.send(0, "CLUSTER NODES")).contains("master,fail", "disconnected");
-    cluster.start(cluster.node(1));
+    cluster.node(1).bringUp();
     assertThat(nodes.send(1, "GET a")).isEqualTo("1");
     assertThat(nodes.send(0, "GET b")).isEqualTo("nil");
   }
@@ -148,9 +149,9 @@ class EmbeddedClusterTest {
   @Test
   void usersAreTheSameOnAllNodes() {
     EmbeddedCluster cluster = nodes.start(2, 1);
-    cluster.stop(cluster.node(3));
+    cluster.node(3).takeDown();
     nodes.send(2, "ACL SETUSER ada on >secret ~cart:* +get (~b +set)");
-    cluster.start(cluster.node(3));
+    cluster.node(3).bringUp();
     nodes.awaitReply(3, "ACL LIST", nodes.send(2, "ACL LIST"));
     assertThat(nodes.send(3, "ACL DELUSER ada")).isEqualTo(":1");
     nodes.awaitReply(2, "ACL USERS", "[default]");
@@ -169,7 +170,7 @@ class EmbeddedClusterTest {
     String slots = nodes.send(0, "CLUSTER SLOTS");
     cluster.execute("SET", "b", "1");
     cluster.moveSlots(0, 4000, cluster.node(1));
-    cluster.stop(cluster.node(0));
+    cluster.node(0).takeDown();
     cluster.partition(cluster.node(1));
 
     cluster.reset();
@@ -188,7 +189,7 @@ class EmbeddedClusterTest {
     assertThatThrownBy(() -> cluster.failover(node)).hasMessageContaining("needs a replica");
     assertThatThrownBy(() -> cluster.moveSlots(0, 16384, node))
         .hasMessageContaining("within 0-16383");
-    assertThatThrownBy(() -> cluster.start(node)).hasMessage("the node is running");
+    assertThatThrownBy(() -> node.bringUp()).hasMessage("the server is running");
     assertThatThrownBy(node::reset).hasMessageContaining("EmbeddedCluster.reset()");
   }
 }

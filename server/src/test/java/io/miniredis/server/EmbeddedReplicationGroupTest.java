@@ -78,11 +78,11 @@ class EmbeddedReplicationGroupTest {
   @Test
   void aNodeThatBeginsWithASnapshotWritesIntoTheRightDatabase() {
     EmbeddedReplicationGroup group = fixture.start("cluster-snapshot-log-size 10kb");
-    group.stop(group.node(2));
+    group.node(2).takeDown();
     group.execute(3, "SET", "large", "x".repeat(20_000));
     group.heal(); // waits for the snapshot
     group.execute(3, "SET", "later", "3");
-    group.start(group.node(2));
+    group.node(2).bringUp();
 
     assertEqualData(group);
   }
@@ -135,11 +135,11 @@ class EmbeddedReplicationGroupTest {
     String flushed = client.send("SCRIPT", "LOAD", "return 0");
     client.send("SCRIPT", "FLUSH");
     String inSnapshot = client.send("SCRIPT", "LOAD", "return 1");
-    group.stop(group.node(2));
+    group.node(2).takeDown();
     client.send("SET", "large", "x".repeat(20_000));
     group.heal(); // waits for the snapshot
     String inLog = client.send("SCRIPT", "LOAD", "return 2");
-    group.start(group.node(2));
+    group.node(2).bringUp();
 
     group.failover(group.node(2));
 
@@ -153,13 +153,13 @@ class EmbeddedReplicationGroupTest {
   void withoutAMajorityTheGroupRefusesCommandsAndLosesNothing() {
     EmbeddedReplicationGroup group = fixture.start();
     group.execute("SET", "k", "v");
-    group.stop(group.node(0));
-    group.stop(group.node(1));
+    group.node(0).takeDown();
+    group.node(1).takeDown();
 
     assertThat(fixture.client(group.node(2)).send("SET", "k", "w")).startsWith("-MASTERDOWN");
     assertThatThrownBy(group::leader).hasMessageContaining("no leader");
 
-    group.start(group.node(0));
+    group.node(0).bringUp();
     assertThat(fixture.client(group.leader()).send("GET", "k")).isEqualTo("v");
   }
 
@@ -172,7 +172,7 @@ class EmbeddedReplicationGroupTest {
       empty = cluster.snapshot();
     }
     group.setBaseline(group.snapshot());
-    group.stop(group.leader());
+    group.leader().takeDown();
     group.execute(2, "SET", "k", "changed");
 
     group.reset();
@@ -190,14 +190,14 @@ class EmbeddedReplicationGroupTest {
   void aMemberWithOtherSettingsExits(boolean hasSlots, String databases) throws IOException {
     LocalNetwork network = new LocalNetwork();
     try (MiniRedis founder = MiniRedis.start();
-        MiniRedis other = MiniRedis.builder().config("databases", databases).build()) {
+        MiniRedis other = MiniRedis.builder().config("databases", databases).start()) {
       List<NodeAddress> members =
           List.of(new NodeAddress("a", founder.port(), 0), new NodeAddress("b", other.port(), 0));
-      founder.parts().join(ClusterLayout.withoutSlots(members.get(0), members, null), network);
+      EngineAccess.parts(founder)
+          .join(ClusterLayout.withoutSlots(members.get(0), members, null), network);
       founder.execute(9, "SET", "k", "v");
 
-      other
-          .parts()
+      EngineAccess.parts(other)
           .join(
               hasSlots
                   ? ClusterLayout.founding(members.get(1), List.of(members), null)
@@ -215,7 +215,7 @@ class EmbeddedReplicationGroupTest {
 
   @Test
   void severalGroupsNeedSlots() {
-    assertThatThrownBy(MiniRedis.builder().config("cluster-nodes", "a:1,b:1 c:1,d:1")::build)
+    assertThatThrownBy(MiniRedis.builder().config("cluster-nodes", "a:1,b:1 c:1,d:1")::start)
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("need cluster-enabled yes");
   }

@@ -13,7 +13,7 @@ class EmbeddedStartTest {
 
     public static void main(String[] args) {
       try (MiniRedis server = MiniRedis.start()) {
-        System.out.println("transport " + server.transport());
+        System.out.println("transport " + EmbeddedServer.of(server).transport());
       }
     }
   }

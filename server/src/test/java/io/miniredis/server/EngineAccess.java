@@ -3,6 +3,8 @@ package io.miniredis.server;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.engine.Engine;
+import java.util.Collection;
+import java.util.function.Consumer;
 
 /** Access to the internals of a server, for tests in other packages. */
 public final class EngineAccess {
@@ -14,10 +16,21 @@ public final class EngineAccess {
   }
 
   public static Engine of(MiniRedis server) {
-    return server.engine();
+    return EmbeddedServer.of(server).engine();
   }
 
   public static ServerParts parts(MiniRedis server) {
-    return server.parts();
+    return EmbeddedServer.of(server).parts();
+  }
+
+  /** Adds an action that runs when the server listens, before it loads its files. */
+  public static MiniRedis.Builder onListening(
+      MiniRedis.Builder builder, Consumer<MiniRedis> action) {
+    return builder.onListening(action);
+  }
+
+  /** Shuts the server down as a signal does; false if it runs on. */
+  public static boolean shutDown(MiniRedis server, Collection<String> options) {
+    return EmbeddedServer.of(server).shutDown(options);
   }
 }

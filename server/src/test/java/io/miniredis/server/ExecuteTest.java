@@ -23,7 +23,7 @@ class ExecuteTest {
 
   @Test
   void aClientOfTheSameEventLoopIsKilled() {
-    try (MiniRedis redis = MiniRedis.builder().config("io-threads", "1").build();
+    try (MiniRedis redis = MiniRedis.builder().config("io-threads", "1").start();
         TestClient client = new TestClient(redis.host(), redis.port())) {
       String id = client.send("CLIENT", "ID").substring(1);
       assertThat(redis.execute("CLIENT", "KILL", "ID", id).number()).isEqualTo(1);

@@ -22,7 +22,7 @@ class JournalTest {
   private TestClient shop = client(server, "shop");
 
   private MiniRedis start(MiniRedis.Builder builder) {
-    MiniRedis started = builder.config("io-threads", "2").build();
+    MiniRedis started = builder.config("io-threads", "2").start();
     opened.add(started);
     return started;
   }
@@ -257,7 +257,7 @@ class JournalTest {
   void isOffByDefaultSoThatCommandsTakeTheFastPath() {
     MiniRedis plain = start(MiniRedis.builder());
 
-    assertThat(plain.engine().conditions().has(ServerConditions.HOLDING)).isFalse();
+    assertThat(EngineAccess.of(plain).conditions().has(ServerConditions.HOLDING)).isFalse();
     assertThatIllegalStateException().isThrownBy(plain::journal).withMessageContaining("is off");
   }
 

@@ -18,7 +18,7 @@ class MiniRedisTest {
   @Test
   void byDefaultItListensOnAFreePortOfTheLoopbackAddress() {
     try (MiniRedis redis = MiniRedis.start();
-        MiniRedis another = MiniRedis.builder().build()) {
+        MiniRedis another = MiniRedis.builder().start()) {
       assertThat(redis.host()).isEqualTo("127.0.0.1");
       assertThat(redis.port()).isPositive().isNotEqualTo(another.port());
       assertThat(redis.uri()).isEqualTo("redis://127.0.0.1:" + redis.port());
@@ -27,7 +27,7 @@ class MiniRedisTest {
 
   @Test
   void theAddressHasThePasswordInIt() {
-    try (MiniRedis redis = MiniRedis.builder().password("p@ss word/+é").build();
+    try (MiniRedis redis = MiniRedis.builder().password("p@ss word/+é").start();
         TestClient client = new TestClient(redis.host(), redis.port())) {
       URI uri = URI.create(redis.uri());
       assertThat(redis.uri()).contains("p%40ss%20word%2F%2B%C3%A9");
@@ -39,10 +39,10 @@ class MiniRedisTest {
 
   @Test
   void theAddressIsOneThatCanBeConnectedTo() {
-    try (MiniRedis redis = MiniRedis.builder().bind("*").build()) {
+    try (MiniRedis redis = MiniRedis.builder().bind("*").start()) {
       assertThat(redis.host()).isEqualTo("127.0.0.1");
     }
-    try (MiniRedis redis = MiniRedis.builder().bind("-::1", "127.0.0.1").build()) {
+    try (MiniRedis redis = MiniRedis.builder().bind("-::1", "127.0.0.1").start()) {
       assertThat(redis.host()).isEqualTo("::1");
       assertThat(redis.uri()).isEqualTo("redis://[::1]:" + redis.port());
     }
@@ -62,7 +62,7 @@ class MiniRedisTest {
 
   @Test
   void commandsNeedNoClient() {
-    try (MiniRedis redis = MiniRedis.builder().password("secret").build()) {
+    try (MiniRedis redis = MiniRedis.builder().password("secret").start()) {
       assertThat(redis.execute("SET", "k", "häh?").text()).isEqualTo("OK");
       assertThat(redis.execute("GET", "k").text()).isEqualTo("häh?");
       assertThat(redis.execute("GET", "none").isNil()).isTrue();
@@ -112,7 +112,7 @@ class MiniRedisTest {
   void aConfigurationFileIsReadAsRedisDoes(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("redis.conf");
     Files.writeString(file, "dir " + directory + "\nmaxmemory 64mb\n");
-    try (MiniRedis redis = MiniRedis.builder().configFile(file).port(0).build()) {
+    try (MiniRedis redis = MiniRedis.builder().configFile(file).port(0).start()) {
       assertThat(redis.execute("CONFIG", "GET", "maxmemory").texts()).contains("67108864");
       redis.execute("CONFIG", "SET", "maxmemory", "1mb");
       redis.execute("CONFIG", "REWRITE");
@@ -124,7 +124,7 @@ class MiniRedisTest {
   @Test
   void withoutPortMeansNone() {
     MiniRedis.Builder builder = MiniRedis.builder().config("tls-port", "7000").withoutPort();
-    try (MiniRedis redis = builder.build()) {
+    try (MiniRedis redis = builder.start()) {
       assertThat(redis.port()).isZero();
       assertThat(redis.tlsPort()).isZero();
     }

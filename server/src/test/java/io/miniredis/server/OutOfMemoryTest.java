@@ -69,7 +69,7 @@ class OutOfMemoryTest {
     System.out.println("OutOfMemoryTest: seed " + seed);
     Random random = new Random(seed);
     FailingClock clock = new FailingClock(new Random(seed));
-    MiniRedis server = MiniRedis.builder().clock(clock).config("io-threads", "2").build();
+    MiniRedis server = MiniRedis.builder().clock(clock).config("io-threads", "2").start();
     List<TestClient> clients = new ArrayList<>();
     try {
       clock.fail(50);
@@ -93,7 +93,7 @@ class OutOfMemoryTest {
       server.close();
       TestLogs.takeErrors();
     }
-    EngineInvariants.check(server.engine());
+    EngineInvariants.check(EngineAccess.of(server));
   }
 
   /** Whether the connection is still open. */

@@ -31,7 +31,7 @@ class RelativePathsTest {
                 .config("tls-key-file", directory.relativize(own.key()).toString())
                 .config("tls-auth-clients", "no")
                 .tlsPort(0)
-                .build();
+                .start();
         TestClient client = new TestClient("127.0.0.1", server.port())) {
       assertThat(directory.resolve("redis.sock")).exists();
       assertThat(client.send("ACL", "SETUSER", "ann", "on")).isEqualTo("+OK");

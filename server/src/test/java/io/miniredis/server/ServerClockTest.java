@@ -27,7 +27,7 @@ class ServerClockTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   private final List<TestClient> clients = new ArrayList<>();
-  private MiniRedis server = MiniRedis.builder().config("io-threads", "1").build();
+  private MiniRedis server = MiniRedis.builder().config("io-threads", "1").start();
 
   /** Replaces the server. */
   private void start(int loops, String... setting) {
@@ -36,7 +36,7 @@ class ServerClockTest {
     if (setting.length > 0) {
       builder.config(setting[0], setting[1]);
     }
-    server = builder.build();
+    server = builder.start();
   }
 
   private TestClient client() {
@@ -53,7 +53,7 @@ class ServerClockTest {
   void end() {
     clients.forEach(TestClient::close);
     server.close();
-    EngineInvariants.check(server.engine());
+    EngineInvariants.check(EngineAccess.of(server));
   }
 
   @ParameterizedTest
@@ -188,7 +188,7 @@ class ServerClockTest {
     held.send("PING");
     client.send("CLIENT", "PAUSE", "1000");
     held.write("SET", "k", "v", "PX", "500");
-    Await.until("a command is held", () -> server.engine().pausedCommands().held() == 1);
+    Await.until("a command is held", () -> EngineAccess.of(server).pausedCommands().held() == 1);
     server.clock().advance(Duration.ofMillis(1400));
     assertThat(held.read()).isEqualTo("+OK");
     assertThat(client.send("EXISTS", "k")).isEqualTo(":1");
@@ -259,7 +259,7 @@ class ServerClockTest {
   void aProgramsOwnClockCanBeTheSource() {
     AtomicReference<Instant> now = new AtomicReference<>(Instant.parse("2030-01-01T00:00:00Z"));
     InstantSource own = now::get;
-    try (MiniRedis redis = MiniRedis.builder().clock(own).build();
+    try (MiniRedis redis = MiniRedis.builder().clock(own).start();
         TestClient client = new TestClient("127.0.0.1", redis.port())) {
       assertThat(client.send("TIME")).startsWith("[1893456000 ");
       client.send("SET", "k", "v", "EX", "10");

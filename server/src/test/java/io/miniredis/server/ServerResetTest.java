@@ -22,11 +22,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A reset server is in its initial state, without the unfinished work of its clients. */
 class ServerResetTest {
   private final List<TestClient> clients = new ArrayList<>();
-  private MiniRedis server = MiniRedis.builder().config("io-threads", "3").build();
+  private MiniRedis server = MiniRedis.builder().config("io-threads", "3").start();
 
   private void restart(MiniRedis.Builder builder) {
     server.close();
-    server = builder.build();
+    server = builder.start();
   }
 
   private TestClient client() {
@@ -43,7 +43,7 @@ class ServerResetTest {
   void end() {
     clients.forEach(TestClient::close);
     server.close();
-    EngineInvariants.check(server.engine());
+    EngineInvariants.check(EngineAccess.of(server));
   }
 
   @Test
@@ -236,7 +236,7 @@ class ServerResetTest {
     client.send("CLIENT", "PAUSE", "1000000");
     TestClient held = client();
     held.write("SET", "late", "v");
-    Await.until("a command is held", () -> server.engine().pausedCommands().held() == 1);
+    Await.until("a command is held", () -> EngineAccess.of(server).pausedCommands().held() == 1);
     server.reset();
     assertThat(piped.read()).isEqualTo("closed");
     assertThat(held.read()).isEqualTo("closed");
@@ -256,7 +256,7 @@ class ServerResetTest {
     TestClient client = client();
     client.send("CONFIG", "SET", "busy-reply-threshold", "1");
     client.write("EVAL", "redis.call('SET', 'k', 'v') while true do end", "0");
-    Await.until("the script is busy", () -> server.engine().busy().isOn());
+    Await.until("the script is busy", () -> EngineAccess.of(server).busy().isOn());
     server.reset();
     assertThat(client().send("DBSIZE")).isEqualTo(":0");
   }
@@ -294,7 +294,7 @@ class ServerResetTest {
   void serversOfOneBuilderAreIndependent() {
     MiniRedis.Builder builder = MiniRedis.builder();
     restart(builder);
-    try (MiniRedis other = builder.build();
+    try (MiniRedis other = builder.start();
         TestClient client = new TestClient("127.0.0.1", other.port())) {
       assertThat(other.port()).isNotEqualTo(server.port());
       client.send("CONFIG", "SET", "hz", "77");

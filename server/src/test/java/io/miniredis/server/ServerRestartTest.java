@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A stopped server is down for its clients, and starts again on its port. */
 class ServerRestartTest {
   private final List<TestClient> clients = new ArrayList<>();
-  private MiniRedis server = MiniRedis.builder().config("io-threads", "2").build();
+  private MiniRedis server = MiniRedis.builder().config("io-threads", "2").start();
 
   private TestClient client() {
     TestClient client = new TestClient("127.0.0.1", server.port());
@@ -38,14 +38,14 @@ class ServerRestartTest {
 
   private void restart(MiniRedis.Builder builder) {
     server.close();
-    server = builder.build();
+    server = builder.start();
   }
 
   @AfterEach
   void end() {
     clients.forEach(TestClient::close);
     server.close();
-    EngineInvariants.check(server.engine());
+    EngineInvariants.check(EngineAccess.of(server));
   }
 
   @ParameterizedTest
@@ -59,16 +59,16 @@ class ServerRestartTest {
     client.write("BLPOP", "list", "0");
     Await.until("the client is blocked", () -> server.blockedClients() == 1);
 
-    server.stop();
-    server.stop();
+    server.takeDown();
+    server.takeDown();
 
     assertThat(client.read()).isEqualTo("closed");
-    assertThat(List.of(server.isRunning(), server.isStopped())).containsExactly(false, true);
+    assertThat(List.of(server.isRunning(), server.isDown())).containsExactly(false, true);
     assertThatThrownBy(() -> new Socket("127.0.0.1", port).close())
         .isInstanceOf(ConnectException.class);
-    assertThatThrownBy(() -> server.execute("PING")).hasMessageContaining("stopped");
+    assertThatThrownBy(() -> server.execute("PING")).hasMessageContaining("down: call bringUp()");
 
-    server.start(Data.KEEP);
+    server.bringUp();
 
     assertThat(server.port()).isEqualTo(port);
     assertThat(client().pipeline("GET k", "CONFIG GET hz", "SCRIPT EXISTS " + sha, "SET k w"))
@@ -78,9 +78,9 @@ class ServerRestartTest {
   @Test
   void timePassesWhileTheServerIsStopped() {
     client().pipeline("SET short v EX 60", "SET long v EX 9999", "Q.PUT q job DELAY 60000");
-    server.stop();
+    server.takeDown();
     server.clock().advance(Duration.ofMinutes(2));
-    server.start(Data.KEEP);
+    server.bringUp();
     assertThat(client().send("MGET", "short", "long")).isEqualTo("[nil v]");
     assertThat(client().send("Q.GET", "q")).contains("job");
   }
@@ -90,8 +90,8 @@ class ServerRestartTest {
     restart(MiniRedis.builder().load(Files.writeString(directory.resolve("seed"), "SET seed 1")));
     client().pipeline("SET k v", "CONFIG SET hz 20", "ACL SETUSER app on");
     server.setBaseline(server.snapshot());
-    server.stop();
-    server.start(Data.DISCARD);
+    server.takeDown();
+    server.bringUp(Data.DISCARD);
     assertThat(client().pipeline("KEYS *", "CONFIG GET hz", "ACL USERS"))
         .containsExactly("[seed]", "[hz 10]", "[default]");
     server.reset();
@@ -105,10 +105,10 @@ class ServerRestartTest {
         MiniRedis.builder().config("dir", directory.toString()).config("appendonly", "yes");
     restart(builder);
     client().send("SET", "before", "v");
-    server.stop();
-    server.start(data);
+    server.takeDown();
+    server.bringUp(data);
     client().send("SET", "after", "v");
-    server.stop();
+    server.takeDown();
     restart(builder);
     assertThat(client().send("DBSIZE")).isEqualTo(keys);
   }
@@ -116,15 +116,15 @@ class ServerRestartTest {
   @Test
   void aTakenPortLeavesTheServerStoppedWithItsData() throws IOException {
     client().send("SET", "k", "v");
-    server.stop();
+    server.takeDown();
     try (ServerSocket other =
         new ServerSocket(server.port(), 1, InetAddress.getLoopbackAddress())) {
-      assertThatThrownBy(() -> server.start(Data.DISCARD))
+      assertThatThrownBy(() -> server.bringUp(Data.DISCARD))
           .isInstanceOf(UncheckedIOException.class)
           .hasMessageContainingAll("port " + other.getLocalPort(), "Address already in use");
     }
-    assertThat(server.isStopped()).isTrue();
-    server.start(Data.KEEP);
+    assertThat(server.isDown()).isTrue();
+    server.bringUp();
     assertThat(client().send("GET", "k")).isEqualTo("v");
   }
 
@@ -132,8 +132,8 @@ class ServerRestartTest {
   void theTlsPortReturns() throws IOException {
     restart(MiniRedis.builder().tls());
     int port = server.tlsPort();
-    server.stop();
-    server.start(Data.DISCARD);
+    server.takeDown();
+    server.bringUp(Data.DISCARD);
     try (Socket socket = server.sslContext().getSocketFactory().createSocket(server.host(), port)) {
       assertThat(new TestClient(socket).send("PING")).isEqualTo("+PONG");
     }
@@ -143,19 +143,19 @@ class ServerRestartTest {
   void theUnixSocketReturns(@TempDir Path directory) {
     Path socket = directory.resolve("s");
     restart(MiniRedis.builder().config("unixsocket", socket.toString()));
-    server.stop();
+    server.takeDown();
     assertThat(socket).doesNotExist();
-    server.start(Data.KEEP);
+    server.bringUp();
     assertThat(socket).exists();
   }
 
   @Test
   void onlyAStoppedServerStarts() {
-    assertThatThrownBy(() -> server.start(Data.KEEP)).hasMessage("the server is running");
-    server.stop();
+    assertThatThrownBy(() -> server.bringUp()).hasMessage("the server is running");
+    server.takeDown();
     server.close();
-    assertThat(server.isStopped()).isFalse();
-    assertThatThrownBy(() -> server.start(Data.KEEP)).hasMessage("the server is closed");
-    assertThatThrownBy(server::stop).hasMessage("the server is closed");
+    assertThat(server.isDown()).isFalse();
+    assertThatThrownBy(() -> server.bringUp()).hasMessage("the server is closed");
+    assertThatThrownBy(server::takeDown).hasMessage("the server is closed");
   }
 }

@@ -34,7 +34,7 @@ class ServerSnapshotTest {
   private final List<TestClient> clients = new ArrayList<>();
   private final AtomicReference<Instant> now =
       new AtomicReference<>(Instant.parse("2030-01-01T00:00:00Z"));
-  private MiniRedis server = builder().build();
+  private MiniRedis server = builder().start();
 
   private MiniRedis.Builder builder() {
     return MiniRedis.builder().config("io-threads", "2").clock(now::get);
@@ -48,14 +48,14 @@ class ServerSnapshotTest {
 
   private void restart(MiniRedis.Builder builder) {
     server.close();
-    server = builder.build();
+    server = builder.start();
   }
 
   @AfterEach
   void end() {
     clients.forEach(TestClient::close);
     server.close();
-    EngineInvariants.check(server.engine());
+    EngineInvariants.check(EngineAccess.of(server));
   }
 
   private void run(String commands) {
@@ -282,7 +282,7 @@ class ServerSnapshotTest {
     ServerSnapshot snapshot = server.snapshot();
     run("CONFIG SET appendonly no; SET lost 1");
     server.restore(snapshot);
-    assertThat(server.parts().persistence().isDurable()).isTrue();
+    assertThat(EngineAccess.parts(server).persistence().isDurable()).isTrue();
   }
 
   @Test
@@ -294,7 +294,7 @@ class ServerSnapshotTest {
             .config("appendfsync", "always"));
     for (int i = 0; i < 10; i++) {
       server.execute("INCR", "k");
-      assertThat(server.parts().persistence().isDurable()).isTrue();
+      assertThat(EngineAccess.parts(server).persistence().isDurable()).isTrue();
     }
   }
 
@@ -367,7 +367,7 @@ class ServerSnapshotTest {
     ServerSnapshot snapshot = server.snapshot();
     restart(MiniRedis.builder().config("busy-reply-threshold", "1"));
     client().write("EVAL", "redis.call('SET', 'k', 'v') while true do end", "0");
-    Await.until("the script is busy", () -> server.engine().busy().isOn());
+    Await.until("the script is busy", () -> EngineAccess.of(server).busy().isOn());
     assertThatThrownBy(server::snapshot).hasMessageContaining("a script is running");
     server.restore(snapshot);
     assertThat(send("DBSIZE")).isEqualTo(":0");

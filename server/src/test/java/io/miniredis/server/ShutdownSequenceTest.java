@@ -28,7 +28,7 @@ class ShutdownSequenceTest {
     for (int i = 0; i < settings.length; i += 2) {
       builder.config(settings[i], settings[i + 1]);
     }
-    return builder.build();
+    return builder.start();
   }
 
   private static TestClient client(MiniRedis server) {
@@ -36,7 +36,7 @@ class ShutdownSequenceTest {
   }
 
   private static void awaitScript(MiniRedis server) {
-    Await.until("a script runs", () -> server.engine().busy().isRunning());
+    Await.until("a script runs", () -> EngineAccess.of(server).busy().isRunning());
   }
 
   @Test
@@ -46,7 +46,8 @@ class ShutdownSequenceTest {
     MiniRedis server = server();
     try (TestClient client = client(server)) {
       client.write("EVAL", script, "0");
-      Await.until("it has begun", () -> server.engine().busy().isRunning() || client.hasInput());
+      Await.until(
+          "it has begun", () -> EngineAccess.of(server).busy().isRunning() || client.hasInput());
       server.close();
 
       assertThat(client.read()).isEqualTo("+OK");
@@ -69,14 +70,14 @@ class ShutdownSequenceTest {
               .config("appendonly", append)
               .config("shutdown-timeout", "1")
               .onFailure(() -> failed[0] = true)
-              .build();
+              .start();
       try (TestClient client = client(server);
           TestClient other = client(server)) {
         other.send("SET", "before", "1");
         client.write("EVAL", "redis.call('set', 'half', '1') while true do end", "0");
         awaitScript(server);
-        Await.until("it has written", () -> server.engine().busy().hasWritten());
-        assertThat(server.shutDown(Set.of())).isTrue();
+        Await.until("it has written", () -> EngineAccess.of(server).busy().hasWritten());
+        assertThat(EngineAccess.shutDown(server, Set.of())).isTrue();
       }
       assertThat(failed[0]).isTrue();
       assertThat(TestLogs.takeErrors()).anyMatch(line -> line.contains("did not finish"));
@@ -96,7 +97,7 @@ class ShutdownSequenceTest {
       other.send("SET", "before", "1");
       client.write("EVAL", "while true do end", "0");
       awaitScript(server);
-      assertThat(server.shutDown(Set.of())).isTrue();
+      assertThat(EngineAccess.shutDown(server, Set.of())).isTrue();
     }
     try (MiniRedis again = server();
         TestClient client = client(again)) {
@@ -110,7 +111,7 @@ class ShutdownSequenceTest {
     try (TestClient client = client(server);
         TestClient other = client(server)) {
       client.write("EVAL", "redis.call('set', 'half', '1') while true do end", "0");
-      Await.until("it runs long", () -> server.engine().busy().isOn());
+      Await.until("it runs long", () -> EngineAccess.of(server).busy().isOn());
       assertThat(other.send("SHUTDOWN")).startsWith("-BUSY");
       other.write("SHUTDOWN", "NOSAVE");
       assertThat(other.read()).isEqualTo("closed");
@@ -128,7 +129,7 @@ class ShutdownSequenceTest {
     try (TestClient waiting = client(server)) {
       waiting.write("BLPOP", "q", "0");
       Await.until("it waits", () -> server.blockedClients() == 1);
-      assertThat(server.shutDown(Set.of("now"))).isTrue();
+      assertThat(EngineAccess.shutDown(server, Set.of("now"))).isTrue();
 
       assertThat(waiting.read()).isEqualTo("closed");
     }
@@ -142,12 +143,12 @@ class ShutdownSequenceTest {
       client.send("SET", "a", "1");
       Await.until("nothing of it is in use", () -> isEmptied(gone));
 
-      assertThat(server.shutDown(Set.of())).isFalse();
+      assertThat(EngineAccess.shutDown(server, Set.of())).isFalse();
       assertThat(TestLogs.takeErrors()).isNotEmpty();
       assertThat(client.send("SET", "b", "2")).isEqualTo("+OK");
       assertThat(client.send("GET", "a")).isEqualTo("1");
 
-      assertThat(server.shutDown(Set.of("nosave"))).isTrue();
+      assertThat(EngineAccess.shutDown(server, Set.of("nosave"))).isTrue();
       assertThat(client.read()).isEqualTo("closed");
     }
   }
@@ -162,11 +163,11 @@ class ShutdownSequenceTest {
           "it is being written",
           () -> client.send("INFO", "persistence").contains("aof_rewrite_in_progress:1"));
 
-      assertThat(server.shutDown(Set.of())).isFalse();
+      assertThat(EngineAccess.shutDown(server, Set.of())).isFalse();
       assertThat(TestLogs.takeErrors()).singleElement().asString().contains("Writing initial AOF");
       assertThat(client.send("GET", "a")).isEqualTo("1");
 
-      assertThat(server.shutDown(Set.of("nosave"))).isTrue();
+      assertThat(EngineAccess.shutDown(server, Set.of("nosave"))).isTrue();
     }
   }
 
@@ -208,7 +209,8 @@ class ShutdownSequenceTest {
       CompletableFuture<Void> ended =
           CompletableFuture.runAsync(
               () -> {
-                Await.until("it answers", () -> server.engine().stats().outputBytes.sum() > 9);
+                Await.until(
+                    "it answers", () -> EngineAccess.of(server).stats().outputBytes.sum() > 9);
                 server.close();
               });
       int whole = 0;

@@ -33,7 +33,7 @@ class SlowShutdownTest {
   }
 
   private void assertSaved() {
-    try (MiniRedis again = MiniRedis.builder().config("dir", directory.toString()).build();
+    try (MiniRedis again = MiniRedis.builder().config("dir", directory.toString()).start();
         TestClient client = client(again)) {
       assertThat(client.send("GET", "k")).isEqualTo("v");
       client.send("CONFIG", "SET", "save", "");
@@ -42,14 +42,15 @@ class SlowShutdownTest {
 
   @Test
   void shutdownContinuesWithoutItsClient() {
-    MiniRedis server = builder().build();
+    MiniRedis server = builder().start();
     try (TestClient client = client(server)) {
       client.send("SET", "k", "v");
       client.write("SHUTDOWN");
       Await.latch(saving);
       client.reset(); // a client that only closes its side is kept for the reply
     }
-    Await.until("the client has gone", () -> server.engine().sessionRegistry().count() == 0);
+    Await.until(
+        "the client has gone", () -> EngineAccess.of(server).sessionRegistry().count() == 0);
     released.countDown();
 
     Await.latch(ended);
@@ -58,14 +59,14 @@ class SlowShutdownTest {
 
   @Test
   void aSecondCloseWaitsForTheFirst() {
-    MiniRedis server = builder().build();
+    MiniRedis server = builder().start();
     try (TestClient client = client(server)) {
       client.send("SET", "k", "v");
     }
     Thread first = Thread.ofPlatform().start(server::close);
     Await.latch(saving);
     Thread second = Thread.ofPlatform().start(server::close);
-    Thread third = Thread.ofPlatform().start(() -> server.shutDown(Set.of("nosave")));
+    Thread third = Thread.ofPlatform().start(() -> EngineAccess.shutDown(server, Set.of("nosave")));
     Await.until("they wait", () -> waits(second) && waits(third));
     released.countDown();
 
@@ -90,7 +91,7 @@ class SlowShutdownTest {
 
   @Test
   void anInterruptedThreadStillWaitsForTheFinalSave() {
-    MiniRedis server = builder().build();
+    MiniRedis server = builder().start();
     try (TestClient client = client(server)) {
       client.send("SET", "k", "v");
     }

@@ -31,7 +31,7 @@ class StartAndStopTest {
         .port(0)
         .config("transport", transport)
         .config("io-threads", "2")
-        .build();
+        .start();
   }
 
   private final Set<Thread> before = Thread.getAllStackTraces().keySet(); // threads of other tests
@@ -119,13 +119,13 @@ class StartAndStopTest {
       long threads = serverThreads(); // of the first server
       long files = openFiles();
       for (int i = 0; i < 20; i++) {
-        assertThatThrownBy(() -> MiniRedis.builder().port(first.port()).build())
+        assertThatThrownBy(() -> MiniRedis.builder().port(first.port()).start())
             .isInstanceOf(UncheckedIOException.class);
-        assertThatThrownBy(() -> MiniRedis.builder().load(Path.of("nothing")).build())
+        assertThatThrownBy(() -> MiniRedis.builder().load(Path.of("nothing")).start())
             .isInstanceOf(UncheckedIOException.class);
-        assertThatThrownBy(() -> MiniRedis.builder().config("aclfile", "nothing").build())
+        assertThatThrownBy(() -> MiniRedis.builder().config("aclfile", "nothing").start())
             .isInstanceOf(ConfigException.class);
-        assertThatThrownBy(() -> MiniRedis.builder().config("user", "x", "+nothing").build())
+        assertThatThrownBy(() -> MiniRedis.builder().config("user", "x", "+nothing").start())
             .isInstanceOf(ConfigException.class);
       }
       awaitThreads(threads);

@@ -16,12 +16,12 @@ class WithoutMonitoringTest {
       try (MiniRedis server = MiniRedis.start()) {
         System.out.println("serves " + (server.port() > 0));
         int members = // found as by dependency injection
-            MiniRedis.class.getDeclaredMethods().length
-                + MiniRedis.class.getDeclaredFields().length
-                + MiniRedis.class.getDeclaredConstructors().length;
+            server.getClass().getDeclaredMethods().length
+                + server.getClass().getDeclaredFields().length
+                + server.getClass().getDeclaredConstructors().length;
         System.out.println("has members " + (members > 0));
       }
-      try (MiniRedis server = MiniRedis.builder().port(0).config("metrics-port", "1").build()) {
+      try (MiniRedis server = MiniRedis.builder().port(0).config("metrics-port", "1").start()) {
         System.out.println("serves metrics " + (server.port() > 0));
       } catch (ConfigException e) {
         System.out.println("refused: " + e.getMessage());

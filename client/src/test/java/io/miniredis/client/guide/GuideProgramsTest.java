@@ -29,7 +29,7 @@ class GuideProgramsTest {
   @Test
   @Tag("slow")
   void theProducerEndsAndTheWorkerRunsUntilItsSignal() {
-    try (MiniRedis server = MiniRedis.builder().port(0).build();
+    try (MiniRedis server = MiniRedis.builder().port(0).start();
         ChildProcess worker =
             Launcher.mainClass(EmailWorker.class, server.uri()).separateErrors().start()) {
       Launcher.mainClass(EmailProducer.class, server.uri()).run();

@@ -12,7 +12,7 @@ final class CommandsProgram {
         MiniRedis.builder()
             .config("dir", System.getProperty("directory"))
             .config("appendonly", "yes")
-            .build()) {
+            .start()) {
       for (String command : commands) {
         String[] words = command.split(" ");
         System.out.println(words[0] + " " + reply(server, words));

@@ -15,7 +15,7 @@ final class ConsoleProgram {
   private ConsoleProgram() {}
 
   public static void main(String[] args) throws Exception {
-    try (MiniRedis server = MiniRedis.builder().console().build()) {
+    try (MiniRedis server = MiniRedis.builder().console().start()) {
       server.execute("SET", "cart:1", "apples");
       String uri = server.consoleUri();
       for (String file : List.of("app.js", "lib/preact.js", "lib/uplot.js")) {

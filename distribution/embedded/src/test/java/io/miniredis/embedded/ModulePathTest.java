@@ -28,7 +28,7 @@ class ModulePathTest {
         class Main {
           public static void main(String[] args) throws Exception {
             StackProgram.main(args);
-            try (MiniRedis server = MiniRedis.builder().console().build()) {
+            try (MiniRedis server = MiniRedis.builder().console().start()) {
               System.out.println(server.execute("INFO", "everything").text());
               var script = java.net.URI.create(server.consoleUri() + "static/lib/preact.js");
               script.toURL().openStream().close();

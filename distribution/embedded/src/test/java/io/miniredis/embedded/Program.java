@@ -24,9 +24,9 @@ final class Program {
       refuse(args[0], args[1]);
       return;
     }
-    try (MiniRedis server = MiniRedis.builder().config("unixsocket", args[0]).build()) {
-      System.out.println("version " + MiniRedis.version());
-      System.out.println("transport " + server.transport());
+    try (MiniRedis server = MiniRedis.builder().config("unixsocket", args[0]).start()) {
+      System.out.println("version " + info(server, "mini_redis_version"));
+      System.out.println("transport " + info(server, "multiplexing_api"));
       try (Socket client = new Socket("127.0.0.1", server.port())) {
         echo("TCP", client.getInputStream(), client.getOutputStream());
       }
@@ -43,9 +43,15 @@ final class Program {
     System.out.println(by + ": " + reply.replace(CRLF, " "));
   }
 
+  private static String info(MiniRedis server, String field) {
+    String lines = String.valueOf(server.execute("INFO", "server").text());
+    int start = lines.indexOf(field + ":") + field.length() + 1;
+    return lines.substring(start, lines.indexOf(CRLF, start));
+  }
+
   private static void refuse(String name, String value) {
-    try (MiniRedis server = MiniRedis.builder().config(name, value).build()) {
-      System.out.println("runs with " + server.transport());
+    try (MiniRedis server = MiniRedis.builder().config(name, value).start()) {
+      System.out.println("runs with " + info(server, "multiplexing_api"));
     } catch (IllegalArgumentException e) {
       System.out.println(e.getMessage());
     }

@@ -95,7 +95,7 @@ final class UnloadingProgram {
               .config("appendonly", "yes")
               .config("notify-keyspace-events", "KEA")
               .tls();
-      MiniRedis server = CompletableFuture.supplyAsync(builder::build, threads).join();
+      MiniRedis server = CompletableFuture.supplyAsync(builder::start, threads).join();
       try (Socket subscriber = new Socket(server.host(), server.port())) {
         subscriber
             .getOutputStream()
@@ -111,9 +111,9 @@ final class UnloadingProgram {
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
-      threads.execute(server::stop);
-      threads.execute(() -> server.start(MiniRedis.Data.KEEP));
-      threads.execute(() -> MiniRedis.builder().replicaOf(server).build().close());
+      threads.execute(server::takeDown);
+      threads.execute(server::bringUp);
+      threads.execute(() -> MiniRedis.builder().replicaOf(server).start().close());
       threads.execute(server::report);
       threads.execute(server::close);
       threads.execute(() -> StackProgram.main(new String[0]));

@@ -1,8 +1,8 @@
 package io.miniredis.standalone;
 
-import io.miniredis.server.MiniRedis;
 import io.miniredis.server.config.CommandLine;
 import io.miniredis.server.config.type.FileErrors;
+import io.miniredis.server.engine.stats.MiniRedisVersion;
 import io.miniredis.server.engine.stats.RedisVersion;
 import io.miniredis.server.settings.ConfigException;
 import java.io.UncheckedIOException;
@@ -74,7 +74,7 @@ public final class Main {
         Locale.ROOT,
         "Redis server v=%s sha=00000000:0 malloc=jvm bits=64 build=mini-redis-%s",
         RedisVersion.TEXT,
-        MiniRedis.version());
+        MiniRedisVersion.own());
   }
 
   private static void fail(String why) {

@@ -1,11 +1,12 @@
 package io.miniredis.standalone;
 
 import io.miniredis.server.MiniRedis;
-import io.miniredis.server.StandaloneBuilder;
+import io.miniredis.server.StandaloneAccess;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.memory.HeapLimits;
+import io.miniredis.server.engine.stats.MiniRedisVersion;
 import io.miniredis.server.persistence.TemporarySnapshots;
 import io.miniredis.standalone.logging.ServerLoggerFactory;
 import java.io.IOException;
@@ -90,9 +91,9 @@ final class ServerProcess {
     log.info(
         "Ready to accept connections {} (Mini-Redis {}, {}, {} event loops, pid {})",
         ListenAddresses.of(config),
-        MiniRedis.version(),
-        started.transport(),
-        started.eventLoops(),
+        MiniRedisVersion.own(),
+        StandaloneAccess.transport(started),
+        StandaloneAccess.eventLoops(started),
         ProcessHandle.current().pid());
     PidFile.write(pidFile, log);
     try {
@@ -126,11 +127,10 @@ final class ServerProcess {
 
   private MiniRedis start() {
     try {
-      return StandaloneBuilder.of(config, limits)
-          .onListening(this::listens)
+      return StandaloneAccess.builder(config, limits, this::listens)
           .onShutdown(this::ended)
           .onFailure(() -> exit(FAILURE))
-          .build();
+          .start();
     } catch (UncheckedIOException e) {
       log.error("Fatal error, can't start: {}", e.getMessage());
       throw e;
@@ -186,7 +186,7 @@ final class ServerProcess {
             reason.equals("SIGINT") ? Settings.SHUTDOWN_ON_SIGINT : Settings.SHUTDOWN_ON_SIGTERM);
     boolean ends = false;
     try {
-      ends = running.shutDown(options);
+      ends = StandaloneAccess.shutDown(running, options);
     } catch (RuntimeException e) {
       log.error("The shutdown failed", e);
       exit(FAILURE);

@@ -68,7 +68,7 @@ class SearchOnRaftTest {
         .config("cluster-nodes", node.toString())
         .config("cluster-join", join)
         .config("cluster-election-timeout", "400")
-        .build();
+        .start();
   }
 
   /**

@@ -32,7 +32,7 @@ class ReadinessAtShutdownTest {
             .config("metrics-port", Integer.toString(port))
             .clock(new SlowSaveClock(saving, released))
             .onShutdown(ended::countDown)
-            .build();
+            .start();
     HttpRequest ready =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/ready")).build();
     try (TestClient client = new TestClient("127.0.0.1", server.port());

@@ -46,7 +46,7 @@ class MetricsEndpointTest {
             .config("maxmemory", "100mb")
             .config("requirepass", CANARY)
             .config("metrics-port", Integer.toString(port))
-            .build();
+            .start();
     client = new TestClient("127.0.0.1", server.port());
     assertThat(client.send("AUTH", CANARY)).isEqualTo("+OK");
   }

@@ -112,6 +112,6 @@ class MemberFilesTest {
         .config("dir", directory.toString())
         .config("cluster-nodes", SELF.toString())
         .config("cluster-snapshot-log-size", "64kb")
-        .build();
+        .start();
   }
 }

@@ -197,7 +197,7 @@ class RaftClusterProviderTest {
             .config("cluster-announce-ip", host)
             .config("cluster-announce-port", "30001")
             .config("cluster-port", Integer.toString(a.busPort()))
-            .build());
+            .start());
     expect("SET key value", "OK");
     assertThat(call(a, "CLUSTER SLOTS")).contains(host, "30001");
   }
@@ -224,7 +224,7 @@ class RaftClusterProviderTest {
             .config("cluster-nodes", nodes)
             .config("cluster-join", join)
             .config("cluster-election-timeout", "400")
-            .build());
+            .start());
   }
 
   private void stop(NodeAddress node) {

@@ -45,12 +45,12 @@ class ReplicationGroupOnRaftTest {
   void theGroupIsFoundedOnlyWhenItsSettingsAgree() throws IOException {
     for (NodeAddress member : members) {
       String databases = member.equals(members.get(0)) ? "4" : "16";
-      running.add(node(member).port(member.port()).config("databases", databases).build());
+      running.add(node(member).port(member.port()).config("databases", databases).start());
     }
     assertThat(send(running.get(0), "SET", "key", "value")).startsWith("-MASTERDOWN");
 
     running.get(0).close();
-    running.set(0, node(members.get(0)).port(members.get(0).port()).build());
+    running.set(0, node(members.get(0)).port(members.get(0).port()).start());
 
     for (MiniRedis node : running) {
       patiently("the node serves", () -> send(node, "DBSIZE").equals(":0"));
@@ -63,7 +63,7 @@ class ReplicationGroupOnRaftTest {
     NodeAddress old = members.get(2);
     String dir = Files.createDirectories(directory.resolve(old.id())).toString();
     MiniRedis.Builder single = MiniRedis.builder().config("dir", dir).config("appendonly", "yes");
-    try (MiniRedis server = single.build()) {
+    try (MiniRedis server = single.start()) {
       server.execute("SET", "key", "value");
     }
 
@@ -74,15 +74,15 @@ class ReplicationGroupOnRaftTest {
               .port(member.port())
               .config("appendonly", "yes")
               .config("replica-priority", priority)
-              .build());
+              .start());
     }
 
     for (MiniRedis node : running) {
       patiently("the node has the key", () -> send(node, "GET", "key").equals("value"));
     }
     running.remove(2).close();
-    assertThatThrownBy(single::build).hasMessageContaining("cluster-nodes is not set");
-    running.add(node(old).port(old.port()).build());
+    assertThatThrownBy(single::start).hasMessageContaining("cluster-nodes is not set");
+    running.add(node(old).port(old.port()).start());
     patiently("it is a member again", () -> send(running.get(2), "GET", "key").equals("value"));
   }
 
@@ -108,7 +108,7 @@ class ReplicationGroupOnRaftTest {
               .config("tls-cert-file", file(own.getCertificatePEM()))
               .config("tls-key-file", file(own.getPrivateKeyPEM()))
               .config("tls-ca-cert-file", file(authority.getCertificatePEM()))
-              .build());
+              .start());
     }
     SSLContext tls = SSLContext.getInstance("TLS");
     tls.init(null, new TrustManager[] {authority.toTrustManager()}, null);
@@ -147,7 +147,7 @@ class ReplicationGroupOnRaftTest {
         .port(member.port())
         .config("enable-protected-configs", "yes")
         .config("cluster-replica-no-failover", "yes")
-        .build();
+        .start();
   }
 
   private static boolean servesAfterAuth(SSLContext tls, int port) {

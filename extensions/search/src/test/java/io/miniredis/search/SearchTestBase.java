@@ -38,7 +38,7 @@ public abstract class SearchTestBase {
     for (String setting : settings) {
       builder.config(setting.split(" ")[0], setting.split(" ")[1]);
     }
-    server = builder.build();
+    server = builder.start();
     client = new SearchClient(server.port());
   }
 

@@ -47,7 +47,7 @@ class SnapshotRestoreTest {
   void theAppendOnlyFileHasARestoredIndexThatWasStillBeingBuilt(@TempDir Path directory) {
     MiniRedis.Builder builder =
         MiniRedis.builder().config("dir", directory.toString()).config("appendonly", "yes");
-    try (MiniRedis server = builder.build()) {
+    try (MiniRedis server = builder.start()) {
       server.execute("EVAL", "for i=1,1500 do redis.call('HSET',i,'v','1234') end", "0");
       run(server, "FT.CREATE i SCHEMA v VECTOR HNSW 6 TYPE INT8 DIM 4 DISTANCE_METRIC L2");
       ServerSnapshot snapshot = server.snapshot();
@@ -55,7 +55,7 @@ class SnapshotRestoreTest {
       server.restore(snapshot);
       run(server, "HSET later v 5678");
     }
-    try (MiniRedis server = builder.build()) {
+    try (MiniRedis server = builder.start()) {
       server.restore(server.snapshot()); // returns when the index is complete
       assertThat(run(server, "FT.SEARCH i * LIMIT 0 0")).isEqualTo("[1501]");
     }

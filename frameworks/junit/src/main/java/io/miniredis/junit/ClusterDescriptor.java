@@ -33,11 +33,10 @@ record ClusterDescriptor(MiniRedisCluster annotation, List<PropertyTemplate> tem
             annotation.stack(),
             annotation.seed(),
             annotation.config());
-    EmbeddedCluster cluster =
-        MiniRedis.cluster(annotation.masters())
-            .replicas(annotation.replicas())
-            .eachNode(node -> ServerSettings.configure(node, config, annotation.password()))
-            .start();
+    EmbeddedCluster.Builder builder =
+        MiniRedis.cluster(annotation.masters()).replicas(annotation.replicas());
+    ServerSettings.configure(builder, config, annotation.password());
+    EmbeddedCluster cluster = builder.start();
     return new RunningNodes(
         cluster,
         Baselines.of(cluster),

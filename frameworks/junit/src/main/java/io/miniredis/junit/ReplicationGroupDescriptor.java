@@ -35,10 +35,9 @@ record ReplicationGroupDescriptor(
             annotation.stack(),
             annotation.seed(),
             annotation.config());
-    EmbeddedReplicationGroup group =
-        MiniRedis.replicationGroup(annotation.nodes())
-            .eachNode(node -> ServerSettings.configure(node, config, annotation.password()))
-            .start();
+    EmbeddedReplicationGroup.Builder builder = MiniRedis.replicationGroup(annotation.nodes());
+    ServerSettings.configure(builder, config, annotation.password());
+    EmbeddedReplicationGroup group = builder.start();
     return new RunningNodes(
         group,
         Baselines.of(group),

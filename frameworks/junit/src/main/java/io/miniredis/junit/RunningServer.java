@@ -26,7 +26,7 @@ final class RunningServer implements AutoCloseable {
     this.builder = builder;
     this.dataFiles = dataFiles;
     baselines = reset ? Baselines.of(this::startedServer) : null;
-    server = builder.build();
+    server = builder.start();
     try {
       properties.forEach(this::set);
     } catch (RuntimeException e) {
@@ -55,13 +55,13 @@ final class RunningServer implements AutoCloseable {
 
   /** Whether a test has closed the server, or sent SHUTDOWN. */
   boolean hasEnded() {
-    return !server.isRunning() && !server.isStopped();
+    return !server.isRunning() && !server.isDown();
   }
 
   /** The server, which starts again if a test has left it stopped. */
   MiniRedis startedServer() {
-    if (server.isStopped()) {
-      server.start(MiniRedis.Data.KEEP);
+    if (server.isDown()) {
+      server.bringUp();
     }
     return server;
   }
@@ -118,7 +118,7 @@ final class RunningServer implements AutoCloseable {
     try {
       old.close(); // returns when the server has stopped and its ports are free
     } finally {
-      server = builder.build();
+      server = builder.start();
     }
   }
 

@@ -1,6 +1,6 @@
 package io.miniredis.junit;
 
-import io.miniredis.server.MiniRedis;
+import io.miniredis.server.ServerOptions;
 import io.miniredis.server.config.ConfigDirective;
 import io.miniredis.server.config.ConfigFile;
 import java.io.ByteArrayInputStream;
@@ -87,7 +87,7 @@ record ServerSettings(
     return serverFactory;
   }
 
-  static void configure(MiniRedis.Builder builder, List<String> config, String password) {
+  static void configure(ServerOptions<?> builder, List<String> config, String password) {
     byte[] lines = String.join("\n", config).getBytes(StandardCharsets.UTF_8);
     for (ConfigDirective line : ConfigFile.read("config", new ByteArrayInputStream(lines))) {
       builder.config(line.name(), line.args().toArray(String[]::new));

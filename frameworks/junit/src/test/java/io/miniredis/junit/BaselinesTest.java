@@ -128,7 +128,7 @@ class BaselinesTest {
     @RepeatedTest(2)
     void findsTheSetUp() {
       assertThat(sign(server, "test")).isEqualTo("start constructor class test");
-      server.stop();
+      server.takeDown();
     }
 
     @Nested
@@ -255,7 +255,7 @@ class BaselinesTest {
     @Test
     void firstStops(MiniRedis server) {
       assertThat(sign(server, "test")).isEqualTo("class test");
-      server.stop();
+      server.takeDown();
     }
 
     @RepeatedTest(2)
@@ -288,7 +288,7 @@ class BaselinesTest {
     @RepeatedTest(2)
     void findsTheSetUp(EmbeddedCluster cluster) {
       assertThat(sign(cluster, "test")).isEqualTo("class test");
-      cluster.stop(cluster.node(0));
+      cluster.node(0).takeDown();
     }
   }
 

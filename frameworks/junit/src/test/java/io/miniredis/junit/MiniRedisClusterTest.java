@@ -20,7 +20,7 @@ class MiniRedisClusterTest {
   void eachTestFindsAllNodesAndNoData() {
     assertThat(cluster.nodes()).hasSize(4).allMatch(MiniRedis::isRunning);
     assertThat(cluster.execute("INCR", "a").number()).isEqualTo(1);
-    cluster.stop(cluster.masterOf("a"));
+    cluster.masterOf("a").takeDown();
   }
 
   @Nested

@@ -23,7 +23,7 @@ class MiniRedisReplicationGroupTest {
     assertThat(group.nodes()).hasSize(3).allMatch(MiniRedis::isRunning);
     assertThat(group.leader()).isSameAs(group.node(0));
     assertThat(group.execute(3, "INCR", "n").number()).isEqualTo(11);
-    group.stop(group.leader());
+    group.leader().takeDown();
     group.partition(group.leader());
   }
 

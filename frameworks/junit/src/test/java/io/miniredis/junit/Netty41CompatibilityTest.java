@@ -14,7 +14,7 @@ class Netty41CompatibilityTest {
   @Test
   void lettuceTalksToTheServer(MiniRedis server, MiniRedisAddress address) {
     assertThat(Version.identify().get("netty-common").artifactVersion()).startsWith("4.1.");
-    assertThat(server.transport()).isEqualTo("nio");
+    assertThat(server.execute("INFO", "server").text()).contains("multiplexing_api:nio");
     try (RedisClient client = RedisClient.create(address.uri());
         StatefulRedisConnection<String, String> connection = client.connect()) {
       connection.sync().set("greeting", "hello");

@@ -41,6 +41,7 @@ class ApiBorderTest {
             "MiniRedis$Builder",
             "MiniRedis$Connections",
             "MiniRedis$Data",
+            "ServerOptions",
             "ServerSnapshot",
             "EmbeddedCluster",
             "EmbeddedCluster$Builder",

@@ -102,7 +102,7 @@ class QueueStarterTest {
   class OnAGroup extends WithMailer {
     @Test
     void jobsRunAfterTheLeaderHasStopped(EmbeddedReplicationGroup group) throws Exception {
-      group.stop(group.leader());
+      group.leader().takeDown();
       assertAnEmailIsSent();
     }
   }

@@ -38,7 +38,9 @@ final class OpenFileLimit {
             + (config.integer(Settings.METRICS_PORT) == 0 ? 0 : PER_HTTP_PORT)
             + (config.integer(Settings.CONSOLE_PORT) == 0 ? 0 : PER_HTTP_PORT)
             + (clustered ? CLUSTER_FILES : 0);
-    perClient = config.integer(Settings.LEADER_PORT) == 0 ? 1 : 2; // a relay has two sockets
+    // A relay has two sockets. An embedded group's free port is not known yet; its nodes all count
+    // one, so that a node's settings still fit after an outage.
+    perClient = clustered && config.integer(Settings.LEADER_PORT) != 0 ? 2 : 1;
   }
 
   /**

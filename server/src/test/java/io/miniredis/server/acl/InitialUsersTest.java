@@ -33,7 +33,7 @@ class InitialUsersTest {
         .port(0)
         .config("save", "")
         .config("dir", directory.toString())
-        .build();
+        .start();
   }
 
   @Test
@@ -128,7 +128,7 @@ class InitialUsersTest {
                 .config("rename-command", "GET", "FETCH")
                 .config("rename-command", "SORT", "ORDER")
                 .config("user", "default", "on", "nopass", "~*", "+@all", "-flushall", "-get")
-                .build();
+                .start();
         TestClient client = new TestClient("127.0.0.1", server.port())) {
       assertThat(client.send("FETCH", "k")).startsWith("-NOPERM");
       assertThat(client.send("ORDER", "k", "BY", "weight_*")).isEqualTo("[]");

@@ -49,7 +49,7 @@ class FoundingTest {
   @CsvSource({"no, 0", "no, 2", "no, 1 2", "no, 0 1 2", "yes, 0", "yes, 1"})
   void theDataOfAnyMemberIsImported(String appends, String holders) throws IOException {
     int first = holders.charAt(0) - '0';
-    try (MiniRedis single = single(first).config("appendonly", appends).build()) {
+    try (MiniRedis single = single(first).config("appendonly", appends).start()) {
       single.execute(3, "SET", "k", "v");
       single.execute("SETRANGE", "large", "600000", "x");
       single.execute("Q.PUT", "jobs", "work");
@@ -118,7 +118,7 @@ class FoundingTest {
 
   @Test
   void aSnapshotWithoutDataIsNoConflict() throws IOException {
-    single(0).build().close();
+    single(0).start().close();
     save(1, "k", "v");
 
     startAll();
@@ -208,7 +208,7 @@ class FoundingTest {
   void aShardWithoutSlotsRefusesData() throws IOException {
     save(0, "k", "v");
 
-    assertThatThrownBy(single(0).config("cluster-enabled", "yes")::build)
+    assertThatThrownBy(single(0).config("cluster-enabled", "yes")::start)
         .hasMessageContaining("dump.rdb: a shard that starts without slots cannot load this data");
   }
 
@@ -230,7 +230,7 @@ class FoundingTest {
                 .config("cluster-enabled", "yes")
                 .config("appendonly", "yes")
                 .config("save", "60 1")
-            ::build);
+            ::start);
 
     assertThat(TestLogs.takeWarnings())
         .anyMatch(line -> line.contains("appendonly yes writes no append-only file"))
@@ -260,7 +260,7 @@ class FoundingTest {
   }
 
   private void save(int member, String key, String value) throws IOException {
-    try (MiniRedis single = single(member).build()) {
+    try (MiniRedis single = single(member).start()) {
       single.execute("SET", key, value);
     }
   }

@@ -23,14 +23,14 @@ class FullClusterTest {
     EmbeddedCluster cluster = nodes.start(1, 1, "cluster-snapshot-log-size 30mb");
     TestClient client = nodes.client(0);
     long before = LiveHeap.bytes();
-    cluster.stop(cluster.node(1));
+    cluster.node(1).takeDown();
 
     for (int i = 0; i < 55; i++) {
       assertThat(client.send("SET", "k" + i % 8, text(MB))).isEqualTo("+OK");
     }
 
     assertThat(LiveHeap.bytes() - before).isLessThan(16 * MB);
-    cluster.start(cluster.node(1));
+    cluster.node(1).bringUp();
     nodes.awaitReply(1, "DEBUG DIGEST", nodes.send(0, "DEBUG DIGEST"));
   }
 

@@ -83,7 +83,7 @@ class ImportTest {
   }
 
   private MiniRedis single() {
-    return MiniRedis.builder().config("dir", directory.toString()).build();
+    return MiniRedis.builder().config("dir", directory.toString()).start();
   }
 
   private ClusterNode join(TestServer server, ManualLog own) throws IOException {

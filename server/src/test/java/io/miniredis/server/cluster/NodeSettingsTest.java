@@ -66,15 +66,15 @@ class NodeSettingsTest {
     assertThat(fixture.send(0, "CLUSTER NODES"))
         .contains("myself,master,nofailover", "slave,nofailover");
 
-    cluster.stop(cluster.node(0));
+    cluster.node(0).takeDown();
     assertThat(List.of(fixture.node(1), fixture.node(2))).noneMatch(ClusterNode::hasLeader);
-    cluster.start(cluster.node(0));
+    cluster.node(0).bringUp();
     assertThat(fixture.node(0).leads()).as("the master keeps its role").isTrue();
 
     assertThat(fixture.send(1, "CLUSTER FAILOVER")).isEqualTo("+OK");
     assertThat(fixture.node(1).leads()).isTrue();
 
-    cluster.stop(cluster.node(1));
+    cluster.node(1).takeDown();
     fixture.send(2, "CONFIG SET cluster-replica-no-failover no");
     Await.until("the replica is promoted", fixture.node(2)::leads);
   }
@@ -86,7 +86,7 @@ class NodeSettingsTest {
     List<MiniRedis> replicas = group.replicas();
     replicas.get(0).execute("CONFIG", "SET", "replica-priority", "0");
 
-    group.stop(leader);
+    leader.takeDown();
 
     assertThat(group.leader()).isSameAs(replicas.get(1));
     TestClient sentinel = groupFixture.client(group.sentinelPort(replicas.get(1)));
@@ -98,11 +98,11 @@ class NodeSettingsTest {
     EmbeddedCluster cluster = fixture.start(1, 2, "min-replicas-to-write 2");
     fixture.awaitReply(0, "SET a 1", "+OK");
 
-    cluster.stop(cluster.node(2));
+    cluster.node(2).takeDown();
     fixture.awaitReply(0, "SET a 2", "-NOREPLICAS");
     assertThat(fixture.send(1, "SET a 2")).startsWith("-MOVED");
 
-    cluster.start(cluster.node(2));
+    cluster.node(2).bringUp();
     fixture.awaitReply(0, "SET a 3", "+OK");
   }
 }

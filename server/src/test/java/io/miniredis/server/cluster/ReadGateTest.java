@@ -134,7 +134,7 @@ class ReadGateTest {
                 .config("save", "")
                 .config("replica-serve-stale-data", "no")
                 .onFailure(() -> exitedWithFailure.set(true))
-                .build());
+                .start());
     file = Files.write(directory.resolve("dump.rdb"), OLD_FILE);
   }
 
@@ -230,7 +230,8 @@ class ReadGateTest {
   void itStillStopsAndKeepsItsOldFile(State state) throws IOException {
     enter(state);
 
-    assertThat(server.shutDown(List.of("save"))).isTrue(); // as by shutdown-on-sigterm
+    assertThat(EngineAccess.shutDown(server, List.of("save")))
+        .isTrue(); // as by shutdown-on-sigterm
 
     assertThat(server.isRunning()).isFalse();
     assertThat(file).hasBinaryContent(OLD_FILE);
@@ -303,7 +304,7 @@ class ReadGateTest {
     followALeader();
     write("SET k new");
     long sent = follower.rpc.sent();
-    var stop = CompletableFuture.supplyAsync(() -> server.shutDown(List.of("save")));
+    var stop = CompletableFuture.supplyAsync(() -> EngineAccess.shutDown(server, List.of("save")));
     leaderLog.runUntil(leader.member, () -> stop.isDone() || follower.rpc.sent() > sent + 2);
 
     replicateUntil(stop::isDone);
@@ -441,7 +442,7 @@ class ReadGateTest {
   }
 
   private MiniRedis replicate() {
-    MiniRedis master = closing(builder().config("repl-diskless-sync-delay", "0").build());
+    MiniRedis master = closing(builder().config("repl-diskless-sync-delay", "0").start());
     send("REPLICAOF 127.0.0.1 " + master.port());
     Await.patiently("the link is up", () -> send("DBSIZE").equals(":0"));
     master.execute("SET", "k", "old");
@@ -460,7 +461,7 @@ class ReadGateTest {
   }
 
   private void followALeader() throws IOException {
-    MiniRedis other = closing(builder().build());
+    MiniRedis other = closing(builder().start());
     List<NodeAddress> members = List.of(address(other), address(server));
     leader = join(other, members, leaderLog);
     follower = join(server, members, followerLog);
@@ -508,7 +509,7 @@ class ReadGateTest {
   // ---- servers and clients
 
   private String savedValue() {
-    try (MiniRedis loaded = builder().load(file).build()) {
+    try (MiniRedis loaded = builder().load(file).start()) {
       return requireNonNull(loaded.execute("GET", "k").text());
     }
   }

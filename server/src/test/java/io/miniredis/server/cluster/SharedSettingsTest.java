@@ -26,8 +26,8 @@ class SharedSettingsTest {
     EmbeddedReplicationGroup group = nodes.start();
     String initial = get(group.leader(), name);
     assertThat(nodes.client(group.node(2)).send("CONFIG", "SET", name, value)).isEqualTo("+OK");
-    group.stop(group.node(0));
-    group.start(group.node(0));
+    group.node(0).takeDown();
+    group.node(0).bringUp();
     assertThat(group.nodes()).allSatisfy(node -> assertThat(get(node, name)).isEqualTo(value));
 
     group.reset();

@@ -159,7 +159,7 @@ class SlotImporterTest {
                         state.handoff =
                             new GroupState.Handoff(
                                 "attempt", nodes.node(1).topology().own().id(), SLOT_OF_B)));
-    cluster.stop(cluster.node(0));
+    cluster.node(0).takeDown();
     assertThat(nodes.client(2).pipeline("GET b", "GET c"))
         .containsExactly("-CLUSTERDOWN The cluster is down", "nil");
     return cluster;
@@ -242,7 +242,7 @@ class SlotImporterTest {
         .contains(":1,", "state canceled");
 
     nodes.send(1, "CLUSTER MIGRATION IMPORT 3300 3300");
-    cluster.stop(cluster.node(0));
+    cluster.node(0).takeDown();
     cluster.heal();
     nodes.awaitReply(1, "CLUSTER MIGRATION STATUS ALL", "state completed");
     assertThat(nodes.send(1, "GET b")).isEqualTo("1");

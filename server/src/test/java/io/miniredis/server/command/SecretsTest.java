@@ -91,7 +91,7 @@ class SecretsTest {
         CommandLine.parse(List.of(file.toString(), "--io-threads", "1", "--dir", data.toString()));
     return EngineAccess.builder(line.configure(InputStream.nullInputStream(), Map.of()))
         .port(0)
-        .build();
+        .start();
   }
 
   @AfterEach

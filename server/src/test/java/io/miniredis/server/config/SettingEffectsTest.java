@@ -36,8 +36,15 @@ class SettingEffectsTest {
   }
 
   @Test
-  void everyIgnoredSettingIsReported() {
-    MiniRedis.builder().config("activedefrag", "yes").config("pidfile", "x.pid").build().close();
+  void everyIgnoredSettingIsReported(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("redis.conf"), "pidfile x.pid\n");
+    MiniRedis.builder()
+        .configFile(file)
+        .port(0)
+        .config("dir", directory.toString())
+        .config("activedefrag", "yes")
+        .start()
+        .close();
     assertThat(String.join("\n", TestLogs.takeWarnings()))
         .contains("activedefrag is accepted but has no effect: memory is always compacted")
         .contains("pidfile has no effect in an embedded server");
@@ -60,8 +67,8 @@ class SettingEffectsTest {
     Files.write(directory.resolve("dump.rdb"), file.getBytes(ISO_8859_1));
     MiniRedis.Builder builder = MiniRedis.builder().config("dir", directory.toString());
 
-    assertThatThrownBy(builder::build).hasMessageContainingAll(error, "alice");
-    assertThatThrownBy(builder.config("hide-user-data-from-log", "yes")::build)
+    assertThatThrownBy(builder::start).hasMessageContainingAll(error, "alice");
+    assertThatThrownBy(builder.config("hide-user-data-from-log", "yes")::start)
         .hasMessageContainingAll(error, "*redacted*")
         .hasMessageNotContaining("alice");
   }

@@ -36,7 +36,7 @@ class AbsentExtensionTest {
   void anAppendOnlyFileWithItsCommandNamesTheArtifact(@TempDir Path directory) throws IOException {
     Path file =
         Files.writeString(directory.resolve("a.aof"), TestClient.encode("BF.ADD", "k", "x"));
-    assertThatThrownBy(() -> MiniRedis.builder().load(file).build())
+    assertThatThrownBy(() -> MiniRedis.builder().load(file).start())
         .hasMessageContaining("needs io.miniredis:mini-redis-stack");
   }
 }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(60)
 class FaultsTest {
-  private final MiniRedis server = MiniRedis.builder().config("io-threads", "2").build();
+  private final MiniRedis server = MiniRedis.builder().config("io-threads", "2").start();
   private final Faults faults = server.faults();
   private final List<TestClient> clients = new ArrayList<>();
   private final TestClient client = connect();
@@ -270,7 +270,7 @@ class FaultsTest {
                 .config("dir", directory.toString())
                 .config("appendonly", "yes")
                 .config("appendfsync", "always")
-                .build();
+                .start();
         TestClient one = new TestClient("127.0.0.1", durable.port())) {
       durable.faults().on("INCR").after(1).once().error("ERR no");
       assertThat(one.pipeline("INCR n", "INCR n", "INCR n")).containsExactly(":1", "-ERR no", ":2");

@@ -54,7 +54,7 @@ class SocketFuzzTest {
             .config("client-query-buffer-limit", "2mb")
             .config("busy-reply-threshold", "100")
             .config("maxmemory", "200mb");
-    try (MiniRedis server = builder.build()) {
+    try (MiniRedis server = builder.start()) {
       Engine engine = EngineAccess.of(server);
       long sent = fuzz(server.port(), engine);
       assertThat(failure.get()).as("seed %s", seed).isNull();

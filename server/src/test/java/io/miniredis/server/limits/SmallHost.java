@@ -34,7 +34,7 @@ final class SmallHost {
     work.setDaemon(true);
     work.start();
     String maxmemory = kept.isEmpty() ? "0" : "20mb";
-    try (MiniRedis server = MiniRedis.builder().config("maxmemory", maxmemory).build()) {
+    try (MiniRedis server = MiniRedis.builder().config("maxmemory", maxmemory).start()) {
       System.out.println("port " + server.port());
       while (System.in.read() >= 0) {
         // the test only closes the stream

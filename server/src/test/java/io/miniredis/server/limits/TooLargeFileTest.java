@@ -25,7 +25,7 @@ class TooLargeFileTest {
         .config("dir", directory.toString())
         .config("save", "3600 1")
         .config("appendonly", appendonly)
-        .build();
+        .start();
   }
 
   @ParameterizedTest

@@ -53,7 +53,7 @@ class AdmissionControlTest {
             return 0;
           }
         };
-    try (MiniRedis small = MiniRedis.builder().clock(clock).config("maxclients", "2").build()) {
+    try (MiniRedis small = MiniRedis.builder().clock(clock).config("maxclients", "2").start()) {
       for (int i = 0; i < 5; i++) {
         try (TestClient client = new TestClient("127.0.0.1", small.port())) {
           assertThat(client.readToEnd()).isEmpty();

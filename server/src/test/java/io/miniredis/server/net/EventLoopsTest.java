@@ -41,7 +41,7 @@ class EventLoopsTest {
 
   @Test
   void onlyAConnectionAddsALoopToAServer() {
-    try (MiniRedis server = MiniRedis.builder().config("io-threads", "16").build()) {
+    try (MiniRedis server = MiniRedis.builder().config("io-threads", "16").start()) {
       server.clock().advance(Duration.ofHours(1));
       server.reset();
       assertThat(loopThreads()).isOne();

@@ -51,11 +51,11 @@ class LeaderRelayTest {
     client = reconnected(client);
     assertThat(client.send("INCR", "n")).isEqualTo(":2");
 
-    group.stop(group.leader());
+    group.leader().takeDown();
     client = reconnected(client);
     assertThat(client.send("INCR", "n")).isEqualTo(":3");
 
-    group.start(group.node(1));
+    group.node(1).bringUp();
     group.partition(group.node(2));
     assertThat(reconnected(client).read())
         .startsWith("-MASTERDOWN The replication group has no quorum");
@@ -74,8 +74,8 @@ class LeaderRelayTest {
       atWinner.endOutput();
       atFollower.write("RPUSH", "list", "b");
 
-      five.stop(five.node(0));
-      five.start(five.node(0));
+      five.node(0).takeDown();
+      five.node(0).bringUp();
 
       assertThat(five.leader()).isSameAs(five.node(3));
       assertThat(atWinner.read()).matches(":[12]");
@@ -146,7 +146,7 @@ class LeaderRelayTest {
                 .config("cluster-nodes", "127.0.0.1:" + port + "@0")
                 .config("leader-port", "" + leaderPort)
                 .config("sentinel-port", "" + sentinelPort)
-                .build();
+                .start();
         TestClient data = overTls(node, leaderPort);
         TestClient sentinel = overTls(node, sentinelPort)) {
       assertThat(data.send("INCR", "n")).isEqualTo(":1");
@@ -162,7 +162,7 @@ class LeaderRelayTest {
   })
   void wrongPortsEndTheStart(String port, String setting, String value, String error) {
     assertThatThrownBy(
-            MiniRedis.builder().port(7000).config(port, "7000").config(setting, value)::build)
+            MiniRedis.builder().port(7000).config(port, "7000").config(setting, value)::start)
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining(error);
   }

@@ -24,11 +24,12 @@ class OpenFileLimitTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1024, 0, 0, 954", "1024, 9121, 0, 934", "1024, 0, 6380, 477", "65536, 0, 0, 10000"})
+  @CsvSource({"1024, 0, 0, 954", "1024, 9121, 0, 934", "1024, 0, 6380, 413", "65536, 0, 0, 10000"})
   void theStartLowersMaxclientsToWhatFits(long files, int metrics, int leader, long maxclients) {
     limit = files;
     config.put(Settings.METRICS_PORT, metrics);
     config.put(Settings.LEADER_PORT, leader);
+    config.put(Settings.CLUSTER_NODES, leader == 0 ? List.of() : List.of("a:1,b:1,c:1"));
     start();
     assertThat(config.number(Settings.MAXCLIENTS)).isEqualTo(maxclients);
   }

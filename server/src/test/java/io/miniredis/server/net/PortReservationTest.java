@@ -25,8 +25,8 @@ class PortReservationTest {
         EmbeddedReplicationGroup group = MiniRedis.replicationGroup(3).start()) {
       MiniRedis node = group.node(0);
       int[] ports = {server.port(), node.port(), group.leaderPort(node), group.sentinelPort(node)};
-      server.stop();
-      group.stop(node);
+      server.takeDown();
+      node.takeDown();
 
       for (int port : ports) {
         InetSocketAddress address = new InetSocketAddress(server.host(), port);

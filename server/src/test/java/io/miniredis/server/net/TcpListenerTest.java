@@ -103,9 +103,9 @@ class TcpListenerTest {
         new ServerSocket(FreePorts.next(), 1, InetAddress.getByName("127.0.0.2"))) {
       int port = taken.getLocalPort();
       MiniRedis.Builder builder = MiniRedis.builder().port(port);
-      assertThatThrownBy(() -> builder.config("bind", "127.0.0.1", "-127.0.0.2").build())
+      assertThatThrownBy(() -> builder.config("bind", "127.0.0.1", "-127.0.0.2").start())
           .hasMessageContaining("cannot listen on 127.0.0.2 port " + port + ": another process");
-      try (MiniRedis other = builder.config("bind", "127.0.0.1", "-203.0.113.1").build()) {
+      try (MiniRedis other = builder.config("bind", "127.0.0.1", "-203.0.113.1").start()) {
         assertThat(other.port()).isEqualTo(port);
       }
     }

@@ -180,7 +180,7 @@ class TlsReloadTest {
             .config("tls-cert-file", first.cert().toString())
             .config("tls-key-file", first.key().toString())
             .config("tls-auth-clients", "no")
-            .build()) {
+            .start()) {
       int port = embedded.tlsPort();
       try (TestClient client = new TestClient("127.0.0.1", embedded.port())) {
         client.send(

@@ -135,7 +135,7 @@ class UnixSocketTest {
 
   private void assertRefused(String why) {
     assertThatThrownBy(
-            () -> MiniRedis.builder().port(0).config("unixsocket", path().toString()).build())
+            () -> MiniRedis.builder().port(0).config("unixsocket", path().toString()).start())
         .isInstanceOf(UncheckedIOException.class)
         .cause()
         .hasMessage("cannot listen on unixsocket " + path() + ": " + why);

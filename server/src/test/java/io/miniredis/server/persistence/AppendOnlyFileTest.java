@@ -51,7 +51,7 @@ class AppendOnlyFileTest {
     for (int i = 0; i < settings.length; i += 2) {
       builder.config(settings[i], settings[i + 1]);
     }
-    MiniRedis server = builder.build();
+    MiniRedis server = builder.start();
     open.add(server);
     return server;
   }
@@ -160,7 +160,7 @@ class AppendOnlyFileTest {
               .config("rename-command", "DEL", "")
               .config("rename-command", "HDEL", "gone")
               .config("rename-command", "XGROUP", "");
-      MiniRedis server = builder.build();
+      MiniRedis server = builder.start();
       open.add(server);
       TestClient client = client(server);
       assertThat(client.send("EXISTS", "a", "h")).isEqualTo(":0");

@@ -79,7 +79,7 @@ class DamagedStartTest {
         .config("appendfsync", "always")
         .config("enable-debug-command", "yes")
         .config("save", "")
-        .build();
+        .start();
   }
 
   private static String digest(MiniRedis server) {

@@ -54,7 +54,7 @@ class DataOfOtherServersTest {
     for (int i = 0; i < settings.length; i += 2) {
       builder.config(settings[i], settings[i + 1]);
     }
-    MiniRedis server = builder.build();
+    MiniRedis server = builder.start();
     open.add(server);
     TestClient client = new TestClient("127.0.0.1", server.port());
     open.add(client);

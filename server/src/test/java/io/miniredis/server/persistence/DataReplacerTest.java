@@ -152,7 +152,7 @@ class DataReplacerTest {
 
   /** Starts a server with the old data, and returns the step that gives it the new data. */
   private Step prepare(Way way) throws IOException {
-    MiniRedis source = closing(builder().build());
+    MiniRedis source = closing(builder().start());
     fill(source, "new", NEW_DATA);
     source.execute("SAVE");
     Path rdb = directory.resolve("dump.rdb");
@@ -185,7 +185,7 @@ class DataReplacerTest {
 
   /** The server is a replica from the start, since REPLICAOF unblocks the clients of a master. */
   private Step prepareFullSync(ServerSnapshot snapshot) {
-    master = closing(builder().config("dbfilename", "master.rdb").build());
+    master = closing(builder().config("dbfilename", "master.rdb").start());
     master.restore(snapshot);
     master.execute("CONFIG", "SET", "repl-diskless-sync-delay", "0");
     client.send("REPLICAOF", "127.0.0.1", "1");
@@ -295,7 +295,7 @@ class DataReplacerTest {
   }
 
   private void start(MiniRedis.Builder builder) {
-    server = closing(builder.build());
+    server = closing(builder.start());
     master = server;
     client = connect();
   }

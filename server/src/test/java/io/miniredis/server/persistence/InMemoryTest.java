@@ -2,6 +2,7 @@ package io.miniredis.server.persistence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.EngineAccess;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
@@ -21,7 +22,7 @@ class InMemoryTest {
       MiniRedis.builder()
           .config("enable-debug-command", "yes")
           .config("enable-protected-configs", "yes")
-          .build();
+          .start();
   private final TestClient client = new TestClient("127.0.0.1", server.port());
 
   @AfterEach
@@ -47,7 +48,7 @@ class InMemoryTest {
     for (String command : List.of("SAVE", "BGSAVE", "DEBUG RELOAD")) {
       assertThat(client.send(command.split(" "))).startsWith("-ERR " + REFUSED);
     }
-    assertThat(server.shutDown(List.of("save"))).isFalse();
+    assertThat(EngineAccess.shutDown(server, List.of("save"))).isFalse();
     assertThat(TestLogs.takeErrors()).hasSize(1);
     assertThat(file).doesNotExist();
   }

@@ -47,7 +47,7 @@ class QueuesOnDiskTest {
             .config("appendonly", appendOnly ? "yes" : "no")
             .config("enable-debug-command", "yes")
             .config("save", "")
-            .build();
+            .start();
     open.add(server);
     return server;
   }

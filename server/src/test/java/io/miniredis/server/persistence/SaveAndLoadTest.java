@@ -52,7 +52,7 @@ class SaveAndLoadTest {
     for (int i = 0; i < settings.length; i += 2) {
       builder.config(settings[i], settings[i + 1]);
     }
-    MiniRedis server = builder.build();
+    MiniRedis server = builder.start();
     open.add(server);
     return server;
   }
@@ -154,7 +154,7 @@ class SaveAndLoadTest {
             .port(0)
             .config("dir", directory.toString())
             .onShutdown(ended::countDown)
-            .build();
+            .start();
     TestClient client = client(server);
     client.send("SET", "k", "v");
     client.write(words);
@@ -166,7 +166,7 @@ class SaveAndLoadTest {
   void anEmbeddedServerTouchesNoFilesByDefault() throws IOException {
     Path here = Path.of("dump.rdb").toAbsolutePath();
     assertThat(here).doesNotExist();
-    try (MiniRedis server = MiniRedis.builder().port(0).build()) {
+    try (MiniRedis server = MiniRedis.builder().port(0).start()) {
       client(server).send("SET", "k", "v");
     }
     assertThat(here).doesNotExist();
@@ -299,10 +299,10 @@ class SaveAndLoadTest {
     client(first).send("SET", "k", "v");
     first.close();
     MiniRedis ended =
-        MiniRedis.builder()
-            .config("dir", directory.toString())
-            .onListening(server -> server.shutDown(List.of("save")))
-            .build();
+        EngineAccess.onListening(
+                MiniRedis.builder().config("dir", directory.toString()),
+                server -> EngineAccess.shutDown(server, List.of("save")))
+            .start();
     assertThat(ended.isRunning()).isFalse();
     assertThat(client(start()).send("GET", "k")).isEqualTo("v");
   }

@@ -35,7 +35,7 @@ class StreamRoundTripTest {
             .config("dir", directory.toString())
             .config("save", "")
             .config("enable-debug-command", "yes")
-            .build();
+            .start();
     client = new TestClient("127.0.0.1", server.port());
   }
 

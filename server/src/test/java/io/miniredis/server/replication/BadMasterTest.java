@@ -37,7 +37,7 @@ class BadMasterTest extends ReplicationTestBase {
   }
 
   private MiniRedis replicaWithOldData(int port, String... settings) {
-    MiniRedis replica = closing(builder(settings).heapLimit(8 << 20).build());
+    MiniRedis replica = closing(builder(settings).heapLimit(8 << 20).start());
     run(replica, "SET k old", "REPLICAOF 127.0.0.1 " + port);
     return replica;
   }
@@ -162,7 +162,7 @@ class BadMasterTest extends ReplicationTestBase {
     assertThat(readAfterLoad(replica, "KEYS *")).isEqualTo("[k]");
     assertThat(run(replicaOf(replica), "KEYS *")).isEqualTo("[k]");
     replica.close();
-    try (MiniRedis restarted = builder(files, "dir " + directory).build()) {
+    try (MiniRedis restarted = builder(files, "dir " + directory).start()) {
       assertThat(run(restarted, "KEYS *")).isEqualTo("[k]");
     }
   }
@@ -210,7 +210,7 @@ class BadMasterTest extends ReplicationTestBase {
     assertThat(Long.parseLong(info(replica, "used_memory"))).isLessThan(8 << 20);
     String keys = run(replica, "SAVE", "DBSIZE");
     replica.close();
-    MiniRedis restarted = builder("save 3600 1", "dir " + directory).heapLimit(8 << 20).build();
+    MiniRedis restarted = builder("save 3600 1", "dir " + directory).heapLimit(8 << 20).start();
     assertThat(run(closing(restarted), "DBSIZE")).isEqualTo(keys);
   }
 

@@ -230,8 +230,8 @@ class MasterLinkTest extends ReplicationTestBase {
 
   @Test
   void aReplicaTakesAllThatAMasterWithTheSameHeapTakes() {
-    MiniRedis small = closing(builder().heapLimit(16 << 20).build());
-    MiniRedis replica = closing(builder().heapLimit(16 << 20).replicaOf(small).build());
+    MiniRedis small = closing(builder().heapLimit(16 << 20).start());
+    MiniRedis replica = closing(builder().heapLimit(16 << 20).replicaOf(small).start());
     TestClient client = client(small);
 
     assertThat(client.pipeline("SETRANGE a 4000000 x", "BITOP OR a a a a"))
@@ -330,7 +330,7 @@ class MasterLinkTest extends ReplicationTestBase {
     TestClient client = client(replica);
     client.pipeline("MULTI", "GET k");
 
-    master.stop();
+    master.takeDown();
     awaitInfo(replica, "master_link_status", "down");
 
     assertThat(run(replica, "GET k")).startsWith("-MASTERDOWN");
@@ -338,13 +338,13 @@ class MasterLinkTest extends ReplicationTestBase {
     assertThat(run(replica, "EVAL redis.call('get','k') 0")).startsWith("-MASTERDOWN");
     assertThat(client.send("EVAL", "#!lua flags=allow-stale,no-writes\nredis.call('get','k')", "0"))
         .contains("on a stale replica");
-    master.start(MiniRedis.Data.KEEP);
+    master.bringUp();
     awaitInStep(replica, master);
   }
 
   @Test
   void aReplicaAuthenticatesAsItsUserOverTls(@TempDir Path dir) throws IOException {
-    MiniRedis secure = closing(builder().tls().password("other").build());
+    MiniRedis secure = closing(builder().tls().password("other").start());
     secure.execute("ACL", "SETUSER", "copy", "on", ">secret", "+psync", "+replconf", "+ping");
     MiniRedis replica =
         closing(
@@ -357,7 +357,7 @@ class MasterLinkTest extends ReplicationTestBase {
                     "tls-ca-cert-file",
                     Files.writeString(dir.resolve("ca.pem"), secure.certificatePem()).toString())
                 .tls()
-                .build());
+                .start());
     assertThat(awaitWarnings()).singleElement().asString().contains("Unable to AUTH", "WRONGPASS");
 
     replica.execute("CONFIG", "SET", "masterauth", "secret");
@@ -370,11 +370,11 @@ class MasterLinkTest extends ReplicationTestBase {
   @Test
   void theAppendOnlyFileOfAReplicaHasTheMastersDataAfterARewriteAndARestart(@TempDir Path dir) {
     String[] settings = {"dir " + dir, "appendonly yes", "appendfsync always"};
-    try (MiniRedis old = builder(settings).build()) {
+    try (MiniRedis old = builder(settings).start()) {
       run(old, "SET old 1");
     }
     run(master, "SET a 1", "Q.PUT q first");
-    try (MiniRedis replica = builder(settings).config("save", "").replicaOf(master).build()) {
+    try (MiniRedis replica = builder(settings).config("save", "").replicaOf(master).start()) {
       assertThat(run(master, "INCR a", "Q.GET q", "WAITAOF 0 1 0")).isEqualTo("[:0 :1]");
       run(replica, "BGREWRITEAOF");
       assertThat(run(master, "INCR a", "Q.PUT q second", "SPOP none", "WAITAOF 0 1 0"))
@@ -387,7 +387,7 @@ class MasterLinkTest extends ReplicationTestBase {
   @Test
   void configRewriteKeepsTheRole(@TempDir Path dir) throws IOException {
     Path file = Files.writeString(dir.resolve("redis.conf"), "save \"\"\ndir \"" + dir + "\"\n");
-    MiniRedis server = closing(MiniRedis.builder().configFile(file).port(0).build());
+    MiniRedis server = closing(MiniRedis.builder().configFile(file).port(0).start());
 
     run(server, "REPLICAOF 127.0.0.1 " + master.port(), "CONFIG REWRITE");
     assertThat(file).content().contains("replicaof 127.0.0.1 " + master.port());
@@ -434,10 +434,10 @@ class MasterLinkTest extends ReplicationTestBase {
     MiniRedis master = server();
     run(master, "SET k v");
 
-    try (MiniRedis replica = builder("save 3600 1", "dir " + folder).replicaOf(master).build()) {
+    try (MiniRedis replica = builder("save 3600 1", "dir " + folder).replicaOf(master).start()) {
       Await.patiently("the snapshot", () -> Files.exists(folder.resolve("dump.rdb")));
       assertThat(run(replica, "GET k")).isEqualTo("v");
-      assertThat(run(closing(builder().load(folder.resolve("dump.rdb")).build()), "GET k"))
+      assertThat(run(closing(builder().load(folder.resolve("dump.rdb")).start()), "GET k"))
           .isEqualTo("v");
     }
   }

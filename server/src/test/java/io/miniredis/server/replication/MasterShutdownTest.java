@@ -2,6 +2,7 @@ package io.miniredis.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.EngineAccess;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
@@ -60,7 +61,7 @@ class MasterShutdownTest extends ReplicationTestBase {
     MiniRedis replica = laggingReplicaOf(master);
     run(master, "SET brief 1 EX 100", "Q.PUT q job DELAY 100000");
     CompletableFuture<Boolean> ended =
-        CompletableFuture.supplyAsync(() -> master.shutDown(List.of()));
+        CompletableFuture.supplyAsync(() -> EngineAccess.shutDown(master, List.of()));
     awaitWaiting(master);
     TestClient writer = heldWrite(master);
     String offset = info(master, "master_repl_offset");

@@ -213,7 +213,7 @@ class ReplicaFeedsTest extends ReplicationTestBase {
     "client-output-buffer-limit replica 0 0 0, not enough memory"
   })
   void aReplicaThatDoesNotReadIsDroppedAndNoWriteFails(String setting, String reason) {
-    MiniRedis master = closing(builder(setting).heapLimit(32 << 20).build());
+    MiniRedis master = closing(builder(setting).heapLimit(32 << 20).start());
     foreignReplica(master);
     TestClient client = client(master);
     String value = "x".repeat(50_000);
@@ -229,8 +229,8 @@ class ReplicaFeedsTest extends ReplicationTestBase {
 
   @Test
   void theBacklogCountsForTheHeapAndYieldsToData() {
-    MiniRedis master = closing(builder("repl-backlog-size 1gb").heapLimit(32 << 20).build());
-    MiniRedis replica = closing(builder().heapLimit(32 << 20).replicaOf(master).build());
+    MiniRedis master = closing(builder("repl-backlog-size 1gb").heapLimit(32 << 20).start());
+    MiniRedis replica = closing(builder().heapLimit(32 << 20).replicaOf(master).start());
     TestClient client = client(master);
     String value = "x".repeat(200_000);
     long room = Long.parseLong(info(master, "jvm_heap_room"));
@@ -326,7 +326,7 @@ class ReplicaFeedsTest extends ReplicationTestBase {
 
   @Test
   void faultsAndTheJournalSpareTheAcknowledgementsOfAReplica() {
-    MiniRedis master = closing(builder().journal().build());
+    MiniRedis master = closing(builder().journal().start());
     MiniRedis replica = replicaOf(master);
     TestClient monitor = client(replica);
     monitor.send("MONITOR");

@@ -44,11 +44,11 @@ abstract class ReplicationTestBase {
   }
 
   MiniRedis server(String... settings) {
-    return closing(builder(settings).build());
+    return closing(builder(settings).start());
   }
 
   MiniRedis replicaOf(MiniRedis master, String... settings) {
-    return closing(builder(settings).replicaOf(master).build());
+    return closing(builder(settings).replicaOf(master).start());
   }
 
   TestClient client(MiniRedis server) {

@@ -34,7 +34,7 @@ class SnapshotTransferTest extends ReplicationTestBase {
             builder(settings)
                 .config("enable-protected-configs", "yes")
                 .config("rdbcompression", "no")
-                .build());
+                .start());
     master.execute("CONFIG", "SET", "dir", gone.toString());
     Files.delete(gone);
     return master;
@@ -101,7 +101,7 @@ class SnapshotTransferTest extends ReplicationTestBase {
     assertThat("$EOF:" + bytes.substring(end)).isEqualTo(header);
     Path file = directory.resolve("backup.rdb");
     Files.writeString(file, bytes.substring(0, end), StandardCharsets.ISO_8859_1);
-    assertThat(digest(closing(builder().load(file).build()))).isEqualTo(digest);
+    assertThat(digest(closing(builder().load(file).start()))).isEqualTo(digest);
   }
 
   @Test
@@ -181,7 +181,7 @@ class SnapshotTransferTest extends ReplicationTestBase {
   /** A master in a process of its own, until its input ends. */
   static final class Master {
     public static void main(String[] arguments) throws IOException {
-      try (MiniRedis server = builder().build()) {
+      try (MiniRedis server = builder().start()) {
         System.out.println(server.port());
         System.in.readAllBytes();
       }

@@ -30,7 +30,7 @@ class StateChangeInTransactionTest extends ReplicationTestBase {
       })
   void theMemoryTheFileAndTheReplicaHaveBothWrites(String change, @TempDir Path dir) {
     String[] settings = {"dir " + dir, "appendonly yes"};
-    MiniRedis server = closing(builder(settings).config("save", "").build());
+    MiniRedis server = closing(builder(settings).config("save", "").start());
     MiniRedis replica = replicaOf(server);
     Await.until("no job runs", () -> info(server, "rdb_bgsave_in_progress").equals("0"));
 

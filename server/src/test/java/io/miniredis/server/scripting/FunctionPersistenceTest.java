@@ -20,7 +20,7 @@ class FunctionPersistenceTest {
         .config("dir", directory.toString())
         .config("appendonly", appendOnly)
         .config("save", "")
-        .build();
+        .start();
   }
 
   private static String library(String name, int version) {

@@ -33,7 +33,7 @@ class ScriptBombsTest {
             .port(0)
             .config("io-threads", "1")
             .config("busy-reply-threshold", "50")
-            .build();
+            .start();
     client = new TestClient("127.0.0.1", server.port()).timeout(Duration.ofMinutes(2));
     other = new TestClient("127.0.0.1", server.port()).timeout(Duration.ofMinutes(2));
     other.send("SET", "canary", "alive");

@@ -75,7 +75,7 @@ public final class TestServer implements BeforeEachCallback, AfterEachCallback, 
       }
       builder.config(words[0], List.of(words).subList(1, words.length).toArray(String[]::new));
     }
-    server = (heapLimit == 0 ? builder : builder.heapLimit(heapLimit)).build();
+    server = (heapLimit == 0 ? builder : builder.heapLimit(heapLimit)).start();
     return this;
   }
 

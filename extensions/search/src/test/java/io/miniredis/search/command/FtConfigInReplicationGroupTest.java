@@ -14,7 +14,7 @@ class FtConfigInReplicationGroupTest {
         TestClient client = new TestClient(group.leader().port())) {
       assertThat(client.send("FT.CONFIG", "SET", "DEFAULT_DIALECT", "3")).isEqualTo("+OK");
 
-      group.stop(group.leader());
+      group.leader().takeDown();
 
       assertThat(group.execute("CONFIG", "GET", "search-default-dialect").texts()).endsWith("3");
     }

@@ -32,7 +32,7 @@ class FtSpellCheckTest extends SearchTestBase {
 
   @Test
   void aLongCheckEndsAtItsTimeout() throws IOException {
-    try (MiniRedis onRealClock = MiniRedis.builder().port(0).build();
+    try (MiniRedis onRealClock = MiniRedis.builder().port(0).start();
         SearchClient other = new SearchClient(onRealClock.port())) {
       other.send("FT.CREATE idx SCHEMA body TEXT");
       StringBuilder query = new StringBuilder();

@@ -328,11 +328,16 @@ class SearchInClusterTest extends SearchTestBase {
 
   /** No public method delays a single message between nodes. */
   private static ClusterRpc rpcOf(MiniRedis node) throws ReflectiveOperationException {
-    Method parts = MiniRedis.class.getDeclaredMethod("parts");
+    Method of =
+        Class.forName("io.miniredis.server.EmbeddedServer")
+            .getDeclaredMethod("of", MiniRedis.class);
+    Method parts = of.getReturnType().getDeclaredMethod("parts");
     Field rpc = ClusterNode.class.getDeclaredField("rpc");
+    of.setAccessible(true);
     parts.setAccessible(true);
     rpc.setAccessible(true);
-    return (ClusterRpc) rpc.get(((ServerParts) parts.invoke(node)).cluster().node());
+    return (ClusterRpc)
+        rpc.get(((ServerParts) parts.invoke(of.invoke(null, node))).cluster().node());
   }
 
   @Test

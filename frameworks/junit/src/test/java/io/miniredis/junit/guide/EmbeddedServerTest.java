@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.sync.RedisCommands;
 import io.miniredis.server.MiniRedis;
-import io.miniredis.server.MiniRedis.Data;
 import io.miniredis.server.ServerSnapshot;
 import io.miniredis.server.faults.Fault;
 import java.nio.file.Path;
@@ -28,7 +27,7 @@ class EmbeddedServerTest {
         MiniRedis.builder()
             .password("secret") // uri() contains it
             .config("maxmemory", "64mb") // any setting of redis.conf
-            .build();
+            .start();
     try (server) {
       assertThat(server.uri()).contains("secret");
       assertThat(server.execute("CONFIG", "GET", "maxmemory").texts()).contains("67108864");
@@ -37,7 +36,7 @@ class EmbeddedServerTest {
 
   @Test
   void initialData() {
-    MiniRedis server = MiniRedis.builder().load(Path.of("src/test/resources/stock.redis")).build();
+    MiniRedis server = MiniRedis.builder().load(Path.of("src/test/resources/stock.redis")).start();
     try (server) {
       assertThat(server.execute("HGET", "stock", "apples").text()).isEqualTo("120");
     }
@@ -66,8 +65,8 @@ class EmbeddedServerTest {
   void stopAndStart() {
     try (MiniRedis server = MiniRedis.start()) {
       server.execute("SET", "cart", "apples");
-      server.stop(); // clients lose their connections, and new ones are refused
-      server.start(Data.KEEP); // on the same port
+      server.takeDown(); // clients lose their connections, and new ones are refused
+      server.bringUp(); // on the same port
       assertThat(server.execute("GET", "cart").text()).isEqualTo("apples");
     }
   }

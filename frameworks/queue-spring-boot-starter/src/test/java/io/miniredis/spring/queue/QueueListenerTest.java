@@ -49,7 +49,7 @@ import tools.jackson.databind.json.JsonMapper;
 class QueueListenerTest {
   private final ManualTime clock =
       new ManualTime(Instant.parse("2030-01-01T00:00:00Z").toEpochMilli());
-  private final MiniRedis server = MiniRedis.builder().port(0).clock(clock).build();
+  private final MiniRedis server = MiniRedis.builder().port(0).clock(clock).start();
   private final ApplicationContextRunner application =
       new ApplicationContextRunner()
           .withConfiguration(AutoConfigurations.of(QueueAutoConfiguration.class))

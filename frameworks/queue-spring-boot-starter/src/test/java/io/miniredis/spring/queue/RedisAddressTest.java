@@ -61,7 +61,7 @@ class RedisAddressTest {
 
   @Test
   void anSslBundleNamesTheTrustedCertificate() {
-    try (MiniRedis server = MiniRedis.builder().port(0).tls().build()) {
+    try (MiniRedis server = MiniRedis.builder().port(0).tls().start()) {
       new ApplicationContextRunner()
           .withConfiguration(
               AutoConfigurations.of(SslAutoConfiguration.class, QueueAutoConfiguration.class))

@@ -67,7 +67,7 @@ final class ContextServer {
     for (String location : properties.load()) {
       builder.load(file(new DefaultResourceLoader().getResource(location)));
     }
-    MiniRedis started = builder.build();
+    MiniRedis started = builder.start();
     LOG.info(
         "Mini-Redis listens on {}:{} until this Spring context is closed, in place of the Redis of"
             + " spring.data.redis.*; mini-redis.enabled=false turns that off",

@@ -77,7 +77,7 @@ class ContextsTest {
   static class WithItsOwnServer extends Application {
     @Bean
     MiniRedis own() {
-      return MiniRedis.builder().config("databases", "7").build();
+      return MiniRedis.builder().config("databases", "7").start();
     }
   }
 

@@ -30,7 +30,7 @@ class ReplicationGroupAnnotationTest {
     group.failover();
     assertThat(redis.opsForValue().increment("n")).isEqualTo(2);
 
-    group.stop(group.leader());
+    group.leader().takeDown();
     assertThat(redis.opsForValue().increment("n")).isEqualTo(3);
     assertThat(group.execute(2, "GET", "n").text()).isEqualTo("3");
   }

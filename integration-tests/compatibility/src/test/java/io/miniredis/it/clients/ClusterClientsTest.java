@@ -65,7 +65,7 @@ class ClusterClientsTest {
     try (RedisClusterClient client = RedisClusterClient.create(cluster.uri())) {
       var redis = client.connect().sync();
       count(redis::incr);
-      cluster.stop(cluster.masterOf("c"));
+      cluster.masterOf("c").takeDown();
       client.refreshPartitions();
       count(redis::incr);
     }
@@ -81,7 +81,7 @@ class ClusterClientsTest {
             .maxTotalRetriesDuration(Duration.ofMinutes(1))
             .build()) {
       countThroughChanges(jedis::incr);
-      cluster.stop(cluster.masterOf("c"));
+      cluster.masterOf("c").takeDown();
       count(jedis::incr);
     }
   }

@@ -65,7 +65,7 @@ class TlsClientsTest {
             .config("tls-cert-file", file("server.crt", certificate.getCertificatePathPEM()))
             .config("tls-key-file", file("server.key", certificate.getPrivateKeyPEM()))
             .config("tls-ca-cert-file", file("ca.crt", authority.getCertificatePEM()))
-            .build();
+            .start();
     file("client.crt", own.getCertificatePathPEM());
     file("client.key", own.getPrivateKeyPEM());
   }

@@ -31,7 +31,7 @@ class UnixSocketClientsTest {
   @BeforeAll
   static void start() {
     path = directory.resolve("redis.sock");
-    server = MiniRedis.builder().config("port", "0").config("unixsocket", path.toString()).build();
+    server = MiniRedis.builder().config("port", "0").config("unixsocket", path.toString()).start();
     assertThat(server.port()).isZero();
     assertThat(server.uri()).isEqualTo("redis-socket://" + path);
   }

@@ -2,6 +2,7 @@ package io.miniredis.it.conformance;
 
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.ServerClock;
+import io.miniredis.server.ServerOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,10 +12,10 @@ import java.util.Optional;
 /** Our server, embedded, with the settings of {@link RealRedis} and its own directory. */
 record OurServer(MiniRedis server) implements TestServer {
   static OurServer start(MiniRedis.Builder builder) {
-    return new OurServer(configure(builder).build());
+    return new OurServer(configure(builder).start());
   }
 
-  static MiniRedis.Builder configure(MiniRedis.Builder builder) {
+  static <B extends ServerOptions<B>> B configure(B builder) {
     return builder
         .config("dir", directory().toString())
         .config("save", "")

@@ -85,7 +85,7 @@ class RandomAppendOnlyTest {
                 .config("appendfsync", "no")
                 .config("aof-timestamp-enabled", random.nextBoolean() ? "yes" : "no")
                 .config("enable-debug-command", "yes")
-                .build();
+                .start();
         RawConnection rawConnection = new RawConnection(ours.port())) {
       if (random.nextBoolean()) {
         rawConnection.call(

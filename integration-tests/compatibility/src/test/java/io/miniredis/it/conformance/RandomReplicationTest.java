@@ -125,7 +125,7 @@ class RandomReplicationTest {
             .config("dir", Files.createDirectory(directory.resolve(name)).toString())
             .config("appendonly", appends ? "yes" : "no")
             .config("io-threads", "3")
-            .build());
+            .start());
   }
 
   private List<RandomCommands> generators(Pair pair, String version) {

@@ -48,7 +48,7 @@ class RdbExchangeTest {
         .port(0)
         .config("dir", directory.toString())
         .config("enable-debug-command", "yes")
-        .build();
+        .start();
   }
 
   @AfterEach

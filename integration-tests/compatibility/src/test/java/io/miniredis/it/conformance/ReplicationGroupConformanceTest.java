@@ -68,7 +68,7 @@ class ReplicationGroupConformanceTest {
 
   @BeforeAll
   void start() throws IOException {
-    group = MiniRedis.replicationGroup(3).eachNode(OurServer::configure).start();
+    group = OurServer.configure(MiniRedis.replicationGroup(3)).start();
     runner = new CaseRunner(new OurServer(group.leader()));
   }
 

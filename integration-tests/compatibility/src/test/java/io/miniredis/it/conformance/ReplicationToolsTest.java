@@ -32,7 +32,7 @@ class ReplicationToolsTest {
   void redisCliTakesABackupFromAReplica(String option, long keys) throws Exception {
     Path file = directory.resolve("backup.rdb");
     try (MiniRedis master = MiniRedis.start();
-        MiniRedis replica = MiniRedis.builder().replicaOf(master).build()) {
+        MiniRedis replica = MiniRedis.builder().replicaOf(master).start()) {
       master.execute("SET", "k", "v");
       master.execute("Q.PUT", "q", "job");
       master.execute(
@@ -44,7 +44,7 @@ class ReplicationToolsTest {
       program("redis-cli", "-p", replica.port(), option, file).run();
     }
 
-    try (MiniRedis restored = MiniRedis.builder().load(file).build()) {
+    try (MiniRedis restored = MiniRedis.builder().load(file).start()) {
       assertThat(restored.execute("DBSIZE").number()).isEqualTo(keys);
       assertThat(restored.execute("FCALL", "f", "0").number()).isEqualTo(7);
     }
@@ -54,8 +54,8 @@ class ReplicationToolsTest {
   void aSentinelPromotesAReplicaAndTheOtherOneResumes() throws Exception {
     try (MiniRedis master = MiniRedis.start();
         MiniRedis preferred =
-            MiniRedis.builder().config("replica-priority", "1").replicaOf(master).build();
-        MiniRedis other = MiniRedis.builder().replicaOf(master).build()) {
+            MiniRedis.builder().config("replica-priority", "1").replicaOf(master).start();
+        MiniRedis other = MiniRedis.builder().replicaOf(master).start()) {
       int port = FreePorts.next();
       Path settings =
           Files.writeString(
@@ -80,7 +80,7 @@ class ReplicationToolsTest {
         preferred.lag().catchUp();
         other.lag().catchUp();
 
-        master.stop();
+        master.takeDown();
 
         sentinel.await(
             "name the new master",

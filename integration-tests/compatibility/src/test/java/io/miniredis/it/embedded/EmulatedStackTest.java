@@ -15,8 +15,8 @@ import redis.clients.jedis.Jedis;
 class EmulatedStackTest {
   @Test
   void stackCommandsCountAsVersion8() {
-    try (MiniRedis old = MiniRedis.builder().version("7.4").build();
-        MiniRedis eight = MiniRedis.builder().version("8.0").build()) {
+    try (MiniRedis old = MiniRedis.builder().version("7.4").start();
+        MiniRedis eight = MiniRedis.builder().version("8.0").start()) {
       for (String line : new String[] {"JSON.GET k", "FT._LIST", "BF.EXISTS k a", "VCARD k"}) {
         assertThatThrownBy(() -> old.execute(line.split(" "))).hasMessageContaining("unknown");
         eight.execute(line.split(" "));
@@ -28,7 +28,7 @@ class EmulatedStackTest {
 
   @Test
   void aTestCanAskForRedisStack() {
-    try (MiniRedis server = MiniRedis.builder().version("6.2").stack().build()) {
+    try (MiniRedis server = MiniRedis.builder().version("6.2").stack().start()) {
       assertThat(server.execute("JSON.SET", "k", "$", "1").text()).isEqualTo("OK");
       assertThat(server.execute("MODULE", "LIST").toString())
           .contains("ReJSON")
@@ -40,7 +40,7 @@ class EmulatedStackTest {
   @ParameterizedTest
   @ValueSource(strings = {"5.0", "6.2", "7.0"})
   void clientsConnectWithAPassword(String version) {
-    try (MiniRedis server = MiniRedis.builder().version(version).password("secret").build();
+    try (MiniRedis server = MiniRedis.builder().version(version).password("secret").start();
         RedisClient lettuce = RedisClient.create(server.uri());
         Jedis jedis = new Jedis(URI.create(server.uri()))) {
       lettuce.connect().sync().set("k", "v");

@@ -106,7 +106,7 @@ class SeedTest {
   public static final class Run implements Callable<Map<String, String>> {
     @Override
     public Map<String, String> call() throws Exception {
-      try (MiniRedis server = MiniRedis.builder().seed(42).build();
+      try (MiniRedis server = MiniRedis.builder().seed(42).start();
           Socket subscriber = new Socket(server.host(), server.port())) {
         String channels = IntStream.range(0, 20).mapToObj(i -> " c" + i).collect(joining());
         String lines = "SUBSCRIBE" + channels + "\nSSUBSCRIBE" + channels + "\nQ\n";
@@ -174,8 +174,8 @@ class SeedTest {
 
   @Test
   void aResetRepeatsTheChoicesAndAnotherSeedChangesThem() {
-    try (MiniRedis one = MiniRedis.builder().seed(1).build();
-        MiniRedis two = MiniRedis.builder().seed(2).build()) {
+    try (MiniRedis one = MiniRedis.builder().seed(1).start();
+        MiniRedis two = MiniRedis.builder().seed(2).start()) {
       List<String> first = popAll(one);
       one.reset();
 
@@ -191,7 +191,7 @@ class SeedTest {
 
   @Test
   void choicesStillReachEveryElement() {
-    try (MiniRedis server = MiniRedis.builder().seed(7).build()) {
+    try (MiniRedis server = MiniRedis.builder().seed(7).start()) {
       server.execute("SADD", "s", "a", "b", "c", "d");
       Set<String> seen = new HashSet<>();
       IntStream.range(0, 100).forEach(i -> seen.add(server.execute("SRANDMEMBER", "s").toString()));

@@ -29,7 +29,7 @@ import redis.clients.jedis.Jedis;
 
 /** The certificate of {@code tls()} with clients that verify the host name. */
 class SelfSignedTlsTest {
-  private final MiniRedis server = MiniRedis.builder().tls().build();
+  private final MiniRedis server = MiniRedis.builder().tls().start();
 
   @AfterEach
   void stop() {

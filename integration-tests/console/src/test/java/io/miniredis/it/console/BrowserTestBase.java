@@ -19,7 +19,7 @@ abstract class BrowserTestBase {
   @BeforeEach
   void start() {
     browser = Browser.shared();
-    server = MiniRedis.builder().journal().console().build();
+    server = MiniRedis.builder().journal().console().start();
   }
 
   @AfterEach

@@ -29,7 +29,7 @@ class ConsoleSecurityTest {
           .password("admin")
           .console()
           .config("console-hosts", "ops.example.org")
-          .build();
+          .start();
   private String token = "";
 
   @AfterEach

@@ -32,8 +32,7 @@ class DeploymentTest extends BrowserTestBase {
 
   @Test
   void aGroupShowsItsNodesAndAReplicaRefusesChanges() {
-    try (EmbeddedReplicationGroup group =
-        MiniRedis.replicationGroup(3).eachNode(MiniRedis.Builder::console).start()) {
+    try (EmbeddedReplicationGroup group = MiniRedis.replicationGroup(3).console().start()) {
       group.execute("SET", "k", "old");
       browser.open(group.leader().consoleUri());
       browser.sees(
@@ -55,7 +54,7 @@ class DeploymentTest extends BrowserTestBase {
 
   @Test
   void aMasterAndItsReplicaShowEachOther() {
-    try (MiniRedis replica = MiniRedis.builder().console().build()) {
+    try (MiniRedis replica = MiniRedis.builder().console().start()) {
       given("CONFIG SET repl-diskless-sync-delay 0");
       replica.execute("REPLICAOF", "127.0.0.1", "" + server.port());
       open("overview");
@@ -69,7 +68,7 @@ class DeploymentTest extends BrowserTestBase {
   @Test
   void anEmulatedVersionAppliesOnlyToTheCommandLine() {
     server.close();
-    server = MiniRedis.builder().version("5.0").password("pw").console().build();
+    server = MiniRedis.builder().version("5.0").password("pw").console().start();
     given("SET k old");
     open("overview");
     signIn("default", "pw");
@@ -89,8 +88,7 @@ class DeploymentTest extends BrowserTestBase {
 
   @Test
   void aClusterShowsItsShards() {
-    try (EmbeddedCluster cluster =
-        MiniRedis.cluster(2).eachNode(MiniRedis.Builder::console).start()) {
+    try (EmbeddedCluster cluster = MiniRedis.cluster(2).console().start()) {
       browser.open(cluster.node(0).consoleUri());
       browser.sees("master online 0–8191", "master online 8192–16383");
       browser.leave();
@@ -100,7 +98,7 @@ class DeploymentTest extends BrowserTestBase {
   @Test
   void thePageWorksWithTlsBelowAPathOfAnAllowedHost() {
     try (MiniRedis secure =
-        MiniRedis.builder().tls().console().config("console-hosts", "ops.test").build()) {
+        MiniRedis.builder().tls().console().config("console-hosts", "ops.test").start()) {
       secure.execute("SET", "k", "over-tls");
       browser.open(
           "https://ops.test:"
@@ -159,7 +157,7 @@ class DeploymentTest extends BrowserTestBase {
     MiniRedis.Builder builder =
         MiniRedis.builder().password("pw").config("console-port", "" + FreePorts.next());
     server.close();
-    server = builder.build();
+    server = builder.start();
     given("SET k old");
     open("keys?key=k");
     signIn("default", "pw");
@@ -169,7 +167,7 @@ class DeploymentTest extends BrowserTestBase {
     server.close();
     browser.click("Save");
     browser.sees("Retrying…");
-    server = builder.build();
+    server = builder.start();
     given("MSET k old fresh x");
 
     browser.sees("fresh");

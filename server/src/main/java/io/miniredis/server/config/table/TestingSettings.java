@@ -28,7 +28,10 @@ public interface TestingSettings {
   Setting<String> EMULATED_VERSION =
       TESTING
           .text(
-              "emulated-version", "", "5.0 to 8.12, such as 6.2 or 6.2.14", RedisRelease::validate)
+              "emulated-version",
+              "",
+              "5.0 to 8.12, such as 7, 6.2 or 6.2.14",
+              RedisRelease::validate)
           .with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
   /** Keep JSON, search, time series and probabilistic types in a version before 8.0. */

@@ -1,5 +1,6 @@
 package io.miniredis.server.config.type;
 
+import io.miniredis.backport.Lists;
 import io.miniredis.server.settings.ConfigException;
 import java.util.Arrays;
 import java.util.List;
@@ -15,17 +16,23 @@ public final class RedisRelease {
   private RedisRelease() {}
 
   /**
-   * Checks the value of {@code emulated-version}.
+   * Checks the value of {@code emulated-version}. A major version stands for its newest series, as
+   * in an image tag.
    *
    * @throws ConfigException if it is neither empty nor a known series with an optional patch level
    */
   public static String validate(String version) {
+    for (String known : Lists.reversed(SERIES)) {
+      if (known.startsWith(version + ".")) {
+        return known;
+      }
+    }
     String series = version.replaceFirst("^(\\d+\\.\\d+)\\.\\d{1,2}$", "$1");
     if (!version.isEmpty() && !SERIES.contains(series)) {
       throw new ConfigException(
           String.format(
               Locale.ROOT,
-              "unknown version of Redis '%s'; the known ones are %s, each also with a patch level (6.2.14)",
+              "unknown version of Redis '%s'; the known ones are %s, each also with a patch level (6.2.14) or without the minor version (7)",
               version,
               String.join(", ", SERIES)));
     }

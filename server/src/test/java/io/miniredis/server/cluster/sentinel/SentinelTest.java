@@ -25,7 +25,7 @@ class SentinelTest {
     byPattern.send("PSUBSCRIBE", "+sw*");
     assertThat(List.of(ask(0, ADDRESS), ask(1, ADDRESS), ask(2, ADDRESS))).containsOnly(address(0));
 
-    group.stop(group.leader());
+    group.leader().takeDown();
 
     String event = "mymaster 127.0.0.1 %s 127.0.0.1 %s".formatted(port(0), port(1));
     assertThat(byName.readValue()).isEqualTo(List.of("message", "+switch-master", event));
@@ -38,7 +38,7 @@ class SentinelTest {
     group = fixture.start("sentinel-master-name shop");
     TestClient events = sentinel(0);
     events.send("SUBSCRIBE", "+sdown");
-    group.stop(group.node(2));
+    group.node(2).takeDown();
 
     assertThat(ask(0, "SENTINEL MASTERS").toString())
         .contains("name, shop", "flags, master", "num-slaves, 2", "num-other-sentinels, 2");
@@ -160,7 +160,7 @@ class SentinelTest {
     group = fixture.start();
     List<String> before = group.sentinels();
     MiniRedis first = group.node(0);
-    group.stop(first);
+    first.takeDown();
 
     group.reset();
 

@@ -33,7 +33,7 @@ class BgSaveTest {
             .config("io-threads", "1")
             .config("dir", directory.toString())
             .config("save", "")
-            .build();
+            .start();
     client = new TestClient("127.0.0.1", server.port());
   }
 

@@ -100,7 +100,7 @@ class ConfigCommandsTest {
         List.of(
             new ConfigDirective("", "dir", List.of(directory.toString())),
             new ConfigDirective("", "io-threads", List.of("1"))));
-    try (MiniRedis own = EngineAccess.builder(config).port(0).build();
+    try (MiniRedis own = EngineAccess.builder(config).port(0).start();
         TestClient client = new TestClient("127.0.0.1", own.port())) {
       assertThat(client.pipeline("CONFIG SET hz 12", "CONFIG REWRITE", "CONFIG GET hz", "PING"))
           .containsExactly("+OK", "+OK", "[hz 12]", "+PONG");

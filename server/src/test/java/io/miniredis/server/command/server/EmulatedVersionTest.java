@@ -188,8 +188,7 @@ class EmulatedVersionTest {
 
   @Test
   void replicasApplyEffectsInLaterSyntax() {
-    try (EmbeddedCluster cluster =
-        MiniRedis.cluster(1).replicas(1).eachNode(node -> node.version("5.0")).start()) {
+    try (EmbeddedCluster cluster = MiniRedis.cluster(1).replicas(1).version("5.0").start()) {
       cluster.execute("SETEX", "k", "1000", "v"); // SET PXAT in the log
       cluster.failover(cluster.masterOf("k"));
 
@@ -199,7 +198,7 @@ class EmulatedVersionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"6.3", "6", "4.0", "latest", "6.2.x", "99.0"})
+  @ValueSource(strings = {"6.3", "4", "4.0", "latest", "6.2.x", "99.0"})
   void anUnknownVersionNamesTheKnownOnes(String version) {
     assertThatThrownBy(() -> MiniRedis.builder().version(version))
         .isInstanceOf(ConfigException.class)

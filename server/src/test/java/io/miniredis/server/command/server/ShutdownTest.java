@@ -43,7 +43,7 @@ class ShutdownTest {
   @Test
   void closesAnEmbeddedServerAndNotifiesItsOwner() throws InterruptedException {
     CountDownLatch notified = new CountDownLatch(1);
-    MiniRedis own = MiniRedis.builder().port(0).onShutdown(notified::countDown).build();
+    MiniRedis own = MiniRedis.builder().port(0).onShutdown(notified::countDown).start();
     try (TestClient client = new TestClient("127.0.0.1", own.port());
         TestClient other = new TestClient("127.0.0.1", own.port())) {
       other.send("PING");

@@ -53,7 +53,7 @@ class SlowLogCommandsTest {
   @Test
   void aSlowCommandIsLoggedThoughItServesABlockedClient() {
     try (MiniRedis real =
-            MiniRedis.builder().port(0).config("slowlog-log-slower-than", "1000").build();
+            MiniRedis.builder().port(0).config("slowlog-log-slower-than", "1000").start();
         TestClient waiting = new TestClient("127.0.0.1", real.port());
         TestClient slow = new TestClient("127.0.0.1", real.port())) {
       for (int round = 0; round < 3; round++) { // at first, serving is slow by itself

@@ -37,7 +37,7 @@ class TextFileTest {
                 .config("aclfile", users.toString())
                 .config("dir", directory.toString())
                 .port(0)
-                .build();
+                .start();
         TestClient client = new TestClient("127.0.0.1", server.port())) {
       assertThat(client.send("ACL", "USERS")).contains("alice");
       assertThat(client.send("CONFIG", "GET", "maxmemory-samples")).contains("7");
@@ -52,7 +52,7 @@ class TextFileTest {
   @ValueSource(strings = {"UTF-8", "UTF-16LE"})
   void initialDataMayBeginWithAByteOrderMark(String charset) throws IOException {
     Path data = write("data.txt", "SET k \u00e9", charset);
-    try (MiniRedis server = MiniRedis.builder().load(data).build();
+    try (MiniRedis server = MiniRedis.builder().load(data).start();
         TestClient client = new TestClient("127.0.0.1", server.port())) {
       assertThat(client.send("STRLEN", "k")).isEqualTo(":2");
     }

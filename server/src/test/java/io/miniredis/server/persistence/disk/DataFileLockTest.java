@@ -114,9 +114,9 @@ class DataFileLockTest {
   @Test
   void serversMayShareADirectoryButNoFile() throws IOException {
     MiniRedis.Builder second = server(directory).config("dbfilename", "second.rdb");
-    try (MiniRedis one = server(directory).build();
-        MiniRedis two = second.config("appendonly", "yes").build();
-        MiniRedis three = server(directory).config("save", "").build();
+    try (MiniRedis one = server(directory).start();
+        MiniRedis two = second.config("appendonly", "yes").start();
+        MiniRedis three = server(directory).config("save", "").start();
         TestClient client = new TestClient("127.0.0.1", three.port())) {
       assertThat(List.of(one.port(), two.port())).doesNotHaveDuplicates();
       assertThat(client.send("SAVE")).startsWith("-ERR");
@@ -130,16 +130,16 @@ class DataFileLockTest {
   void aSecondServerFailsAndChangesNoFiles() throws IOException {
     Files.write(
         directory.resolve("dump.rdb"), "REDIS0003\377".getBytes(StandardCharsets.ISO_8859_1));
-    try (MiniRedis first = server(directory).build();
+    try (MiniRedis first = server(directory).start();
         TestClient client = new TestClient("127.0.0.1", first.port())) {
-      assertThatThrownBy(() -> server(directory).config("appendonly", "yes").build())
+      assertThatThrownBy(() -> server(directory).config("appendonly", "yes").start())
           .isInstanceOf(UncheckedIOException.class)
           .cause()
           .hasMessageContaining(data() + " is used by another server");
       assertThat(directory.resolve("appendonlydir")).doesNotExist();
       assertThat(client.send("SET", "k", "v")).isEqualTo("+OK");
     }
-    server(directory).build().close();
+    server(directory).start().close();
   }
 
   @Test
@@ -154,7 +154,7 @@ class DataFileLockTest {
   @Test
   void aFailedStartReleasesTheLock() throws IOException {
     Files.writeString(directory.resolve("dump.rdb"), "What is this?");
-    assertThatThrownBy(() -> server(directory).build()).hasMessageContaining("not an RDB file");
+    assertThatThrownBy(() -> server(directory).start()).hasMessageContaining("not an RDB file");
     assertThat(file()).doesNotExist();
     DataFileLock.acquire(data()).close();
   }
@@ -163,7 +163,7 @@ class DataFileLockTest {
   void theLockFollowsTheSetting() throws IOException {
     Path next = Files.createDirectory(directory.resolve("next"));
     Path taken = Files.createDirectory(directory.resolve("taken"));
-    try (MiniRedis first = server(directory).config("enable-protected-configs", "yes").build();
+    try (MiniRedis first = server(directory).config("enable-protected-configs", "yes").start();
         DataFileLock other = DataFileLock.acquire(taken.resolve("dump.rdb"));
         TestClient client = new TestClient("127.0.0.1", first.port())) {
       assertThat(other).isNotNull();
@@ -187,7 +187,7 @@ class DataFileLockTest {
             server(directory)
                 .config("enable-protected-configs", "yes")
                 .config("appendonly", "yes")
-                .build();
+                .start();
         TestClient client = new TestClient("127.0.0.1", first.port())) {
       assertThat(client.send("CONFIG", "SET", "dir", next.toString())).isEqualTo("+OK");
       assertInUse(next.resolve("dump.rdb"), SELF);

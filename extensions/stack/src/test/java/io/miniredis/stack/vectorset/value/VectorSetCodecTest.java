@@ -25,7 +25,7 @@ class VectorSetCodecTest {
         .config("dir", directory.toString())
         .config("save", "")
         .config("appendonly", appendOnly)
-        .build();
+        .start();
   }
 
   @ParameterizedTest

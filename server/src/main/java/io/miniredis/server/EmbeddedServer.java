@@ -1,0 +1,597 @@
+package io.miniredis.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.miniredis.backport.Threads;
+import io.miniredis.server.acl.InitialUsers;
+import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.command.Commands;
+import io.miniredis.server.command.server.EmulatedVersion;
+import io.miniredis.server.command.shared.ServerParts;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.FileErrors;
+import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.ServerControl;
+import io.miniredis.server.engine.TestControls;
+import io.miniredis.server.engine.clock.AdjustableClock;
+import io.miniredis.server.engine.host.ClockAdvancer;
+import io.miniredis.server.engine.journal.CommandJournal;
+import io.miniredis.server.engine.memory.HeapLimits;
+import io.miniredis.server.faults.Faults;
+import io.miniredis.server.net.NetworkServer;
+import io.miniredis.server.persistence.Persistence;
+import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.replication.MasterLink;
+import io.miniredis.server.settings.ConfigException;
+import io.miniredis.server.tls.SelfSignedCertificate;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/** A server in this JVM: builds the engine and its parts, and starts and stops them in order. */
+final class EmbeddedServer implements MiniRedis {
+  static final String DOWN = "the server is down: call bringUp() first";
+
+  private final Engine engine;
+  private final ServerParts parts;
+  private final NetworkServer network;
+  private final Persistence persistence;
+  private final ShutdownSequence shutdownSequence;
+  private final ServerClock clock;
+  private final ServerReset serverReset;
+  private final EmbeddedCommands embeddedCommands;
+  private final Runnable onShutdown;
+  private final Runnable onFailure;
+  private final @Nullable ReplicationLag lag;
+  private volatile boolean ready;
+  private volatile @Nullable ServerSnapshot baseline;
+
+  EmbeddedServer(Builder builder, @Nullable EmbeddedCluster cluster) {
+    Config config = builder.config();
+    if (builder.ownConfig) { // the standalone program logs them with their lines
+      config
+          .embeddedWarnings()
+          .forEach(line -> LoggerFactory.getLogger(MiniRedis.class).warn(line));
+    }
+    boolean isMember = cluster != null || ClusterBootstrap.isWanted(config);
+    if (isMember && !config.get(Settings.REPLICAOF).isEmpty()) {
+      throw new ConfigException(
+          "replicaof is not allowed for a node of a replication"
+              + " group or a cluster: its role is decided by elections");
+    }
+    ClusterBootstrap.checkReplicationGroupPorts(config, isMember);
+    if (config.isOn(Settings.CLUSTER_ENABLED)) {
+      config.put(Settings.DATABASES, 1);
+    }
+    int loops = config.integer(Settings.IO_THREADS);
+    onShutdown = builder.onShutdown;
+    onFailure = builder.onFailure;
+    HeapLimits heap =
+        cluster == null ? builder.heapLimits : builder.heapLimits.dividedBy(cluster.size);
+    AdjustableClock time = cluster == null ? new AdjustableClock(builder.clock) : cluster.time;
+    engine =
+        new Engine(
+            config,
+            time,
+            loops > 0 ? loops : heap.eventLoops(Runtime.getRuntime().availableProcessors()),
+            config.integer(Settings.DATABASES),
+            heap,
+            new Control());
+    if (!config.get(Settings.EMULATED_VERSION).isEmpty()) {
+      engine.version().emulate(new EmulatedVersion(config, engine.commands()));
+    }
+    CommandJournal journal = cluster == null ? CommandJournal.of(config) : cluster.journal;
+    if (journal != null) {
+      engine.journal().recordInto(journal);
+    }
+    parts = ServerParts.around(engine, Disk.real());
+    persistence = parts.persistence();
+    lag =
+        builder.master == null
+            ? null
+            : new ReplicationLag(parts.replication(), of(builder.master).parts.replication());
+    Commands.define(parts);
+    if (builder.hasWholeConfig) {
+      engine.commands().buildAll(); // a server for production lets no client wait for classes
+    }
+    InitialUsers.load(config, engine.users());
+    network = new NetworkServer(engine, config.get(Settings.TRANSPORT));
+    shutdownSequence = new ShutdownSequence(parts, network);
+    embeddedCommands =
+        new EmbeddedCommands(
+            engine,
+            network.eventLoops().get(0),
+            shutdownSequence::hasEnded,
+            builder.seeds,
+            persistence);
+    ClockAdvancer clockAdvancer =
+        cluster == null
+            ? new ClockAdvancer(() -> List.of(engine), time, network::awaitQuiescence)
+            : cluster.clockAdvancer;
+    clock = new ServerClock(time, clockAdvancer);
+    try {
+      embeddedCommands.seed();
+      parts.replication().prepare();
+      startMonitoring();
+      if (isMember) {
+        ClusterBootstrap.open(parts, network, builder, cluster);
+        builder.onListening.accept(this);
+      } else {
+        open(builder);
+      }
+      startConsole(builder.freeConsolePort);
+      serverReset =
+          new ServerReset(
+              engine,
+              clockAdvancer,
+              network::awaitQuiescence,
+              embeddedCommands,
+              parts.persistence(),
+              parts.scripting(),
+              parts.cluster(),
+              parts.replication());
+      parts.replication().start();
+      if (lag != null) {
+        lag.catchUp();
+      }
+      ready = true;
+    } catch (IOException e) {
+      shutdownSequence.close();
+      throw new UncheckedIOException(FileErrors.describe(e), e);
+    } catch (RuntimeException | Error e) {
+      shutdownSequence.close();
+      throw e;
+    }
+  }
+
+  /** The server itself, or the one that is a node now. */
+  static EmbeddedServer of(MiniRedis server) {
+    return server instanceof EmbeddedNode node ? node.server() : (EmbeddedServer) server;
+  }
+
+  /** Listens, and loads the data. */
+  private void open(Builder builder) throws IOException {
+    boolean keepsData = builder.keepsData();
+    if (keepsData) {
+      persistence.prepare();
+    } else {
+      persistence.stayInMemory();
+    }
+    Runnable accept = network.delayAccepting();
+    network.listen(builder.freePort, builder.freeTlsPort);
+    builder.onListening.accept(this);
+    if (keepsData) {
+      persistence.start();
+    }
+    accept.run();
+  }
+
+  /** Starts the HTTP endpoint if it is on. No class of it is loaded otherwise. */
+  private void startMonitoring() throws IOException {
+    if (engine.config().integer(Settings.METRICS_PORT) != 0) {
+      shutdownSequence.endWith(new MonitoredEngine(parts, network, this::unavailability).serve());
+    }
+  }
+
+  /** Starts the console if it is on. No class of it is loaded otherwise. */
+  private void startConsole(boolean freePort) throws IOException {
+    if (freePort || engine.config().integer(Settings.CONSOLE_PORT) != 0) {
+      shutdownSequence.endWith(new ConsoleEngine(engine, network).serve()::close);
+    }
+  }
+
+  private @Nullable String unavailability() {
+    if (shutdownSequence.isUnderWay()) {
+      return "shutting down";
+    }
+    if (network.isSuspended()) {
+      return "stopped";
+    }
+    ClusterNode node = parts.cluster().node();
+    if (ready && node != null && !node.hasLeader()) {
+      return "no master";
+    }
+    if (ready && node != null && !node.isCaughtUp()) {
+      return "catching up";
+    }
+    MasterLink link = parts.replication().link();
+    if (ready && link != null && (!link.hasBeenUp() || engine.loading().isOn())) {
+      return "catching up";
+    }
+    return ready ? null : "starting";
+  }
+
+  @Override
+  public int port() {
+    return network.port();
+  }
+
+  @Override
+  public String host() {
+    return ConnectionUri.host(engine.config());
+  }
+
+  @Override
+  public String uri() {
+    if (port() == 0 && tlsPort() == 0 && engine.config().get(Settings.UNIXSOCKET).isEmpty()) {
+      throw new IllegalStateException(
+          "the server has no port and no Unix socket, so it has no URI: call port(0) on the builder"
+              + " for a free port");
+    }
+    return ConnectionUri.of(engine.config(), port(), tlsPort());
+  }
+
+  @Override
+  public String consoleUri() {
+    if (engine.config().integer(Settings.CONSOLE_PORT) == 0) {
+      throw new IllegalStateException("the server has no console: call console() on the builder");
+    }
+    return new ConsoleEngine(engine, network).uri();
+  }
+
+  @Override
+  public void reset(Connections connections) {
+    requireSingle("reset()");
+    ServerSnapshot target = baseline;
+    if (target == null) {
+      resetNode(connections);
+    } else {
+      restoreNode(connections, target.nodes.get(0));
+    }
+  }
+
+  void resetNode(Connections connections) {
+    requireRunning();
+    faults().clear();
+    engine.randomness().restart();
+    serverReset.reset(connections);
+    engine.journal().clear();
+  }
+
+  @Override
+  public ServerSnapshot snapshot() {
+    requireSingle("snapshot()");
+    return new ServerSnapshot(List.of(captureNode(true)), List.of(), ServerSnapshot.SINGLE);
+  }
+
+  ServerState captureNode(boolean withData) {
+    requireRunning();
+    network.awaitQuiescence();
+    String refusal = withData ? engine.readGate().refusal() : null;
+    if (refusal != null) {
+      throw new IllegalStateException(
+          "a server that may not serve reads has no snapshot: " + refusal);
+    }
+    return ServerState.of(engine, withData, parts.scripting());
+  }
+
+  @Override
+  public void restore(ServerSnapshot snapshot) {
+    requireSingle("restore(snapshot)");
+    requireFits(snapshot);
+    restoreNode(Connections.KEEP, snapshot.nodes.get(0));
+  }
+
+  void restoreNode(Connections connections, ServerState state) {
+    requireRunning();
+    faults().clear();
+    engine.randomness().restart();
+    serverReset.restore(connections, state);
+    engine.journal().clear();
+  }
+
+  @Override
+  public void setBaseline(ServerSnapshot snapshot) {
+    requireSingle("setBaseline(snapshot)");
+    requireFits(snapshot);
+    baseline = snapshot;
+  }
+
+  @Override
+  public Optional<ServerSnapshot> baseline() {
+    return Optional.ofNullable(baseline);
+  }
+
+  private void requireFits(ServerSnapshot snapshot) {
+    snapshot.requireShape(ServerSnapshot.SINGLE);
+    snapshot.nodes.get(0).requireFits(engine);
+  }
+
+  private void requireNoMember() {
+    if (engine.cluster() != null) {
+      throw new IllegalStateException(
+          "a server with cluster-enabled or cluster-nodes has no outages: stop() it, or use a node"
+              + " of MiniRedis.cluster(n) or MiniRedis.replicationGroup(n)");
+    }
+  }
+
+  private void requireSingle(String method) {
+    if (engine.cluster() != null) {
+      throw new IllegalStateException(
+          parts.cluster().hasSlots()
+              ? "this server is a node of a cluster: call EmbeddedCluster." + method
+              : "this server is a node of a replication group: call EmbeddedReplicationGroup."
+                  + method);
+    }
+  }
+
+  @Override
+  public synchronized void takeDown() {
+    requireNoMember();
+    if (!isDown()) {
+      requireRunning();
+      network.suspend();
+      serverReset.disconnectClients();
+      engine.pausedCommands().begin(Long.MAX_VALUE, false);
+    }
+  }
+
+  @Override
+  public synchronized void bringUp(Data data) {
+    Objects.requireNonNull(data, "data");
+    requireNoMember();
+    if (!isDown()) {
+      requireRunning();
+      throw new IllegalStateException("the server is running");
+    }
+    try {
+      network.resume(
+          () -> {
+            engine.pausedCommands().end();
+            serverReset.restart(data);
+          });
+    } catch (IOException e) {
+      throw new UncheckedIOException(FileErrors.describe(e), e);
+    }
+  }
+
+  @Override
+  public boolean isRunning() {
+    return !shutdownSequence.hasEnded() && !network.isSuspended();
+  }
+
+  @Override
+  public boolean isDown() {
+    return !shutdownSequence.hasEnded() && network.isSuspended();
+  }
+
+  @Override
+  public Reply execute(int database, String... words) {
+    return execute(database, Arrays.stream(words).map(word -> word.getBytes(UTF_8)).toList());
+  }
+
+  @Override
+  public Reply execute(byte[]... words) {
+    return execute(0, List.of(words));
+  }
+
+  private Reply execute(int database, List<byte[]> words) {
+    requireRunning();
+    Objects.checkIndex(database, engine.config().integer(Settings.DATABASES));
+    return embeddedCommands.execute(database, words);
+  }
+
+  private void requireRunning() {
+    if (shutdownSequence.hasEnded()) {
+      throw new IllegalStateException("the server is closed");
+    }
+    if (network.isSuspended()) {
+      throw new IllegalStateException(DOWN);
+    }
+  }
+
+  @Override
+  public ServerClock clock() {
+    return clock;
+  }
+
+  @Override
+  public ReplicationLag lag() {
+    if (lag == null) {
+      throw new IllegalStateException(
+          "the server has no master in this JVM: call replicaOf(master) on the builder");
+    }
+    return lag;
+  }
+
+  @Override
+  public Faults faults() {
+    return network.faults();
+  }
+
+  @Override
+  public Journal journal() {
+    Journal all = Journal.of(engine.journal().journal(), engine.commands());
+    return engine.cluster() == null ? all : all.node(engine.identity().runId());
+  }
+
+  @Override
+  public String report() {
+    return keys() + (engine.journal().journal() == null ? "" : "\n" + journal());
+  }
+
+  String keys() {
+    return new KeyListing(this::execute).text();
+  }
+
+  @Override
+  public int blockedClients() {
+    return engine.blockedClients().waiting();
+  }
+
+  @Override
+  public int tlsPort() {
+    return network.tlsPort();
+  }
+
+  @Override
+  public String tlsUri() {
+    if (tlsPort() == 0) {
+      throw new IllegalStateException("the server has no TLS port: call tls() on the builder");
+    }
+    return ConnectionUri.of(engine.config(), 0, tlsPort());
+  }
+
+  @Override
+  public SSLContext sslContext() {
+    return certificate().clientContext();
+  }
+
+  @Override
+  public TrustManagerFactory trustManagerFactory() {
+    return certificate().trustManagerFactory();
+  }
+
+  @Override
+  public String certificatePem() {
+    return certificate().pem();
+  }
+
+  private SelfSignedCertificate certificate() {
+    Config config = engine.config();
+    if (!config.isOn(Settings.TLS_SELF_SIGNED) || !config.get(Settings.TLS_CERT_FILE).isEmpty()) {
+      throw new IllegalStateException(
+          "the server has no self-signed certificate: call tls() on the builder, without tls-cert-file");
+    }
+    return SelfSignedCertificate.ofThisJvm();
+  }
+
+  /** The engine's access to the whole server. */
+  private final class Control implements ServerControl, TestControls {
+    @Override
+    public TestControls testControls() {
+      return this;
+    }
+
+    @Override
+    public void advanceClock(Duration duration) {
+      clock.advance(duration);
+    }
+
+    @Override
+    public void freezeClock(boolean frozen) {
+      if (frozen) {
+        clock.freeze();
+      } else {
+        clock.unfreeze();
+      }
+    }
+
+    @Override
+    public Faults faults() {
+      return network.faults();
+    }
+
+    @Override
+    public int port() {
+      return network.port();
+    }
+
+    @Override
+    public int tlsPort() {
+      return network.tlsPort();
+    }
+
+    @Override
+    public Thread mainThread() {
+      return network.mainThread();
+    }
+
+    @Override
+    public String transport() {
+      return network.transport();
+    }
+
+    @Override
+    public boolean shutDown(Collection<String> options) {
+      return EmbeddedServer.this.shutDown(options);
+    }
+
+    @Override
+    public boolean abortShutdown() {
+      return shutdownSequence.abort();
+    }
+
+    @Override
+    public long shutdownInMillis() {
+      return shutdownSequence.remainingMillis();
+    }
+
+    @Override
+    public void fail() {
+      Threads.startDaemon(
+          "mini-redis-failure",
+          () -> {
+            shutdownSequence.close();
+            onFailure.run();
+          });
+    }
+  }
+
+  void awaitQuiescence() {
+    network.awaitQuiescence();
+  }
+
+  ServerParts parts() {
+    return parts;
+  }
+
+  Engine engine() {
+    return engine;
+  }
+
+  /** The number of threads that run commands. */
+  int eventLoops() {
+    return engine.dispatchers().size();
+  }
+
+  /** The Netty transport: io_uring, epoll or nio. */
+  String transport() {
+    return network.transport();
+  }
+
+  @Override
+  public void close() {
+    if (!shutdownSequence.close()) {
+      String message = "Not all data of the server could be saved";
+      throw new UncheckedIOException(message, new IOException(message));
+    }
+  }
+
+  /**
+   * Shuts the server down as the command SHUTDOWN and signals do: pauses writes, waits for replicas
+   * that lag, saves the data if so configured, closes the server, and runs the action of {@link
+   * Builder#onShutdown}, or of {@link Builder#onFailure} if not all data could be written.
+   *
+   * @param options words of the settings {@code shutdown-on-sigterm} and {@code
+   *     shutdown-on-sigint}: save, nosave, now, force
+   * @return false if the data could not be saved and {@code force} is missing, or if SHUTDOWN ABORT
+   *     has ended the wait: the server runs on
+   */
+  boolean shutDown(Collection<String> options) {
+    return shutdownSequence.shutDown(options, onShutdown, onFailure);
+  }
+
+  @Override
+  public String toString() {
+    return describe(isDown());
+  }
+
+  /** The address without the password, and the state unless the server runs. */
+  String describe(boolean down) {
+    int port = port() == 0 ? tlsPort() : port();
+    return "Mini-Redis "
+        + (port == 0 ? "without a TCP port" : "at " + ConnectionUri.authority(host(), port))
+        + (down ? " (down)" : isRunning() ? "" : " (stopped)");
+  }
+}

@@ -1,0 +1,168 @@
+package io.miniredis.server;
+
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Setting;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.settings.ConfigException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The options of the nodes of an embedded cluster or replication group, as they were at its start.
+ * Refuses the settings that these nodes would ignore, or that several of them cannot share.
+ */
+final class NodeOptions {
+  private static final int MAX_PORT = 65_535;
+  private static final String NO_BUS = "its nodes talk within this JVM, without a cluster bus";
+
+  /**
+   * The ports of one kind: one for each node, or none if all are free ones.
+   *
+   * @param option the name of the builder's method
+   */
+  record Ports(String option, List<Integer> numbers) {
+    static Ports of(String option, int... numbers) {
+      for (int number : numbers) {
+        within(option, number, 0, MAX_PORT);
+      }
+      return new Ports(option, IntStream.of(numbers).boxed().toList());
+    }
+  }
+
+  final int masters;
+  final int size; // the number of nodes
+  final boolean hasSlots; // false for a replication group
+  private final Map<Setting<Integer>, Ports> ports;
+  private final MiniRedis.Builder common = MiniRedis.builder();
+
+  /**
+   * @throws ConfigException for a setting that the nodes would not honor, or for invalid ports
+   */
+  NodeOptions(
+      ServerOptions<?> options,
+      int masters,
+      int size,
+      boolean hasSlots,
+      Map<Setting<Integer>, Ports> ports) {
+    this.masters = masters;
+    this.size = size;
+    this.hasSlots = hasSlots;
+    this.ports = ports;
+    checkSettings(options);
+    checkPorts();
+    common.config("io-threads", "1").config("cluster-snapshot-log-size", "4mb");
+    options.copyTo(common);
+    common.config("cluster-enabled", hasSlots ? "yes" : "no");
+  }
+
+  static int within(String name, int value, int min, int max) {
+    if (value < min || value > max) {
+      throw new IllegalArgumentException(
+          name + " must be from " + min + " to " + max + ", was " + value);
+    }
+    return value;
+  }
+
+  String kind() {
+    return hasSlots ? "cluster" : "replication group";
+  }
+
+  /** The port that was asked for; 0 for a free one. */
+  int port(Setting<Integer> setting, int node) {
+    Ports given = ports.get(setting);
+    return given == null || given.numbers().isEmpty() ? 0 : given.numbers().get(node);
+  }
+
+  /** The options that all nodes have. */
+  MiniRedis.Builder common() {
+    return common;
+  }
+
+  /** A builder for a node with these ports; 0 is a free one. */
+  MiniRedis.Builder node(int port, int sentinelPort, int leaderPort) {
+    MiniRedis.Builder builder = MiniRedis.builder();
+    common.copyTo(builder);
+    return builder
+        .port(port)
+        .config("sentinel-port", Integer.toString(sentinelPort))
+        .config("leader-port", Integer.toString(leaderPort));
+  }
+
+  private void checkPorts() {
+    Map<String, List<Integer>> byOption = new TreeMap<>();
+    ports.values().forEach(each -> byOption.put(each.option(), each.numbers()));
+    Set<Integer> taken = new HashSet<>();
+    byOption.forEach(
+        (option, numbers) -> {
+          if (!numbers.isEmpty() && numbers.size() != size) {
+            throw new ConfigException(
+                option
+                    + " needs one port for each of the "
+                    + size
+                    + " nodes, was "
+                    + numbers
+                    + "; 0 stands for a free port");
+          }
+          for (int port : numbers) {
+            if (port != 0 && !taken.add(port)) {
+              throw new ConfigException(
+                  option + " names the port " + port + ", which is given twice: use each once");
+            }
+          }
+        });
+  }
+
+  private void checkSettings(ServerOptions<?> options) {
+    for (var directive : options.directives) {
+      Setting<?> setting = Settings.find(directive.name());
+      String reason = setting == null ? null : refusal(setting.name(), options.settings);
+      if (reason != null) {
+        throw new ConfigException(
+            "an embedded " + kind() + " does not take " + directive.name() + ": " + reason);
+      }
+    }
+  }
+
+  private @Nullable String refusal(String name, Config config) {
+    if (name.startsWith("tls-")) {
+      return "it does not support TLS";
+    }
+    if (hasSlots && (name.startsWith("sentinel-") || name.equals("leader-port"))) {
+      return "that is a setting of MiniRedis.replicationGroup(n)";
+    }
+    return switch (name) {
+      case "port" -> "call ports(...), with one for each node";
+      case "sentinel-port" -> "call sentinelPorts(...), with one for each node";
+      case "leader-port" -> "call leaderPorts(...), with one for each node";
+      case "unixsocket", "metrics-port", "console-port" ->
+          size == 1 ? null : "its " + size + " nodes cannot share one";
+      case "cluster-enabled" ->
+          config.isOn(Settings.CLUSTER_ENABLED) == hasSlots
+              ? null
+              : "MiniRedis.cluster(n) has slots, and MiniRedis.replicationGroup(n) has none";
+      case "databases" ->
+          hasSlots && config.integer(Settings.DATABASES) != 1 ? "it has only database 0" : null;
+      case "appendonly" -> config.isOn(Settings.APPENDONLY) ? "its data is in memory only" : null;
+      case "save" -> config.get(Settings.SAVE).isEmpty() ? null : "its data is in memory only";
+      case "cluster-nodes", "cluster-join" -> "the builder chooses its nodes";
+      case "cluster-announce-ip",
+          "cluster-announce-port",
+          "cluster-announce-tls-port",
+          "sentinel-announce-port" ->
+          "each node announces the address that it listens on";
+      case "cluster-port",
+          "cluster-announce-bus-port",
+          "cluster-secret",
+          "cluster-election-timeout",
+          "cluster-lease-reads",
+          "cluster-force-recovery" ->
+          NO_BUS;
+      default -> null;
+    };
+  }
+}
