@@ -369,8 +369,23 @@ public final class EmbeddedCluster implements AutoCloseable {
     converge();
   }
 
+  /** Ends the server of a node, and frees its ports. */
+  void stopNode(EmbeddedNode node) {
+    if (closed) {
+      return;
+    }
+    int index = indexOf(node);
+    network.setConnected(List.of(addresses.get(index)), false);
+    node.server().close();
+    PortReservation reserved = reservedPorts.remove(index);
+    if (reserved != null) {
+      reserved.close();
+    }
+    converge();
+  }
+
   private void closeKeepingPorts(int index) {
-    node(index).close();
+    nodes.get(index).server().close();
     Config config = engine(node(index)).config();
     reservedPorts.computeIfAbsent(
         index,
@@ -438,6 +453,7 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   /** As {@link #reset()}, with a choice for the connections of clients. */
   public void reset(MiniRedis.Connections connections) {
+    requireNonNull(connections, "connections");
     ServerSnapshot target = baseline;
     if (target != null) {
       restore(target, connections);
@@ -598,7 +614,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     closed = true;
     running().forEach(node -> engine(node).busy().forceKill());
     network.setConnected(addresses, false);
-    nodes.forEach(MiniRedis::close);
+    nodes.forEach(node -> node.server().close());
     reservedPorts.values().forEach(PortReservation::close);
     network.deleteLogs();
   }

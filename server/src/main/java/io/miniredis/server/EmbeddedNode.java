@@ -171,7 +171,7 @@ final class EmbeddedNode implements MiniRedis {
 
   @Override
   public void close() {
-    server.close();
+    cluster.stopNode(this);
   }
 
   @Override

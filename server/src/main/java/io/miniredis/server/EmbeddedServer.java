@@ -241,6 +241,7 @@ final class EmbeddedServer implements MiniRedis {
 
   @Override
   public void reset(Connections connections) {
+    Objects.requireNonNull(connections, "connections");
     requireSingle("reset()");
     ServerSnapshot target = baseline;
     if (target == null) {

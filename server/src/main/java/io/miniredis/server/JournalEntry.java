@@ -85,6 +85,17 @@ public final class JournalEntry {
     return recorded;
   }
 
+  /** Entries are equal if the same client sent the same command, and got the same reply. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof JournalEntry entry && recorded.equals(entry.recorded);
+  }
+
+  @Override
+  public int hashCode() {
+    return recorded.hashCode();
+  }
+
   /** One short line: {@code [shop] GET price:7 -> "120"}. */
   @Override
   public String toString() {

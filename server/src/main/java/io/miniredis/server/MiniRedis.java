@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
@@ -449,7 +450,7 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
      * <p>Only for servers that keep their data in memory: others load their own files.
      */
     public Builder load(Path file) {
-      seeds.add(file);
+      seeds.add(Objects.requireNonNull(file, "file"));
       return this;
     }
 
@@ -464,7 +465,7 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
 
     /** An action to run after a client's SHUTDOWN has stopped the server. */
     public Builder onShutdown(Runnable action) {
-      this.onShutdown = action;
+      this.onShutdown = Objects.requireNonNull(action, "action");
       return this;
     }
 
@@ -473,7 +474,7 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
      * written while {@code appendfsync} is {@code always}.
      */
     public Builder onFailure(Runnable action) {
-      this.onFailure = action;
+      this.onFailure = Objects.requireNonNull(action, "action");
       return this;
     }
 
@@ -497,6 +498,7 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
      * @throws UncheckedIOException if the server cannot listen, or a file cannot be loaded: the
      *     message names the address or the file, and the line or the byte
      * @throws ConfigException if options contradict each other
+     * @throws IllegalStateException if the master of {@link #replicaOf} is not running
      */
     public MiniRedis start() {
       if (keepsData() && !seeds.isEmpty()) {
@@ -507,6 +509,9 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
       if (!seeds.isEmpty() && !settings.get(Settings.REPLICAOF).isEmpty()) {
         throw new ConfigException(
             "a replica replaces its data by that of its master: call load(...) for the master");
+      }
+      if (master != null && !master.isRunning()) {
+        throw new IllegalStateException("a replica needs a running master, was " + master);
       }
       if (ownConfig) {
         requireListener();

@@ -90,4 +90,10 @@ public final class ReplicationLag {
       LockSupport.parkNanos(POLL_NANOS);
     }
   }
+
+  @Override
+  public String toString() {
+    StreamDelay delay = replica.delay();
+    return "replication lag: delay " + delay.delay() + (delay.isPaused() ? " (paused)" : "");
+  }
 }

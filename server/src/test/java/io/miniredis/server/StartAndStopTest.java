@@ -4,20 +4,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.miniredis.server.engine.Engine;
 import io.miniredis.server.net.NetworkServer;
 import io.miniredis.server.settings.ConfigException;
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.FreePorts;
 import io.miniredis.testkit.LiveHeap;
 import io.miniredis.testkit.TestClient;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Many servers can start and stop in one JVM without leaks. */
 @Tag("slow")
@@ -25,6 +38,11 @@ class StartAndStopTest {
   private static final int SERVERS = 1000;
   private static final int WARM_UP = 100;
   private static final long HEAP_ALLOWED = 4 << 20; // for the JVM's own fluctuation
+
+  /** For a thorough run: {@code -Dmini-redis.rounds=200}. */
+  private static final int ROUNDS = Integer.getInteger("mini-redis.rounds", 3);
+
+  @TempDir static Path directory;
 
   private static MiniRedis start(String transport) {
     return MiniRedis.builder()
@@ -65,6 +83,143 @@ class StartAndStopTest {
     assertThat(openFiles()).isLessThanOrEqualTo(files + 2); // tolerates files of the JVM
     assertThat(LiveHeap.bytes()).isLessThan(heap + HEAP_ALLOWED);
     assertThat(NetworkServer.directMemory()).isLessThanOrEqualTo(direct);
+  }
+
+  /** One round of each documented way. A way passes its servers on while they run. */
+  static Stream<Named<Way>> ways() {
+    int[] ports = IntStream.generate(FreePorts::next).limit(6).toArray();
+    int[] three = Arrays.copyOf(ports, 3);
+    return Stream.of(
+        way(
+            "try-with-resources",
+            use -> {
+              try (MiniRedis server = MiniRedis.start()) {
+                use.accept(server);
+              }
+            }),
+        way(
+            "start and stop on a fixed port",
+            use -> {
+              MiniRedis server = MiniRedis.builder().port(ports[0]).tls().journal().start();
+              use.accept(server);
+              server.stop();
+            }),
+        way(
+            "outages, and stop during one",
+            use -> {
+              MiniRedis server = MiniRedis.start();
+              server.takeDown();
+              server.bringUp(MiniRedis.Data.DISCARD);
+              use.accept(server);
+              server.takeDown();
+              server.stop();
+            }),
+        way(
+            "SHUTDOWN",
+            use -> {
+              MiniRedis server = MiniRedis.start();
+              use.accept(server);
+              server.execute("SHUTDOWN");
+            }),
+        way(
+            "files",
+            use -> {
+              try (MiniRedis server =
+                  MiniRedis.builder()
+                      .config("dir", directory.toString())
+                      .config("appendonly yes")
+                      .start()) {
+                use.accept(server);
+              }
+            }),
+        way(
+            "a replica",
+            use -> {
+              try (MiniRedis master = MiniRedis.start();
+                  MiniRedis replica = MiniRedis.builder().replicaOf(master).start()) {
+                use.accept(master);
+                use.accept(replica);
+              }
+            }),
+        way(
+            "a cluster with an outage",
+            use -> {
+              try (EmbeddedCluster cluster = MiniRedis.cluster(2).replicas(1).start()) {
+                cluster.nodes().forEach(use);
+                cluster.node(0).takeDown();
+                cluster.node(0).bringUp();
+                use.accept(cluster.node(0));
+              }
+            }),
+        way(
+            "a cluster on fixed ports",
+            use -> {
+              EmbeddedCluster cluster = MiniRedis.cluster(3).ports(three).start();
+              cluster.nodes().forEach(use);
+              cluster.stop();
+            }),
+        way(
+            "a group on fixed ports, stopped during an outage",
+            use -> {
+              EmbeddedReplicationGroup group =
+                  MiniRedis.replicationGroup(3)
+                      .ports(three)
+                      .sentinelPorts(ports[3], ports[4], ports[5])
+                      .start();
+              group.nodes().forEach(use);
+              group.leader().takeDown();
+              group.stop();
+            }),
+        way(
+            "a group with a port that is taken",
+            use -> {
+              try (MiniRedis other = MiniRedis.start()) {
+                use.accept(other);
+                assertThatThrownBy(
+                        MiniRedis.replicationGroup(4).ports(ports[0], 0, other.port(), 0)::start)
+                    .isInstanceOf(UncheckedIOException.class);
+              }
+            }));
+  }
+
+  private static Named<Way> way(String name, Way way) {
+    return Named.of(name, way);
+  }
+
+  interface Way {
+    void run(Consumer<MiniRedis> use);
+  }
+
+  @ParameterizedTest
+  @MethodSource("ways")
+  void noWayLeavesAnythingBehind(Way way, TestInfo test) {
+    List<WeakReference<Engine>> engines = new ArrayList<>();
+    Consumer<MiniRedis> use =
+        server -> {
+          engines.add(new WeakReference<>(EngineAccess.of(server)));
+          try (TestClient client = new TestClient(server.host(), server.port())) {
+            assertThat(client.send("SET", "k", "v")).matches("\\+OK|-(MOVED|READONLY) .*");
+          }
+        };
+    way.run(use); // loads classes
+    awaitThreads(0);
+    long files = openFiles();
+    long heap = LiveHeap.bytes();
+
+    IntStream.range(0, ROUNDS).forEach(round -> way.run(use));
+
+    awaitThreads(0);
+    assertThat(openFiles()).isLessThanOrEqualTo(files + 2);
+    long growth = LiveHeap.bytes() - heap;
+    assertThat(growth).isLessThan(HEAP_ALLOWED);
+    assertThat(engines).allMatch(engine -> engine.refersTo(null), "collected");
+    System.out.printf(
+        Locale.ROOT,
+        "%s, %d rounds: %d more descriptors, %d KiB more heap%n",
+        test.getDisplayName(),
+        ROUNDS,
+        openFiles() - files,
+        growth >> 10);
   }
 
   @Test

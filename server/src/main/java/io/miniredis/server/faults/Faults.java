@@ -22,7 +22,8 @@ import java.util.List;
  * and the faults of a reply when it gets one. Messages of subscriptions are not replies, but keep
  * their order with them.
  *
- * <p>Thread-safe. Without a fault there is no overhead.
+ * <p>Thread-safe. Without a fault there is no overhead. The interfaces of this package are not for
+ * implementing: a later release may add methods.
  */
 public interface Faults {
   /**

@@ -62,7 +62,7 @@ class EmbeddedServerTest {
   }
 
   @Test
-  void stopAndStart() {
+  void outages() {
     try (MiniRedis server = MiniRedis.start()) {
       server.execute("SET", "cart", "apples");
       server.takeDown(); // clients lose their connections, and new ones are refused

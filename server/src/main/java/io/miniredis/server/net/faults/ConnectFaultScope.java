@@ -35,4 +35,9 @@ final class ConnectFaultScope implements ConnectScope {
   public Fault refuse() {
     return scope.set(new FaultAction.Reset());
   }
+
+  @Override
+  public String toString() {
+    return scope.toString();
+  }
 }

@@ -79,4 +79,9 @@ final class ServerFaults implements Faults {
   public void clear() {
     injector.clear();
   }
+
+  @Override
+  public String toString() {
+    return "active faults: " + active();
+  }
 }
