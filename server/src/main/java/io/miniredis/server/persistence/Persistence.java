@@ -19,7 +19,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * The persistence of one server: loads the data at the start, and writes snapshots and the
@@ -139,11 +138,14 @@ public final class Persistence {
               + " imported");
     }
     if (hasDirectory && !engine.config().get(Settings.SAVE).isEmpty()) {
-      LOG.atLevel(isDefault(Settings.SAVE) ? Level.INFO : Level.WARN)
-          .log(
-              "save {} writes no snapshots on a member of a replication group or a cluster: the"
-                  + " Raft log has every write. For backups, schedule BGSAVE",
-              engine.config().text(Settings.SAVE));
+      String message =
+          "save {} writes no snapshots on a member of a replication group or a cluster: the"
+              + " Raft log has every write. For backups, schedule BGSAVE";
+      if (isDefault(Settings.SAVE)) { // not atLevel: the program may bring SLF4J 1.7
+        LOG.info(message, engine.config().text(Settings.SAVE));
+      } else {
+        LOG.warn(message, engine.config().text(Settings.SAVE));
+      }
     }
   }
 
