@@ -25,8 +25,10 @@ final class Program {
       return;
     }
     try (MiniRedis server = MiniRedis.builder().config("unixsocket", args[0]).start()) {
-      System.out.println("version " + info(server, "mini_redis_version"));
-      System.out.println("transport " + info(server, "multiplexing_api"));
+      if (Boolean.getBoolean("describe")) { // INFO loads many classes
+        System.out.println("version " + info(server, "mini_redis_version"));
+        System.out.println("transport " + info(server, "multiplexing_api"));
+      }
       try (Socket client = new Socket("127.0.0.1", server.port())) {
         echo("TCP", client.getInputStream(), client.getOutputStream());
       }

@@ -148,7 +148,8 @@ class ShadedJarTest {
 
   @Test
   void itRunsAloneAndTheJvmWarnsOfNothing(@TempDir Path directory) throws Exception {
-    assertThat(run(Program.class, directory.resolve("socket").toString()))
+    assertThat(
+            run(List.of("-Ddescribe=true"), Program.class, directory.resolve("socket").toString()))
         .contains("transport nio", "TCP: $5 hello", "Unix: $5 hello")
         .doesNotContain("WARNING", "development");
   }
