@@ -129,6 +129,7 @@
     <reactor.version>3.8.5</reactor.version>
     <!-- For the examples of the guides. -->
     <junit4.version>4.13.2</junit4.version>
+    <kotlin.version>2.4.21</kotlin.version>
     <testng.version>7.12.0</testng.version>
     <quarkus.version>3.33.2</quarkus.version>
     <micronaut-test.version>4.10.2</micronaut-test.version>

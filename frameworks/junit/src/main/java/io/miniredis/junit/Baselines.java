@@ -1,13 +1,8 @@
 package io.miniredis.junit;
 
-import io.miniredis.server.EmbeddedCluster;
-import io.miniredis.server.EmbeddedReplicationGroup;
-import io.miniredis.server.MiniRedis;
 import io.miniredis.server.ServerSnapshot;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -23,9 +18,7 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
  */
 final class Baselines {
   private final Namespace namespace = Namespace.create(Baselines.class, this);
-  private final Supplier<ServerSnapshot> capture;
-  private final Supplier<Optional<ServerSnapshot>> ofServer;
-  private final Consumer<ServerSnapshot> resetTo;
+  private final Supplier<Deployment> deployment;
   private @Nullable ServerSnapshot first;
   private @Nullable ServerSnapshot lastSet;
 
@@ -35,46 +28,11 @@ final class Baselines {
     @Nullable ServerSnapshot basis; // the first baseline when the snapshot was taken
   }
 
-  private Baselines(
-      Supplier<ServerSnapshot> capture,
-      Supplier<Optional<ServerSnapshot>> ofServer,
-      Consumer<ServerSnapshot> resetTo) {
-    this.capture = capture;
-    this.ofServer = ofServer;
-    this.resetTo = resetTo;
-  }
-
   /**
-   * @param server returns the running server, which is another one after a test has closed it
+   * @param deployment returns the running one, which is another one after a test has stopped it
    */
-  static Baselines of(Supplier<MiniRedis> server) {
-    return new Baselines(
-        () -> server.get().snapshot(),
-        () -> server.get().baseline(),
-        snapshot -> {
-          server.get().setBaseline(snapshot);
-          server.get().reset();
-        });
-  }
-
-  static Baselines of(EmbeddedCluster cluster) {
-    return new Baselines(
-        cluster::snapshot,
-        cluster::baseline,
-        snapshot -> {
-          cluster.setBaseline(snapshot);
-          cluster.reset();
-        });
-  }
-
-  static Baselines of(EmbeddedReplicationGroup group) {
-    return new Baselines(
-        group::snapshot,
-        group::baseline,
-        snapshot -> {
-          group.setBaseline(snapshot);
-          group.reset();
-        });
+  Baselines(Supplier<Deployment> deployment) {
+    this.deployment = deployment;
   }
 
   /** The contexts of the class of a test and of its enclosing classes, the outermost first. */
@@ -106,8 +64,8 @@ final class Baselines {
 
   /** Takes the first baseline again, now that a Spring context has started on the server. */
   synchronized void retake() {
-    first = capture.get();
-    lastSet = ofServer.get().orElse(null);
+    first = deployment.get().snapshot();
+    lastSet = deployment.get().baseline().orElse(null);
   }
 
   /** Gives a class that has begun on another server the baseline that it had there. */
@@ -121,7 +79,7 @@ final class Baselines {
 
   /** The current state of the server. */
   ServerSnapshot snapshot() {
-    return capture.get();
+    return deployment.get().snapshot();
   }
 
   private OfClass begin(List<ExtensionContext> classes, int depth) {
@@ -137,27 +95,37 @@ final class Baselines {
     OfClass own = begin(classes, depth);
     ServerSnapshot basis = first();
     if (own.snapshot == null) {
-      own.snapshot = capture.get();
+      initialize(classes.get(depth).getRequiredTestClass());
+      own.snapshot = deployment.get().snapshot();
       own.basis = basis;
     }
     return own.basis == basis ? own.snapshot : basis;
   }
 
+  /** Static initializers run once, so their data belongs to the baseline of their class. */
+  private static void initialize(Class<?> testClass) {
+    try {
+      Class.forName(testClass.getName(), true, testClass.getClassLoader());
+    } catch (ClassNotFoundException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
   private ServerSnapshot first() {
-    ServerSnapshot set = ofServer.get().orElse(null);
+    ServerSnapshot set = deployment.get().baseline().orElse(null);
     if (set != null && set != lastSet) {
       first = set;
       lastSet = set;
     }
     if (first == null) {
-      first = capture.get();
+      first = deployment.get().snapshot();
     }
     return first;
   }
 
   private void reset(ServerSnapshot snapshot) {
     lastSet = snapshot;
-    resetTo.accept(snapshot);
+    deployment.get().resetTo(snapshot);
   }
 
   private @Nullable OfClass find(ExtensionContext testClass) {

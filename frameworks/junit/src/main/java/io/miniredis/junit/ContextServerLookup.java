@@ -17,8 +17,8 @@ final class ContextServerLookup {
   /**
    * Returns the server that {@link MiniRedisContextCustomizer} added to the context of this test.
    */
-  static RunningServer of(ExtensionContext context) {
-    return SpringExtension.getApplicationContext(context).getBean(RunningServer.class);
+  static RunningDeployment of(ExtensionContext context) {
+    return SpringExtension.getApplicationContext(context).getBean(RunningDeployment.class);
   }
 
   /**
@@ -27,9 +27,9 @@ final class ContextServerLookup {
    * @throws IllegalStateException if an earlier test has closed the server. It cannot be replaced,
    *     because the context's beans refer to it
    */
-  static RunningServer running(ExtensionContext context) {
-    RunningServer running = of(context);
-    if (running.hasEnded()) {
+  static RunningDeployment running(ExtensionContext context) {
+    RunningDeployment running = of(context);
+    if (running.deployment().hasEnded()) {
       throw new IllegalStateException(
           "an earlier test closed the server of this Spring context, which its tests share: that test"
               + " needs @DirtiesContext");
@@ -42,19 +42,12 @@ final class ContextServerLookup {
     return new SpringExtension().supportsParameter(parameter, context);
   }
 
-  /** Returns the cluster or the replication group that {@link NodesContextCustomizer} added. */
-  static RunningNodes nodes(ExtensionContext context) {
-    return SpringExtension.getApplicationContext(context).getBean(RunningNodes.class);
-  }
-
   /** Returns the baselines of the context's server or nodes; null if it is not reset. */
   static @Nullable Baselines baselines(ExtensionContext context) {
     ApplicationContext application = SpringExtension.getApplicationContext(context);
-    RunningServer running = application.getBeanProvider(RunningServer.class).getIfAvailable();
-    if (running == null) {
-      return application.getBeanProvider(Baselines.class).getIfAvailable();
-    }
-    return running.hasEnded() ? null : running.baselines();
+    RunningDeployment running =
+        application.getBeanProvider(RunningDeployment.class).getIfAvailable();
+    return running == null || running.deployment().hasEnded() ? null : running.baselines();
   }
 
   /** Whether Spring has the context of this test in its cache. It is not loaded by this. */

@@ -45,7 +45,7 @@ final class DataFiles implements AutoCloseable {
     }
   }
 
-  private static @Nullable URL resource(String name) {
+  static @Nullable URL resource(String name) {
     ClassLoader loader = Thread.currentThread().getContextClassLoader();
     return (loader == null ? DataFiles.class.getClassLoader() : loader).getResource(name);
   }
@@ -53,6 +53,7 @@ final class DataFiles implements AutoCloseable {
   private Path copy(URL url) throws IOException {
     Path copy = Files.createTempFile("mini-redis-seed", null);
     copies.add(copy);
+    copy.toFile().deleteOnExit(); // some servers run until the JVM exits
     try (InputStream in = url.openStream();
         var out = Files.newOutputStream(copy)) {
       in.transferTo(out);

@@ -1,10 +1,13 @@
 package io.miniredis.junit;
 
-import io.miniredis.server.MiniRedis;
+import io.miniredis.server.EmbeddedCluster;
+import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.spring.RedisPropertySource;
 import io.miniredis.spring.ServerAddress;
+import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -15,47 +18,94 @@ import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.MergedContextConfiguration;
 
 /**
- * Starts a server before the first bean of a Spring context, and sets the properties that contain
- * its address. The server stops after the last bean. Contexts are cached by their customizers, so
- * equality depends on the settings.
+ * Starts a deployment before the first bean of a Spring context, and sets the properties that
+ * contain its address. It stops after the last bean. Contexts are cached by their customizers, so
+ * equality depends on the annotation alone, not on the class that has it.
  */
-record MiniRedisContextCustomizer(ServerSettings settings) implements ContextCustomizer {
+final class MiniRedisContextCustomizer implements ContextCustomizer {
   private static final String BEAN = "miniRedis";
+
+  private final AnnotationDescriptor descriptor;
+
+  MiniRedisContextCustomizer(AnnotationDescriptor descriptor) {
+    this.descriptor = descriptor;
+  }
 
   @Override
   public void customizeContext(
       ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
-    RunningServer running = settings.start();
+    RunningDeployment running = descriptor.factory().start();
+    try {
+      add(running, context);
+    } catch (RuntimeException e) {
+      running.close(); // Spring destroys no beans of a context that it has not refreshed
+      throw e;
+    }
+  }
+
+  private void add(RunningDeployment running, ConfigurableApplicationContext context) {
+    Deployment deployment = running.deployment();
     var beans = context.getBeanFactory();
-    beans.registerSingleton(BEAN, running.server());
-    beans.registerSingleton(BEAN + "Address", MiniRedisAddress.of(running.server()));
+    String kind = descriptor.name().replaceAll("^@MiniRedis(Test)?", "");
+    beans.registerSingleton(BEAN + kind, deployment.instance());
+    beans.registerSingleton(BEAN + "Address", deployment.address());
     beans.registerSingleton(BEAN + "OfTest", running);
     if (beans instanceof DefaultSingletonBeanRegistry registry) {
       registry.registerDisposableBean(BEAN + "OfTest", running::close);
     }
-    context.addBeanFactoryPostProcessor(MiniRedisContextCustomizer::refuseSecondServer);
+    context.addBeanFactoryPostProcessor(this::refuseSecondServer);
     Map<String, Object> properties = new LinkedHashMap<>();
-    for (PropertyTemplate property : settings.springProperties()) {
-      properties.put(property.name(), property.fill(running.server()));
+    for (PropertyTemplate property : descriptor.springProperties()) {
+      properties.put(property.name(), property.fill(deployment));
     }
     ConfigurableEnvironment environment = context.getEnvironment();
     MutablePropertySources sources = environment.getPropertySources();
     sources.addFirst(new MapPropertySource(RedisPropertySource.TEMPLATES, properties));
-    sources.addAfter(
-        RedisPropertySource.TEMPLATES,
-        RedisPropertySource.ofServer(environment, () -> ServerAddress.of(running.server().uri())));
+    sources.addAfter(RedisPropertySource.TEMPLATES, address(environment, deployment));
+  }
+
+  private static RedisPropertySource address(
+      ConfigurableEnvironment environment, Deployment deployment) {
+    String uri = deployment.address().uri();
+    if (deployment.instance() instanceof EmbeddedReplicationGroup group) {
+      return RedisPropertySource.ofReplicationGroup(
+          environment,
+          new ServerAddress(URI.create(uri), group.sentinels()),
+          group.masterName(),
+          group.sentinelPassword());
+    }
+    if (deployment.instance() instanceof EmbeddedCluster cluster) {
+      return RedisPropertySource.ofCluster(
+          environment, new ServerAddress(URI.create(uri), cluster.addresses()));
+    }
+    return RedisPropertySource.ofServer(
+        environment, () -> ServerAddress.of(deployment.address().uri()));
   }
 
   /** The application would use its own server, while the test resets and inspects another. */
-  private static void refuseSecondServer(ConfigurableListableBeanFactory beans) {
-    for (String name : beans.getBeanNamesForType(MiniRedis.class, true, false)) {
+  private void refuseSecondServer(ConfigurableListableBeanFactory beans) {
+    for (String name : beans.getBeanNamesForType(descriptor.type(), true, false)) {
       if (beans.containsBeanDefinition(name)) {
         throw new IllegalStateException(
-            "@MiniRedisTest adds a server to the Spring context, but the bean '"
+            descriptor.name()
+                + " adds a server to the Spring context, but the bean '"
                 + name
                 + "' is a server too. Leave that bean out of the test (@Profile,"
-                + " @ConditionalOnMissingBean), or remove @MiniRedisTest and call reset() on it");
+                + " @ConditionalOnMissingBean), or remove "
+                + descriptor.name()
+                + " and call reset() on it");
       }
     }
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof MiniRedisContextCustomizer that
+        && descriptor.annotation().equals(that.descriptor.annotation());
+  }
+
+  @Override
+  public int hashCode() {
+    return descriptor.annotation().hashCode();
   }
 }

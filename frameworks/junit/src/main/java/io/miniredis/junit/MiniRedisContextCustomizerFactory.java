@@ -1,33 +1,40 @@
 package io.miniredis.junit;
 
+import java.lang.annotation.Annotation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
+import org.springframework.util.ClassUtils;
 
 /**
- * Adds a server to the Spring contexts of tests with {@link MiniRedisTest}. Registered in {@code
+ * Adds the deployment of a test's annotation to its Spring context. Registered in {@code
  * META-INF/spring.factories}.
  */
 final class MiniRedisContextCustomizerFactory implements ContextCustomizerFactory {
   @Override
   public @Nullable ContextCustomizer createContextCustomizer(
       Class<?> testClass, List<ContextConfigurationAttributes> attributes) {
-    AnnotationDescriptor annotationDescriptor = AnnotationDescriptor.of(testClass);
-    NodesDescriptor nodes = NodesDescriptor.of(testClass);
-    if (nodes != null) {
-      if (annotationDescriptor != null) {
-        throw new IllegalStateException(
-            testClass.getName()
-                + ": a Spring context takes @MiniRedisTest or @MiniRedis"
-                + nodes.kind()
-                + ", not both");
-      }
-      return new NodesContextCustomizer(nodes);
+    if (!ClassUtils.isPresent(
+        "org.junit.jupiter.api.extension.Extension", getClass().getClassLoader())) {
+      refuseAnnotations(testClass);
+      return null; // JUnit 4 or TestNG, with this artifact for the servers of a whole run
     }
-    return annotationDescriptor == null
-        ? null
-        : new MiniRedisContextCustomizer(ServerSettings.of(annotationDescriptor.annotation()));
+    AnnotationDescriptor descriptor = AnnotationDescriptor.ofSpringContext(testClass);
+    return descriptor == null ? null : new MiniRedisContextCustomizer(descriptor);
+  }
+
+  private static void refuseAnnotations(Class<?> testClass) {
+    for (Annotation annotation : testClass.getAnnotations()) {
+      if (annotation.annotationType().getPackageName().equals(Scope.class.getPackageName())) {
+        throw new IllegalStateException(
+            "@"
+                + annotation.annotationType().getSimpleName()
+                + " of "
+                + testClass.getName()
+                + " needs JUnit Jupiter. With JUnit 4 or TestNG, use mini-redis-spring-boot");
+      }
+    }
   }
 }

@@ -8,14 +8,14 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
-import org.junit.jupiter.api.parallel.Resources;
 
 /**
  * Gives a test class a replication group in this JVM: a highly available server, with Sentinels and
  * failover. It is reset before each test. Tests, constructors and life-cycle methods can take an
- * {@code EmbeddedReplicationGroup} as a parameter. Nested classes share it unless they have the
- * annotation themselves. Tests with a replication group run one after the other.
+ * {@code EmbeddedReplicationGroup} or a {@link MiniRedisAddress} as a parameter. Subclasses, nested
+ * classes and concurrent tests are treated as by {@link MiniRedisTest}.
  *
  * <p>In a test with a Spring context the replication group is a bean and stops with the context.
  * The properties {@code spring.data.redis.sentinel.*} name its Sentinels, so Spring Boot connects
@@ -25,21 +25,45 @@ import org.junit.jupiter.api.parallel.Resources;
 @Retention(RetentionPolicy.RUNTIME)
 @Inherited
 @Documented
-@ExtendWith({ContextBaselineExtension.class, NodesExtension.class})
-@ResourceLock(Resources.SYSTEM_PROPERTIES)
+@ExtendWith({ContextBaselineExtension.class, AnnotationExtension.class})
+@ResourceLock(
+    value = ServerLocksProvider.UNUSED,
+    mode = ResourceAccessMode.READ,
+    providers = ServerLocksProvider.class)
 public @interface MiniRedisReplicationGroup {
   /** The number of nodes, 1 to 11. A majority of them is needed for a leader. */
   int nodes() default 3;
 
-  /** Settings of all nodes in the syntax of redis.conf, one for each string. */
+  /** One port for each node, the first leader's first; 0 is a free one. Empty for free ports. */
+  int[] ports() default {};
+
+  /** The port of each node's Sentinel, in the same form. */
+  int[] sentinelPorts() default {};
+
+  /** The port of each node's single endpoint, in the same form. */
+  int[] leaderPorts() default {};
+
+  /** The name by which clients ask the Sentinels. */
+  String masterName() default "mymaster";
+
+  /** The password of the Sentinels; empty for none. */
+  String sentinelPassword() default "";
+
+  /**
+   * Settings of all nodes in the syntax of redis.conf, one for each string: {@code "maxmemory
+   * 64mb"}. A setting that another attribute sets too is refused.
+   */
   String[] config() default {};
 
   /** The password for clients; empty for none. */
   String password() default "";
 
+  /** The addresses to listen on, as {@code bind} in redis.conf; by default the loopback address. */
+  String[] bind() default {};
+
   /**
-   * The version of Redis to emulate, such as {@code "6.2"}: later commands and options are refused.
-   * Empty for all commands.
+   * The version of Redis to emulate, such as {@code "7"} or {@code "6.2"}: later commands and
+   * options are refused. Empty for all commands.
    */
   String version() default "";
 
@@ -56,16 +80,36 @@ public @interface MiniRedisReplicationGroup {
   int journal() default Journal.DEFAULT_LENGTH;
 
   /**
-   * Whether to restore nodes, roles and data before each test, as they were after the start of the
-   * Spring context and after {@code @BeforeAll}.
+   * The maximum heap of all nodes together, with a unit of redis.conf: {@code "64mb"}. Empty for
+   * half of the JVM's heap.
+   */
+  String heapLimit() default "";
+
+  /**
+   * Whether each node serves the console for a browser, at {@code MiniRedis.consoleUri()}. It needs
+   * {@code io.miniredis:mini-redis-console} on the class path.
+   */
+  boolean console() default false;
+
+  /** The lifetime of the replication group. With a Spring context, it is that of the context. */
+  Scope scope() default Scope.CLASS;
+
+  /**
+   * Whether to reset the replication group before each test, to its state after the start of the
+   * Spring context and after {@code @BeforeAll}. Its method {@code setBaseline} sets another state.
    */
   boolean reset() default true;
 
   /**
-   * Properties of the Spring context or, without one, system properties while the nodes run: {@code
+   * System properties while the replication group runs, for a test without a Spring context: {@code
    * "app.redis={sentinelUri}"}. {@code {sentinels}} stands for {@code host:port} of all Sentinels
    * with commas between them, and {@code {masterName}} for the name that they know; {@code {uri}},
-   * {@code {host}} and {@code {port}} for the single endpoint.
+   * {@code {host}} and {@code {port}} for the single endpoint. Any other placeholder is refused.
+   * The previous values are restored afterwards. Classes that set system properties do not run
+   * concurrently.
    */
-  String[] properties() default {};
+  String[] systemProperties() default {};
+
+  /** Properties of the test's Spring context, in the syntax of {@link #systemProperties}. */
+  String[] springProperties() default {};
 }

@@ -26,27 +26,50 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  *
  * <p>In a test with a Spring context the server belongs to the context: it starts before the first
  * bean, is a bean itself, and stops with the context. Tests that share a cached context share the
- * server. A test that closes it needs {@code @DirtiesContext}.
+ * server. A test that stops it needs {@code @DirtiesContext}.
  */
 @Target({ElementType.TYPE, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 @Inherited
 @Documented
-@ExtendWith({ContextBaselineExtension.class, MiniRedisExtension.class})
+@ExtendWith({ContextBaselineExtension.class, AnnotationExtension.class})
 @ResourceLock(
     value = ServerLocksProvider.UNUSED,
     mode = ResourceAccessMode.READ,
     providers = ServerLocksProvider.class)
 public @interface MiniRedisTest {
-  /** Settings in the syntax of redis.conf, one for each string: {@code "maxmemory 64mb"}. */
+  /** The port to listen on; 0 for a free one. A port that is taken fails the class. */
+  int port() default 0;
+
+  /** Whether the server also listens for TLS, with a certificate that is made on the spot. */
+  boolean tls() default false;
+
+  /**
+   * The port for {@link #tls}, or for your own certificate in {@link #config}; 0 for a free one.
+   */
+  int tlsPort() default 0;
+
+  /**
+   * Initial data, in this order: RDB files, append-only files or directories, or text files with
+   * one command on each line. {@code "classpath:seed.redis"} is a resource, other values are paths.
+   */
+  String[] load() default {};
+
+  /**
+   * Settings in the syntax of redis.conf, one for each string: {@code "maxmemory 64mb"}. A setting
+   * that another attribute sets too is refused.
+   */
   String[] config() default {};
 
   /** The password for clients; empty for none. */
   String password() default "";
 
+  /** The addresses to listen on, as {@code bind} in redis.conf; by default the loopback address. */
+  String[] bind() default {};
+
   /**
-   * The version of Redis to emulate, such as {@code "6.2"}: later commands and options are refused.
-   * Empty for all commands.
+   * The version of Redis to emulate, such as {@code "7"} or {@code "6.2"}: later commands and
+   * options are refused. Empty for all commands.
    */
   String version() default "";
 
@@ -62,35 +85,35 @@ public @interface MiniRedisTest {
   /** The number of commands in the {@link Journal}; 0 turns it off. */
   int journal() default Journal.DEFAULT_LENGTH;
 
-  /** Whether the server also listens for TLS, with a certificate that is made on the spot. */
-  boolean tls() default false;
+  /**
+   * The maximum heap of the server, with a unit of redis.conf: {@code "64mb"}. Empty for half of
+   * the JVM's heap.
+   */
+  String heapLimit() default "";
 
   /**
-   * Data that the server loads before each test, in this order: RDB files, append-only files or
-   * directories, or text files with one command on each line. {@code "classpath:seed.redis"} is a
-   * resource, other values are paths.
+   * Whether the server serves the console for a browser, at {@code MiniRedis.consoleUri()}. It
+   * needs {@code io.miniredis:mini-redis-console} on the class path.
    */
-  String[] load() default {};
+  boolean console() default false;
 
-  /** The lifetime of a server. */
+  /** The lifetime of the server. With a Spring context, it is that of the context. */
   Scope scope() default Scope.CLASS;
 
   /**
    * Whether to reset the server before each test, to its state after the start of the Spring
-   * context and after {@code @BeforeAll}. {@code MiniRedis.setBaseline} sets another state.
+   * context and after {@code @BeforeAll}. Its method {@code setBaseline} sets another state.
    */
   boolean reset() default true;
 
   /**
-   * System properties while the server runs: {@code "app.redis.url={uri}"}. {@code {uri}}, {@code
-   * {host}} and {@code {port}} are replaced by those of the server. The previous values are
-   * restored afterwards. Classes that set system properties do not run concurrently.
+   * System properties while the server runs, for a test without a Spring context: {@code
+   * "app.redis.url={uri}"}. The placeholders are {@code {uri}}, {@code {host}}, {@code {port}},
+   * {@code {tlsUri}} and {@code {tlsPort}}. Any other placeholder is refused. The previous values
+   * are restored afterwards. Classes that set system properties do not run concurrently.
    */
   String[] systemProperties() default {};
 
-  /**
-   * Properties of the test's Spring context, in the same syntax: {@code
-   * "spring.data.redis.url={uri}"}.
-   */
+  /** Properties of the test's Spring context, in the syntax of {@link #systemProperties}. */
   String[] springProperties() default {};
 }

@@ -1,25 +1,39 @@
 package io.miniredis.junit;
 
-import io.miniredis.server.MiniRedis;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * A property whose value may contain the address of a server.
+ * A property whose value may contain the address of a deployment.
  *
- * @param name the name of the property
- * @param value the value, with the placeholders {@code {uri}}, {@code {host}} and {@code {port}}
+ * @param value the value, with placeholders such as {@code {uri}}
  */
 record PropertyTemplate(String name, String value) {
+  /** Spring's own placeholders and expressions are none of ours. */
+  private static final Pattern PLACEHOLDER = Pattern.compile("(?<![$#])\\{([a-zA-Z]+)}");
 
   /**
    * Parses templates.
    *
    * @param lines the templates as {@code name=value}
-   * @throws IllegalArgumentException if one has no name
+   * @throws IllegalArgumentException if one has no name, or two have the same
    */
   static List<PropertyTemplate> parse(String... lines) {
-    return Arrays.stream(lines).map(PropertyTemplate::parse).toList();
+    List<PropertyTemplate> templates = Arrays.stream(lines).map(PropertyTemplate::parse).toList();
+    Set<String> names = new HashSet<>();
+    for (PropertyTemplate template : templates) {
+      if (!names.add(template.name)) {
+        throw new IllegalArgumentException("the property " + template.name + " is set twice");
+      }
+    }
+    return templates;
   }
 
   private static PropertyTemplate parse(String line) {
@@ -32,11 +46,32 @@ record PropertyTemplate(String name, String value) {
         line.substring(0, equals).strip(), line.substring(equals + 1).strip());
   }
 
-  /** Returns the value with the address of {@code server}. */
-  String fill(MiniRedis server) {
-    return value
-        .replace("{uri}", server.uri())
-        .replace("{host}", server.host())
-        .replace("{port}", Integer.toString(server.port()));
+  /**
+   * Returns the value with the addresses of {@code deployment}.
+   *
+   * @throws IllegalArgumentException if it has no such placeholder
+   */
+  String fill(Deployment deployment) {
+    Map<String, Supplier<String>> values = new TreeMap<>(deployment.placeholders());
+    values.put("uri", () -> deployment.address().uri());
+    values.put("host", () -> deployment.address().host());
+    values.put("port", () -> Integer.toString(deployment.address().port()));
+    return PLACEHOLDER
+        .matcher(value)
+        .replaceAll(
+            found -> {
+              Supplier<String> text = values.get(found.group(1));
+              if (text == null) {
+                throw new IllegalArgumentException(
+                    "the property "
+                        + name
+                        + " has the unknown placeholder "
+                        + found.group()
+                        + ". Use one of {"
+                        + String.join("}, {", values.keySet())
+                        + "}");
+              }
+              return Matcher.quoteReplacement(text.get());
+            });
   }
 }

@@ -1,9 +1,9 @@
 package io.miniredis.junit;
 
-/** The lifetime of a test's server. */
+/** The lifetime of a test's server, cluster or replication group. */
 public enum Scope {
-  /** One server for all tests of the class and its nested classes. */
+  /** One for all tests of the class and its nested classes. */
   CLASS,
-  /** One server for each test; the tests of the class may run concurrently. */
+  /** One for each test; the tests of the class may run concurrently. */
   METHOD
 }

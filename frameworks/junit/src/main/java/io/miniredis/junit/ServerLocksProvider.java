@@ -9,7 +9,7 @@ import org.junit.jupiter.api.parallel.Resources;
 
 /**
  * Declares locks for JUnit, so that certain tests do not run concurrently: those that share a
- * server with reset, and those of classes that set system properties.
+ * server with reset, those of classes that set system properties, and those on one fixed port.
  */
 final class ServerLocksProvider implements ResourceLocksProvider {
   /** A lock without writers. JUnit before 5.12 ignores providers but requires a name. */
@@ -18,21 +18,19 @@ final class ServerLocksProvider implements ResourceLocksProvider {
   /** The lock of a server is held for a whole class, since {@code @BeforeAll} uses it too. */
   @Override
   public Set<Lock> provideForClass(Class<?> testClass) {
-    AnnotationDescriptor descriptor = AnnotationDescriptor.of(testClass);
     Set<Lock> locks = new HashSet<>();
-    if (descriptor == null) {
-      return locks;
-    }
-    MiniRedisTest annotation = descriptor.annotation();
-    if (annotation.systemProperties().length > 0) {
-      locks.add(properties());
-    }
-    if (annotation.scope() == Scope.CLASS && annotation.reset()) {
-      String server =
-          AnnotationDescriptor.hasSpringContext(testClass)
-              ? descriptor.settings().toString()
-              : descriptor.owner().getName();
-      locks.add(new Lock("io.miniredis.server of " + server, ResourceAccessMode.READ_WRITE));
+    for (AnnotationDescriptor descriptor : AnnotationDescriptor.nearest(testClass)) {
+      if (descriptor.isSet("systemProperties")) {
+        locks.add(exclusive(Resources.SYSTEM_PROPERTIES));
+      }
+      descriptor.fixedPorts().forEach(port -> locks.add(exclusive("io.miniredis.port " + port)));
+      if (descriptor.scope() == Scope.CLASS && descriptor.resets()) {
+        String server =
+            AnnotationDescriptor.hasSpringContext(testClass)
+                ? descriptor.annotation().toString()
+                : descriptor.owner().getName();
+        locks.add(exclusive("io.miniredis.server of " + server));
+      }
     }
     return locks;
   }
@@ -42,7 +40,7 @@ final class ServerLocksProvider implements ResourceLocksProvider {
     return provideForClass(testClass);
   }
 
-  private static Lock properties() {
-    return new Lock(Resources.SYSTEM_PROPERTIES, ResourceAccessMode.READ_WRITE);
+  private static Lock exclusive(String name) {
+    return new Lock(name, ResourceAccessMode.READ_WRITE);
   }
 }

@@ -1,11 +1,17 @@
 package io.miniredis.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.miniredis.server.MiniRedis;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests the messages for wrong settings and wrong use. */
 class ErrorsTest {
@@ -85,6 +91,73 @@ class ErrorsTest {
   @Test
   void theServerOfATestIsNotThereBeforeIt() {
     assertThat(failureOf(TooEarly.class)).contains("a server with scope METHOD is not running yet");
+  }
+
+  abstract static class WithATest {
+    @Test
+    void runs() {}
+  }
+
+  @MiniRedisTest(version = "6.2", config = "emulated-version 7.0")
+  static class TwoVersions extends WithATest {}
+
+  @MiniRedisCluster(password = "one", config = "requirepass other")
+  static class TwoPasswords extends WithATest {}
+
+  @MiniRedisTest(seed = {1, 2})
+  static class TwoSeeds extends WithATest {}
+
+  @MiniRedisTest(systemProperties = {"app.url={uri}", "app.url={host}"})
+  static class APropertyTwice extends WithATest {}
+
+  @MiniRedisTest(systemProperties = "app.url={url}")
+  static class AnUnknownPlaceholder extends WithATest {}
+
+  @MiniRedisTest(scope = Scope.METHOD, reset = false)
+  static class NothingToKeep extends WithATest {}
+
+  @MiniRedisCluster(springProperties = "app.nodes={nodes}")
+  static class AClusterWithoutSpring extends WithATest {}
+
+  @MiniRedisCluster(config = "port 7000")
+  static class OnePortForAllNodes extends WithATest {}
+
+  @MiniRedisTest(console = true)
+  static class NoConsole extends WithATest {}
+
+  @MiniRedisReplicationGroup(heapLimit = "plenty")
+  static class NoSize extends WithATest {}
+
+  static class SharedByOneTest extends WithATest {
+    @RegisterExtension
+    final MiniRedisExtension redis = MiniRedisExtension.builder().shared().build();
+  }
+
+  static class KeptForOneTest extends WithATest {
+    @RegisterExtension
+    final MiniRedisExtension redis = MiniRedisExtension.builder().reset(false).build();
+  }
+
+  static Stream<Arguments> ignoredOptions() {
+    return Stream.of(
+        arguments(TwoVersions.class, "version and a line of config set the same option"),
+        arguments(TwoPasswords.class, "password and a line of config set the same option"),
+        arguments(TwoSeeds.class, "a server has one seed, was [1, 2]"),
+        arguments(APropertyTwice.class, "the property app.url is set twice"),
+        arguments(AnUnknownPlaceholder.class, "unknown placeholder {url}. Use one of {host}, "),
+        arguments(NothingToKeep.class, "reset = false keeps no data with scope METHOD"),
+        arguments(AClusterWithoutSpring.class, "need a test with a Spring context"),
+        arguments(OnePortForAllNodes.class, "ports("),
+        arguments(NoConsole.class, "mini-redis-console"),
+        arguments(NoSize.class, "heapLimit must be a size"),
+        arguments(SharedByOneTest.class, "shared() needs a static field"),
+        arguments(KeptForOneTest.class, "reset(false) needs a static field"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("ignoredOptions")
+  void anOptionThatWouldBeIgnoredIsRefused(Class<?> testClass, String message) {
+    assertThat(failureOf(testClass)).contains(message);
   }
 
   /** The extension without the annotation, which uses the defaults. */

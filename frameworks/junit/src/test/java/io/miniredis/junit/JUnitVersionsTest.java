@@ -21,6 +21,8 @@ class JUnitVersionsTest {
           ExtensionFieldTest.class,
           InheritedServerTest.class,
           DynamicPropertiesTest.class,
+          InstanceLifecycleTest.AnnotatedServer.class,
+          InstanceLifecycleTest.NestedWithItsOwn.class,
           ParallelRunsTest.OneServer.class,
           ParallelRunsTest.AnotherServer.class,
           ParallelRunsTest.AServerEach.class,
@@ -52,7 +54,8 @@ class JUnitVersionsTest {
     Launcher console =
         Launcher.java("-jar", System.getProperty("junit-consoles") + "/" + version + ".jar")
             .arguments("execute", "--disable-banner", "--details=summary", "--fail-if-no-tests")
-            .arguments("-cp", Launcher.classPathWithout("junit-jupiter", "junit-platform"))
+            .arguments(
+                "-cp", Launcher.classPathWithout("junit-jupiter", "junit-platform", "testng"))
             .timeout(Duration.ofMinutes(10));
     List.of(parameters).forEach(parameter -> console.arguments("--config=" + parameter));
     tests.forEach(test -> console.arguments("-c", test.getName()));

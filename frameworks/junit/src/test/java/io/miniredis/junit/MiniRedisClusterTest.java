@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
-@MiniRedisCluster(masters = 2, replicas = 1, properties = "shop.nodes={nodes}")
+@MiniRedisCluster(masters = 2, replicas = 1, systemProperties = "shop.nodes={nodes}")
 class MiniRedisClusterTest {
   private final EmbeddedCluster cluster;
 

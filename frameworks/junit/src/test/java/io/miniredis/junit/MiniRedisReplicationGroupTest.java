@@ -11,7 +11,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 @MiniRedisReplicationGroup(
-    properties = {"shop.sentinels={masterName}@{sentinels}", "shop.uri={uri}"})
+    systemProperties = {"shop.sentinels={masterName}@{sentinels}", "shop.uri={uri}"})
 class MiniRedisReplicationGroupTest {
   @BeforeAll
   static void fill(EmbeddedReplicationGroup group) {

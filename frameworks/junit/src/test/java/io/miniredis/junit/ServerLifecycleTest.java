@@ -2,6 +2,8 @@ package io.miniredis.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.EmbeddedCluster;
+import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,6 +19,8 @@ import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.testkit.engine.EngineExecutionResults;
 
 /** Tests when servers stop, and that nothing of them remains. */
@@ -151,6 +155,31 @@ class ServerLifecycleTest {
   @Test
   void aStoppedServerIsReplacedForTheNextTest() {
     assertThat(portsOf(EndedByATest.class)).hasSize(1).noneMatch(ServerLifecycleTest::listens);
+  }
+
+  @MiniRedisCluster(masters = 2)
+  static class ClusterEndedByATest {
+    @RepeatedTest(2)
+    void stopsIt(EmbeddedCluster cluster) {
+      PORTS.add(cluster.node(1).port());
+      cluster.stop();
+    }
+  }
+
+  @MiniRedisReplicationGroup(nodes = 1)
+  static class GroupEndedByATest {
+    @RepeatedTest(2)
+    void stopsIt(EmbeddedReplicationGroup group) {
+      PORTS.add(group.sentinelPort(group.leader()));
+      group.stop();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {ClusterEndedByATest.class, GroupEndedByATest.class})
+  void stoppedNodesAreReplacedOnTheirPorts(Class<?> testClass) {
+    List<Integer> ports = portsOf(testClass);
+    assertThat(ports).hasSize(2).containsOnly(ports.get(0)).noneMatch(ServerLifecycleTest::listens);
   }
 
   static class WithAPropertyOfNoValue {

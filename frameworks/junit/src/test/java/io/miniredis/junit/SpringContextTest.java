@@ -180,6 +180,21 @@ class SpringContextTest {
         .contains("in a test with a Spring context, use springProperties");
   }
 
+  @SpringJUnitConfig(Application.class)
+  @MiniRedisCluster(masters = 1, springProperties = "app.redis.url={uri}")
+  static class OnACluster {
+    @Test
+    void hasItsAddress(
+        MiniRedisAddress address, @Autowired MiniRedisAddress bean, @Autowired String url) {
+      assertThat(address).isEqualTo(bean).hasToString(url);
+    }
+  }
+
+  @Test
+  void aClusterHasPropertiesAndAnAddressToo() {
+    assertThat(TestLauncher.failures(TestLauncher.inTurn(OnACluster.class))).isEmpty();
+  }
+
   @SpringJUnitConfig
   @MiniRedisTest
   static class WithAServerOfItsOwn {

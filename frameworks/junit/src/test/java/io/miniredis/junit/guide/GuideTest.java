@@ -16,12 +16,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the Java examples of the guides are parts of tests. */
 class GuideTest {
-  private static final Pattern EXAMPLE = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL);
+  private static final Pattern EXAMPLE =
+      Pattern.compile("```(?:java|kotlin)\\n(.*?)```", Pattern.DOTALL);
   private static final Pattern JAVADOC_EXAMPLE =
       Pattern.compile("<pre>[{]@code\\n(.*?)\\n [}]</pre>", Pattern.DOTALL);
   private static final List<Path> SOURCES =
       List.of(
           Path.of("src/test/java"),
+          Path.of("src/test/kotlin"),
           Path.of("../../client/src/test/java"),
           Path.of("../../examples/spring-queue/src/main/java"),
           Path.of("../../integration-tests/spring-boot-boms/src/test/java"),
@@ -71,7 +73,7 @@ class GuideTest {
   private static Stream<String> files(Path directory) {
     try (Stream<Path> files = Files.walk(directory)) {
       return files
-          .filter(file -> file.toString().endsWith(".java"))
+          .filter(file -> file.toString().matches(".*\\.(java|kt)"))
           .map(GuideTest::read)
           .toList()
           .stream();
