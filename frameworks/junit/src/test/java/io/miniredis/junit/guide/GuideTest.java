@@ -45,6 +45,7 @@ class GuideTest {
         "docs/queue-production.md",
         "docs/queue-spring.md",
         "docs/spring.md",
+        "docs/switching.md",
         "docs/test-options.md",
         "docs/testcontainers.md"
       })
