@@ -1,14 +1,9 @@
 package io.miniredis.spring.boot;
 
 import io.miniredis.server.MiniRedis;
-import io.miniredis.server.config.ConfigDirective;
-import io.miniredis.server.config.ConfigFile;
-import io.miniredis.server.settings.ConfigException;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -59,11 +54,7 @@ final class ContextServer {
   }
 
   private MiniRedis start(MiniRedisProperties properties) {
-    MiniRedis.Builder builder = MiniRedis.builder().port(properties.port());
-    properties.config().forEach((name, value) -> configure(builder, name, value));
-    if (!properties.password().isEmpty()) {
-      builder.password(properties.password());
-    }
+    MiniRedis.Builder builder = properties.builder();
     for (String location : properties.load()) {
       builder.load(file(new DefaultResourceLoader().getResource(location)));
     }
@@ -80,24 +71,6 @@ final class ContextServer {
     if (server != null && server.isRunning()) {
       server.setBaseline(server.snapshot());
     }
-  }
-
-  private static void configure(MiniRedis.Builder builder, String name, String value) {
-    try {
-      parse(name, value).forEach(line -> builder.config(line.name(), words(line)));
-    } catch (ConfigException e) {
-      throw new IllegalArgumentException("mini-redis.config." + name + ": " + e.getMessage(), e);
-    }
-  }
-
-  private static List<ConfigDirective> parse(String name, String value) {
-    String written = value.isEmpty() ? "\"\"" : value;
-    byte[] line = (name + " " + written).getBytes(StandardCharsets.UTF_8);
-    return ConfigFile.read("properties", new ByteArrayInputStream(line));
-  }
-
-  private static String[] words(ConfigDirective line) {
-    return line.args().toArray(String[]::new);
   }
 
   /** Returns the file of a resource; copies it first if it is in a jar. */

@@ -1,10 +1,13 @@
 package io.miniredis.spring.boot;
 
+import io.miniredis.server.MiniRedis;
+import io.miniredis.server.settings.ConfigException;
 import java.lang.reflect.RecordComponent;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -20,8 +23,16 @@ import org.springframework.util.ClassUtils;
  * @param load locations of initial data, for example {@code classpath:seed.redis}
  */
 record MiniRedisProperties(
-    @DefaultValue("0") int port,
+    @Nullable Integer port,
     @DefaultValue("") String password,
+    @DefaultValue("") String version,
+    boolean stack,
+    @Nullable Long seed,
+    int journal,
+    @DefaultValue("") String heapLimit,
+    boolean console,
+    boolean tls,
+    @Nullable Integer tlsPort,
     @DefaultValue Map<String, String> config,
     @DefaultValue List<String> load) {
   private static final String PREFIX = "mini-redis";
@@ -38,7 +49,54 @@ record MiniRedisProperties(
       return Binder.get(environment).bindOrCreate(PREFIX, MiniRedisProperties.class);
     }
     refuse(given(environment), "needs Spring Boot. Define a MiniRedis bean instead");
-    return new MiniRedisProperties(0, "", Map.of(), List.of());
+    return new MiniRedisProperties(
+        null, "", "", false, null, 0, "", false, false, null, Map.of(), List.of());
+  }
+
+  /** Returns a builder with all options but {@link #load}. */
+  MiniRedis.Builder builder() {
+    MiniRedis.Builder builder = MiniRedis.builder().port(0);
+    config.forEach(
+        (name, value) ->
+            set(
+                "config." + name,
+                () -> builder.config(name + " " + (value.isEmpty() ? "\"\"" : value))));
+    if (port != null) {
+      builder.port(port);
+    }
+    if (!password.isEmpty()) {
+      builder.password(password);
+    }
+    if (!version.isEmpty()) {
+      set("version", () -> builder.version(version));
+    }
+    if (stack) {
+      builder.stack();
+    }
+    if (seed != null) {
+      builder.seed(seed);
+    }
+    if (journal != 0) {
+      set("journal", () -> builder.journal(journal));
+    }
+    if (!heapLimit.isEmpty()) {
+      set("heap-limit", () -> builder.heapLimit(heapLimit));
+    }
+    if (console) {
+      builder.console();
+    }
+    if (tlsPort != null) {
+      builder.tlsPort(tlsPort);
+    }
+    return tls ? builder.tls() : builder;
+  }
+
+  private static void set(String option, Runnable call) {
+    try {
+      call.run();
+    } catch (ConfigException | IllegalArgumentException e) {
+      throw new IllegalArgumentException(PREFIX + "." + option + ": " + e.getMessage(), e);
+    }
   }
 
   static void refuseUnknown(ConfigurableEnvironment environment) {

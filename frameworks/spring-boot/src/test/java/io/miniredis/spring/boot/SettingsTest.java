@@ -17,6 +17,11 @@ import org.springframework.data.redis.core.StringRedisTemplate;
       "mini-redis.config.maxmemory-policy=allkeys-lru",
       "mini-redis.config.save=",
       "mini-redis.config.client-output-buffer-limit=pubsub 1mb 0 0",
+      "mini-redis.version=7.2",
+      "mini-redis.stack=true",
+      "mini-redis.seed=42",
+      "mini-redis.tls=true",
+      "mini-redis.heap-limit=128mb",
       "mini-redis.load=classpath:greetings.redis",
       "spring.data.redis.database=2",
       // The settings of the Redis in production:
@@ -43,6 +48,14 @@ class SettingsTest {
     assertThat(setting("maxmemory-policy")).isEqualTo("allkeys-lru");
     assertThat(setting("client-output-buffer-limit")).contains("pubsub 1048576 0 0");
     assertThat(setting("requirepass")).isEqualTo("s3cret:@/?");
+  }
+
+  @Test
+  void optionsAreThoseOfTheBuilder() {
+    assertThat(server.execute("INFO", "server").text()).contains("redis_version:7.2.");
+    assertThat(setting("emulated-stack")).isEqualTo("yes");
+    assertThat(setting("random-seed")).isEqualTo("42");
+    assertThat(server.tlsPort()).isPositive();
   }
 
   @Test
