@@ -76,7 +76,7 @@ final class ServerReset {
       replaceState(
           initial,
           () -> {
-            initial.restoreConfiguration(engine, false, scripting);
+            initial.restoreConfiguration(engine, false, scripting, initial);
             removeData();
           });
       commands.seed();
@@ -102,8 +102,8 @@ final class ServerReset {
               if (connections != MiniRedis.Connections.KEEP) {
                 scripting.clearScripts(); // clients that stay as they are still know the SHA-1s
               }
-              state.restoreConfiguration(
-                  engine, true, scripting); // first: limits decide the encodings
+              // First, since limits decide the encodings.
+              state.restoreConfiguration(engine, true, scripting, initial);
               dataChange.run();
             });
     interruptibly(() -> engineReset.renewSessions(connections == MiniRedis.Connections.RESET));

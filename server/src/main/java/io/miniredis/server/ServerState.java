@@ -9,9 +9,11 @@ import io.miniredis.server.engine.blocking.EndlessWait;
 import io.miniredis.server.engine.host.EngineReset;
 import io.miniredis.server.persistence.DatasetImage;
 import io.miniredis.server.scripting.LazyScripting;
+import io.miniredis.server.settings.ConfigException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,10 +96,18 @@ record ServerState(
    * Restores settings, users and scripts. All shards are locked.
    *
    * @param withLocation whether ports and files are restored too, on the server that it comes from
+   * @param initial the state of that server after its start
    */
-  void restoreConfiguration(Engine engine, boolean withLocation, LazyScripting scripting) {
+  void restoreConfiguration(
+      Engine engine, boolean withLocation, LazyScripting scripting, ServerState initial) {
     boolean all = withLocation && runId.equals(engine.identity().runId());
-    engine.config().restore(settings, setting -> all || isPortable(setting));
+    Predicate<Setting<?>> isMaxClients = Settings.MAXCLIENTS::equals;
+    engine.config().restore(settings, isMaxClients.negate().and(s -> all || isPortable(s)));
+    try {
+      engine.config().restore(settings, isMaxClients);
+    } catch (ConfigException e) { // this server has fewer descriptors for clients
+      engine.config().restore(initial.settings, isMaxClients);
+    }
     engine.users().restore(users).forEach(user -> engine.access().endClientsOf(user, null));
     engine.users().all().forEach(engine.access()::endForbiddenSubscribers);
     scripting.addScripts(scripts);
