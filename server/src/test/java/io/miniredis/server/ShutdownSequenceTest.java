@@ -154,6 +154,20 @@ class ShutdownSequenceTest {
   }
 
   @Test
+  void closeCompletesTheFirstAppendOnlyFile() {
+    try (MiniRedis server = server("save", "", "rdb-key-save-delay", "200000")) {
+      server.execute("SET", "a", "1");
+      server.execute("CONFIG", "SET", "appendonly", "yes");
+    }
+
+    try (MiniRedis restarted = server("appendonly", "yes");
+        TestClient client = client(restarted)) {
+      assertThat(client.send("GET", "a")).isEqualTo("1");
+      assertThat(client.send("INFO", "persistence")).contains("aof_enabled:1");
+    }
+  }
+
+  @Test
   void theServerContinuesWhileItsFirstAppendOnlyFileIsWritten() {
     try (MiniRedis server = server("rdb-key-save-delay", "10000000");
         TestClient client = client(server)) {

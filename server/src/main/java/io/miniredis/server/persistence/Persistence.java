@@ -693,7 +693,8 @@ public final class Persistence {
     boolean whole = !finalSaveStuck;
     if (!finalSaveStuck && jobs.takeOver(PersistenceJobs.Kind.SAVE)) {
       try {
-        whole = !savesAtEnd() || snapshots.save();
+        whole = !savesAtEnd || completeAppendOnlyFile();
+        whole &= !savesAtEnd() || snapshots.save();
       } finally {
         savesAtEnd = false;
         jobs.end();
@@ -708,6 +709,15 @@ public final class Persistence {
     backups.end();
     locks.release();
     return whole;
+  }
+
+  /** Without its first base, the next start would find an older file or none. */
+  private boolean completeAppendOnlyFile() {
+    AppendOnlyFile aof = appendOnly;
+    return aof == null
+        || !aof.lacksFirstBase()
+        || engine.loading().isOn()
+        || snapshots.rewrite(aof);
   }
 
   /**
