@@ -71,7 +71,7 @@ class ConsoleMemoryTest {
   }
 
   private void start(long heapLimit) {
-    server = MiniRedis.builder().heapLimit(heapLimit).console().build();
+    server = MiniRedis.builder().heapLimit(heapLimit).console().start();
     for (int i = 0; i < 12; i++) {
       server.execute("HSET", "hash", "field" + i, FIELD);
     }
