@@ -148,8 +148,11 @@ class SlowReaderAccountTest {
     reader.traffic.accept(client);
     awaitStandstill();
 
-    assertCovers(account() - accountBefore, LiveHeap.bytes() - heapBefore);
-    Reference.reachabilityFence(readers);
+    try {
+      assertCovers(account() - accountBefore, LiveHeap.bytes() - heapBefore);
+    } finally {
+      Reference.reachabilityFence(readers);
+    }
     closeSockets();
     Await.until("the buffers are freed", () -> server.engine().memory().clients() < 10_000);
   }
