@@ -21,6 +21,8 @@ final class LoopSubscribers {
   // message count in the upper half, subscriber count in the lower half
   private final AtomicLong state;
   private final List<Subscription> subscriptions = new ArrayList<>(1);
+  private int deliveries; // in progress
+  private boolean hasVacancies;
 
   LoopSubscribers(Mailbox mailbox) {
     this(mailbox, new AtomicLong());
@@ -74,19 +76,38 @@ final class LoopSubscribers {
   }
 
   /**
-   * Delivers a message, to the last subscriber first: a push may remove that subscriber from the
-   * list.
+   * Delivers a message. A push may evict any subscribers of this loop, so those that leave
+   * meanwhile keep their places until the end.
    */
   private void deliver(int number, ChannelMessage message) {
+    deliveries++;
+    try {
+      for (int i = subscriptions.size() - 1; i >= 0; i--) {
+        deliver(number, message, subscriptions.get(i));
+      }
+    } finally {
+      if (--deliveries == 0 && hasVacancies) {
+        removeLeft();
+      }
+    }
+  }
+
+  private static void deliver(int number, ChannelMessage message, Subscription subscription) {
+    int ahead = number - subscription.since;
+    if (ahead >= 0 && !subscription.hasLeft) {
+      if (ahead > MAX_IN_FLIGHT) { // keeps the difference valid when the counter wraps around
+        subscription.since = number - MAX_IN_FLIGHT;
+      }
+      Subscriber subscriber = subscription.subscriber;
+      subscriber.push(message.frame(subscriber.protocol()));
+    }
+  }
+
+  private void removeLeft() {
+    hasVacancies = false;
     for (int i = subscriptions.size() - 1; i >= 0; i--) {
-      Subscription subscription = subscriptions.get(i);
-      int ahead = number - subscription.since;
-      if (ahead >= 0) {
-        if (ahead > MAX_IN_FLIGHT) { // keeps the difference valid when the counter wraps around
-          subscription.since = number - MAX_IN_FLIGHT;
-        }
-        Subscriber subscriber = subscription.subscriber;
-        subscriber.push(message.frame(subscriber.protocol()));
+      if (subscriptions.get(i).hasLeft) {
+        remove(subscriptions.get(i));
       }
     }
   }
@@ -103,6 +124,15 @@ final class LoopSubscribers {
   /** Removes a subscriber. Runs on its event loop. */
   void leave(Subscription subscription) {
     state.getAndDecrement();
+    subscription.hasLeft = true;
+    if (deliveries > 0) {
+      hasVacancies = true;
+    } else {
+      remove(subscription);
+    }
+  }
+
+  private void remove(Subscription subscription) {
     Subscription last = Lists.removeLast(subscriptions);
     if (last != subscription) {
       last.index = subscription.index;

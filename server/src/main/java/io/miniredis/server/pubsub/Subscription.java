@@ -15,6 +15,8 @@ final class Subscription {
   /** The index in the list of {@link LoopSubscribers}. */
   int index;
 
+  boolean hasLeft;
+
   Subscription(Subscriber subscriber, Topic topic, LoopSubscribers loopSubscribers, int since) {
     this.subscriber = subscriber;
     this.topic = topic;

@@ -161,6 +161,32 @@ class PubSubTest {
   }
 
   @Test
+  void aPushThatEvictsOtherSubscribersLeavesOneCopyForEachOfTheRest() {
+    Client early = new Client(first, 2).to(ChannelKind.CHANNEL, "c");
+    List<Client> evicted =
+        List.of(
+            new Client(first, 2).to(ChannelKind.CHANNEL, "c"),
+            new Client(first, 2).to(ChannelKind.CHANNEL, "c"));
+    Client evicting =
+        new Client(first, 2) {
+          @Override
+          public void push(byte[] frame) {
+            super.push(frame);
+            evicted.forEach(client -> client.subscriptions.removeAll());
+          }
+        }.to(ChannelKind.CHANNEL, "c");
+
+    publish("c", "one");
+    first.run();
+    assertThat(publish("c", "two")).isEqualTo(2);
+    first.run();
+
+    assertThat(early.taken()).containsExactly("one", "two");
+    assertThat(evicting.taken()).containsExactly("one", "two");
+    assertThat(evicted).allSatisfy(client -> assertThat(client.taken()).isEmpty());
+  }
+
+  @Test
   void formerSubscribersGetNothing() {
     Client stays = new Client(first, 2).to(ChannelKind.CHANNEL, "c");
     Client goes = new Client(first, 2).to(ChannelKind.CHANNEL, "c");
