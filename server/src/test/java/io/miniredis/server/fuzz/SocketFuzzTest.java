@@ -59,7 +59,11 @@ class SocketFuzzTest {
       long sent = fuzz(server.port(), engine);
       assertThat(failure.get()).as("seed %s", seed).isNull();
       assertThat(sent).isGreaterThan(SECONDS * 50L);
-      Await.until("all have gone", () -> engine.sessionRegistry().all().isEmpty());
+      try {
+        Await.until("all have gone", () -> engine.sessionRegistry().all().isEmpty());
+      } catch (AssertionError e) {
+        throw new AssertionError("seed " + seed + ": " + server.execute("CLIENT", "LIST"), e);
+      }
       try {
         Await.until("nothing is left", () -> leftovers(engine).isEmpty());
         Await.until("all adds up", () -> addsUp(engine));
