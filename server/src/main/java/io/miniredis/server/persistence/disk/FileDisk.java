@@ -124,6 +124,10 @@ final class FileDisk implements Disk {
 
   @Override
   public List<String> list(Path directory) throws IOException {
+    // Listing opens the path: that would release a lock on a file, and hang on a named pipe.
+    if (Files.exists(directory) && !Files.isDirectory(directory)) {
+      return List.of();
+    }
     try (Stream<Path> files = Files.list(directory)) {
       return files.map(file -> file.getFileName().toString()).toList();
     } catch (NoSuchFileException | NotDirectoryException e) {

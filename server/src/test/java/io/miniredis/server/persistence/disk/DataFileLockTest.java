@@ -65,6 +65,9 @@ class DataFileLockTest {
       try (DataFileLock held = DataFileLock.acquire(Path.of(args[0]))) {
         System.out.println(held == null ? "none" : "held");
         System.in.read();
+      } catch (IOException e) {
+        System.out.println("refused");
+        throw e;
       }
     }
   }
@@ -93,6 +96,17 @@ class DataFileLockTest {
       assertThat(held).isNotNull();
       assertInUse(data(), SELF);
       assertThat(holder().tryRun().status()).isNotZero();
+    }
+  }
+
+  @Test
+  void aServerStillHasItsLockAfterItHasSearchedAndWrittenItsDirectory() throws Exception {
+    try (MiniRedis server = server(directory).config("appendonly", "yes").start();
+        TestClient client = new TestClient("127.0.0.1", server.port())) {
+      assertThat(client.send("SAVE")).isEqualTo("+OK");
+      try (ChildProcess other = holder().start()) {
+        assertThat(other.nextLine()).isEqualTo("refused");
+      }
     }
   }
 
