@@ -20,6 +20,10 @@ import java.util.Map;
 final class HeapCapacity {
   private static final long MIB = 1 << 20;
   private static final long JVM_BYTES = 6 * MIB; // objects of the JDK, of Netty and of classes
+
+  /** Four free regions, and what the JVM's own arrays, such as the jar's index, leave of theirs. */
+  private static final long G1_BYTES = 7 * MIB;
+
   private static final long WIDE_HEAP = 32_700 * MIB; // the JVM's border is just below 32 GiB
 
   private HeapCapacity() {}
@@ -51,7 +55,7 @@ final class HeapCapacity {
       return old;
     }
     if (pools.containsKey("G1 Old Gen")) {
-      return heap - Math.max(4 * MIB, heap / 16);
+      return heap - Math.max(G1_BYTES, heap / 16);
     }
     if (has(pools, "ZGC") || has(pools, "ZHeap") || has(pools, "Shenandoah")) {
       return heap - Math.max(12 * MIB, heap / 8);
