@@ -70,7 +70,7 @@ class StandaloneTest {
       assertThat(server.log())
           .contains("syslog-enabled is accepted but has no effect")
           .contains("activedefrag is accepted but has no effect")
-          .contains("maxmemory of 921600 MiB does not fit");
+          .contains("maxmemory is 966367641600 bytes, but the server uses at most");
     }
   }
 

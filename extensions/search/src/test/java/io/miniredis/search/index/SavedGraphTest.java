@@ -1,14 +1,12 @@
 package io.miniredis.search.index;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.search.SearchTestBase;
+import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,18 +24,20 @@ class SavedGraphTest extends SearchTestBase {
   private static final int VECTORS = 1500;
   private static final String[] PLAIN_FILES = {"rdbchecksum no", "rdbcompression no"};
 
-  private final PrintStream standardError = System.err;
-  private final ByteArrayOutputStream log = new ByteArrayOutputStream();
   private final List<String> vectors = new ArrayList<>();
 
   @BeforeEach
   void captureLog() {
-    System.setErr(new PrintStream(log, true, UTF_8));
+    TestLogs.keepAll(true);
   }
 
   @AfterEach
   void releaseLog() {
-    System.setErr(standardError);
+    TestLogs.keepAll(false);
+  }
+
+  private static String log() {
+    return String.join("\n", TestLogs.takeAll());
   }
 
   private void indexVectors() {
@@ -62,7 +62,7 @@ class SavedGraphTest extends SearchTestBase {
   }
 
   private void assertRestored() {
-    assertThat(log.toString(UTF_8))
+    assertThat(log())
         .containsPattern("Index idx: restored the graph of v with 1[345]\\d\\d vectors");
   }
 
@@ -104,7 +104,7 @@ class SavedGraphTest extends SearchTestBase {
     startAgain();
     time.awaitStopped(1);
     given("SAVE");
-    log.reset();
+    TestLogs.takeAll();
     restart();
 
     assertFoundFrom(0);
@@ -124,7 +124,7 @@ class SavedGraphTest extends SearchTestBase {
     startAgain();
 
     assertFoundFrom(expired);
-    assertThat(log.toString(UTF_8)).contains(line);
+    assertThat(log()).contains(line);
   }
 
   @Test
@@ -140,6 +140,6 @@ class SavedGraphTest extends SearchTestBase {
     startAgain(PLAIN_FILES);
 
     assertFoundFrom(0);
-    assertThat(log.toString(UTF_8)).contains("the saved graph of v is damaged, so it is rebuilt");
+    assertThat(log()).contains("the saved graph of v is damaged, so it is rebuilt");
   }
 }

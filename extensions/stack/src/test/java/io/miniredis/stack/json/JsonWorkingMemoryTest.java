@@ -48,8 +48,17 @@ class JsonWorkingMemoryTest {
   @ParameterizedTest(name = "{index}")
   @MethodSource
   void tooLarge(String command) {
-    assertThat(client.send(command)).startsWith("-OOM");
+    assertThat(replyAfterAnyWait(command)).startsWith("-OOM");
     assertThat(client.send("JSON.ARRLEN j .a")).isEqualTo(":200001");
+  }
+
+  /** A write that others' memory keeps out is tried again, until it has had its attempts. */
+  private String replyAfterAnyWait(String command) {
+    return Stream.generate(() -> client.send(command))
+        .limit(100)
+        .filter(reply -> !reply.equals(LocalEngine.Client.HELD))
+        .findFirst()
+        .orElse(LocalEngine.Client.HELD);
   }
 
   @Test

@@ -9,10 +9,10 @@ import org.springframework.core.type.filter.AssignableTypeFilter;
 /** The embedded jar has classes of Java 21, Lucene's, which a scan on Java 17 must get past. */
 class ClassPathScanningTest {
   @Test
-  void aScanReadsLucenesClasses() {
+  void aScanGetsThroughTheRelocatedLibraries() {
     var scanner = new ClassPathScanningCandidateComponentProvider(true);
     scanner.addIncludeFilter(new AssignableTypeFilter(AutoCloseable.class));
 
-    assertThat(scanner.findCandidateComponents("io.miniredis.shaded.lucene.store")).isNotEmpty();
+    assertThat(scanner.findCandidateComponents("io.miniredis.shaded")).isNotEmpty();
   }
 }

@@ -64,9 +64,11 @@ class JsonClientsTest {
       client.setOptions(ClientOptions.builder().protocolVersion(protocol).build());
       RedisCommands<String, String> redis = client.connect().sync();
       JsonPath colors = JsonPath.of("$.colors");
-      assertThat(redis.jsonSet("bike", JsonPath.ROOT_PATH, redis.getJsonParser().fromObject(BIKE)))
+      // Lettuce encodes JSON in the default charset, so only ASCII is safe.
+      Bike bike = new Bike("Elan", 900, false, List.of("red"));
+      assertThat(redis.jsonSet("bike", JsonPath.ROOT_PATH, redis.getJsonParser().fromObject(bike)))
           .isEqualTo("OK");
-      assertThat(redis.jsonGet("bike").getFirst().toObject(Bike.class)).isEqualTo(BIKE);
+      assertThat(redis.jsonGet("bike").getFirst().toObject(Bike.class)).isEqualTo(bike);
       assertThat(redis.jsonNumincrby("bike", JsonPath.of(".price"), 5)).containsExactly(905L);
       assertThat(redis.jsonToggle("bike", JsonPath.of("$.sold"))).containsExactly(1L);
       assertThat(redis.jsonArrinsert("bike", colors, 0, "1", "2")).containsExactly(3L);
