@@ -45,12 +45,14 @@ public final class RedisPropertySource extends EnumerablePropertySource<Object> 
   private final Environment application;
   private final Supplier<@Nullable ServerAddress> server;
   private final boolean hasOldPrefix;
+  private Function<Environment, RedisPropertySource> factory;
 
   private RedisPropertySource(
       Environment application, Supplier<@Nullable ServerAddress> server, String database) {
     super(NAME);
     this.application = application;
     this.server = server;
+    this.factory = environment -> ofServer(environment, server);
     this.hasOldPrefix =
         IS_SPRING_5
             || Stream.concat(Stream.of("host", "port", "url"), NODE_LISTS.stream())
@@ -89,6 +91,7 @@ public final class RedisPropertySource extends EnumerablePropertySource<Object> 
   /** The properties for a cluster, which has only database 0. */
   public static RedisPropertySource ofCluster(Environment application, ServerAddress cluster) {
     RedisPropertySource source = new RedisPropertySource(application, () -> cluster, "0");
+    source.factory = environment -> ofCluster(environment, cluster);
     source.putNodes("cluster.nodes");
     return source;
   }
@@ -102,12 +105,24 @@ public final class RedisPropertySource extends EnumerablePropertySource<Object> 
   public static RedisPropertySource ofReplicationGroup(
       Environment application, ServerAddress group, String masterName, String sentinelPassword) {
     RedisPropertySource source = ofServer(application, () -> group);
+    source.factory =
+        environment -> ofReplicationGroup(environment, group, masterName, sentinelPassword);
     source.putNodes("sentinel.nodes");
     source.put("sentinel.master", address -> masterName);
     if (!sentinelPassword.isEmpty() || source.has("sentinel.password")) {
       source.put("sentinel.password", address -> sentinelPassword);
     }
     return source;
+  }
+
+  /**
+   * Returns a source with the same address that also hides the properties added since this one was
+   * created, for example by {@code @PropertySource}.
+   *
+   * @param current the environment, without this source
+   */
+  public RedisPropertySource refresh(Environment current) {
+    return factory.apply(current);
   }
 
   /** A value may refer to a variable that only production has: {@code ${REDIS_URL}}. */

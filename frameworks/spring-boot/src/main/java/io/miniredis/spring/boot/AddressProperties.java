@@ -52,9 +52,19 @@ final class AddressProperties implements InstantiationAwareBeanPostProcessor {
   private void redirect(Supplier<@Nullable ServerAddress> server, Predicate<String> included) {
     restore();
     RedisPropertySource address = RedisPropertySource.ofServer(environment, server);
+    List<String> names = Arrays.stream(address.getPropertyNames()).filter(included).toList();
     sources.addFirst(
-        new Selection(
-            address, Arrays.stream(address.getPropertyNames()).filter(included).toList()));
+        new Selection(address, name -> names.contains(name) || isInAnotherSource(name)));
+  }
+
+  /** {@code @PropertySource} adds its files later, while registrars are already reading. */
+  private boolean isInAnotherSource(String name) {
+    return sources.stream()
+        .filter(source -> !source.getName().equals(NAME) && !source.getName().equals(VIEW))
+        .anyMatch(
+            source ->
+                source.containsProperty(name)
+                    || source.containsProperty(name.replace(".port", ".host")));
   }
 
   void restore() {
@@ -64,11 +74,12 @@ final class AddressProperties implements InstantiationAwareBeanPostProcessor {
   /** Moves the annotation's address to the front, and its {@code springProperties} before that. */
   void preferAnnotation() {
     restore();
-    for (String name : List.of(RedisPropertySource.NAME, RedisPropertySource.TEMPLATES)) {
-      PropertySource<?> source = sources.get(name);
-      if (source != null) {
-        sources.addFirst(source);
-      }
+    if (sources.remove(RedisPropertySource.NAME) instanceof RedisPropertySource address) {
+      sources.addFirst(address.refresh(environment));
+    }
+    PropertySource<?> templates = sources.get(RedisPropertySource.TEMPLATES);
+    if (templates != null) {
+      sources.addFirst(templates);
     }
   }
 
@@ -93,15 +104,17 @@ final class AddressProperties implements InstantiationAwareBeanPostProcessor {
 
   private static final class Selection extends EnumerablePropertySource<RedisPropertySource> {
     private final List<String> names;
+    private final Predicate<String> included;
 
-    Selection(RedisPropertySource address, List<String> names) {
+    Selection(RedisPropertySource address, Predicate<String> included) {
       super(NAME, address);
-      this.names = names;
+      this.names = List.of(address.getPropertyNames());
+      this.included = included;
     }
 
     @Override
     public String[] getPropertyNames() {
-      return names.toArray(String[]::new);
+      return names.stream().filter(included).toArray(String[]::new);
     }
 
     @Override
@@ -111,7 +124,7 @@ final class AddressProperties implements InstantiationAwareBeanPostProcessor {
 
     @Override
     public @Nullable Object getProperty(String name) {
-      return names.contains(name) ? source.getProperty(name) : null;
+      return names.contains(name) && included.test(name) ? source.getProperty(name) : null;
     }
   }
 }

@@ -55,6 +55,13 @@ record MiniRedisProperties(
 
   /** Returns a builder with all options but {@link #load}. */
   MiniRedis.Builder builder() {
+    refuseBoth("port", port != null, "port");
+    refuseBoth("password", !password.isEmpty(), "requirepass");
+    refuseBoth("version", !version.isEmpty(), "emulated-version");
+    refuseBoth("stack", stack, "emulated-stack");
+    refuseBoth("seed", seed != null, "random-seed");
+    refuseBoth("journal", journal != 0, "journal-max-len");
+    refuseBoth("tls-port", tlsPort != null, "tls-port");
     MiniRedis.Builder builder = MiniRedis.builder().port(0);
     config.forEach(
         (name, value) ->
@@ -89,6 +96,20 @@ record MiniRedisProperties(
       builder.tlsPort(tlsPort);
     }
     return tls ? builder.tls() : builder;
+  }
+
+  private void refuseBoth(String option, boolean isSet, String setting) {
+    if (isSet && config.containsKey(setting)) {
+      throw new IllegalArgumentException(
+          PREFIX
+              + ".config."
+              + setting
+              + " and "
+              + PREFIX
+              + "."
+              + option
+              + " set the same option. Remove one");
+    }
   }
 
   private static void set(String option, Runnable call) {

@@ -3,6 +3,7 @@ package io.miniredis.spring.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miniredis.junit.MiniRedisCluster;
 import io.miniredis.junit.MiniRedisTest;
 import io.miniredis.server.MiniRedis;
 import java.util.Map;
@@ -126,6 +127,10 @@ class DecoyTest {
   @Import(Registrar.class)
   static class Registered {}
 
+  @PropertySource(FILE)
+  @Import(Registrar.class)
+  static class RegisteredWithAFile {}
+
   static class LateProperties {
     @Bean
     DynamicPropertyRegistrar late() {
@@ -175,6 +180,18 @@ class DecoyTest {
   @TestPropertySource(FILE)
   static class EarlyReader {}
 
+  @SpringJUnitConfig(RegisteredWithAFile.class)
+  static class EarlyReaderOfAFile {}
+
+  @SpringJUnitConfig(HandMadeAsInBoot2.class)
+  @MiniRedisTest
+  static class LateOldPrefixBesideTheAnnotation {
+    @DynamicPropertySource
+    static void properties(DynamicPropertyRegistry registry) {
+      registry.add("spring.redis.port", decoy::port);
+    }
+  }
+
   @SpringJUnitConfig(HandMade.class)
   static class DynamicProperties {
     @DynamicPropertySource
@@ -213,6 +230,8 @@ class DecoyTest {
         MasterAndReplicas.class,
         OldPrefix.class,
         EarlyReader.class,
+        EarlyReaderOfAFile.class,
+        LateOldPrefixBesideTheAnnotation.class,
         DynamicProperties.class,
         DynamicPropertiesOfABean.class,
         DynamicPropertiesBesideTheAnnotation.class,
@@ -257,6 +276,40 @@ class DecoyTest {
         new ApplicationContextRunner().withInitializer(new MiniRedisInitializer());
 
     runner.withUserConfiguration(HandMade.class).run(DecoyTest::assertUsesItsOwnServer);
+  }
+
+  @PropertySource("classpath:decoy-sentinel.properties")
+  static class SentinelsInAFile {}
+
+  @SpringJUnitConfig({Imported.class, SentinelsInAFile.class})
+  @MiniRedisCluster
+  static class ClusterBesideSentinels {}
+
+  @Test
+  void aClusterHidesTheSentinelsOfAFile() {
+    TestContext test = new TestContextManager(ClusterBesideSentinels.class).getTestContext();
+    try {
+      ApplicationContext context = test.getApplicationContext();
+
+      assertThatThrownBy(() -> context.getBean(StringRedisTemplate.class).hasKey("key"))
+          .isInstanceOf(RuntimeException.class);
+      assertThat(connectionsOfTheDecoy()).isEqualTo("0");
+    } finally {
+      test.markApplicationContextDirty(HierarchyMode.EXHAUSTIVE);
+    }
+  }
+
+  @SpringJUnitConfig(Imported.class)
+  @TestPropertySource(properties = {"mini-redis.password=a", "mini-redis.config.requirepass=b"})
+  static class OptionAndSetting {}
+
+  @Test
+  void anOptionBesideItsSettingIsRefused() {
+    TestContext test = new TestContextManager(OptionAndSetting.class).getTestContext();
+
+    assertThatThrownBy(test::getApplicationContext)
+        .hasStackTraceContaining(
+            "mini-redis.config.requirepass and mini-redis.password set the same option");
   }
 
   @SpringJUnitConfig(AutoImported.class)
