@@ -6,6 +6,7 @@ import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -65,7 +66,7 @@ class ConfigurationDocTest {
     assertThat(file)
         .as("stale, run %s", COMMAND)
         .exists()
-        .content()
+        .content(StandardCharsets.UTF_8)
         .isEqualTo(ConfigurationDoc.text());
   }
 }
