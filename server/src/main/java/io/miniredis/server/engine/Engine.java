@@ -168,7 +168,6 @@ public final class Engine {
     KeyspaceNotifications notifications = new KeyspaceNotifications(config, pubsub, conditions);
     pubsub.onChange(this::pubsubChanged);
     this.slowCommandRecorder = new SlowCommandRecorder(config, clock);
-    this.monitorClients = new MonitorClients(clock, conditions);
     this.journal = new JournalRecorder(identity.runId(), conditions, this::specOf);
     this.randomness = new Randomness(config);
     this.hotKeys = new HotKeys(clock, conditions);
@@ -205,6 +204,7 @@ public final class Engine {
             blockedClient -> serverCron().serveAgain(blockedClient),
             id -> unblockedStats.ran(id, 0));
     memory = new MemoryBudget(heapLimits, shards.array(), sessionRegistry, busy);
+    monitorClients = new MonitorClients(clock, conditions, memory::room);
     memory.include(clientSideCaching::heapBytes);
     memory.include(users::heapBytes);
     memory.includeWorking(changeLog::heapBytes);

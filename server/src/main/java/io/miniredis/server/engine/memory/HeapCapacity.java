@@ -21,8 +21,8 @@ final class HeapCapacity {
   private static final long MIB = 1 << 20;
   private static final long JVM_BYTES = 6 * MIB; // objects of the JDK, of Netty and of classes
 
-  /** Four free regions, and what the JVM's own arrays, such as the jar's index, leave of theirs. */
-  private static final long G1_BYTES = 7 * MIB;
+  /** Free regions, the rest of those with the JVM's own arrays, and gaps between large arrays. */
+  private static final long G1_BYTES = 10 * MIB;
 
   private static final long WIDE_HEAP = 32_700 * MIB; // the JVM's border is just below 32 GiB
 

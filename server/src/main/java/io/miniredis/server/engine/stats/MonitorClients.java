@@ -9,6 +9,7 @@ import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.pubsub.BroadcastGroup;
 import io.miniredis.server.pubsub.Mailbox;
 import io.miniredis.server.pubsub.Subscriber;
+import java.util.function.LongSupplier;
 
 /**
  * Sends the running commands to MONITOR clients. Each is sent after it has run and before its
@@ -29,9 +30,14 @@ public final class MonitorClients {
   private static final int HIDDEN = CommandFlag.ADMIN.bit() | CommandFlag.SKIP_MONITOR.bit();
 
   private final Clock clock;
+  private final LongSupplier room;
   private final BroadcastGroup broadcast;
 
-  public MonitorClients(Clock clock, ServerConditions conditions) {
+  /**
+   * @param room the bytes that the heap has left
+   */
+  public MonitorClients(Clock clock, ServerConditions conditions, LongSupplier room) {
+    this.room = room;
     this.clock = clock;
     this.broadcast =
         new BroadcastGroup(() -> conditions.update(ServerConditions.MONITORED, this::isOn));
@@ -102,7 +108,7 @@ public final class MonitorClients {
   }
 
   private void show(int database, String client, CommandSpec spec, Arguments args) {
-    MonitorLine line = new MonitorLine(clock.micros(), database, client);
+    MonitorLine line = new MonitorLine(clock.micros(), database, client, room);
     for (int i = 0; i < args.argc(); i++) {
       if (spec.isSecret(i, args)) {
         line.argument(REDACTED, 0, REDACTED.length);

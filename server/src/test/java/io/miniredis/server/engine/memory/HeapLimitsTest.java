@@ -32,7 +32,7 @@ class HeapLimitsTest {
     "Tenured Gen, 42, 24", // Serial by default
     "Tenured Gen, 60, 36", // with a small young generation
     "PS Old Gen, 42, 24",
-    "G1 Old Gen, 64, 34",
+    "G1 Old Gen, 64, 32",
     "ZGC Old Generation, 64, 24",
     "ZHeap, 64, 24",
     "Shenandoah, 64, 31",

@@ -7,7 +7,11 @@ import org.junit.jupiter.api.Test;
 
 class MonitorLineTest {
   private static String line(String... arguments) {
-    MonitorLine line = new MonitorLine(1_700_000_000_000_042L, 3, "lua");
+    return line(Long.MAX_VALUE, arguments);
+  }
+
+  private static String line(long room, String... arguments) {
+    MonitorLine line = new MonitorLine(1_700_000_000_000_042L, 3, "lua", () -> room);
     for (String argument : arguments) {
       byte[] bytes = argument.getBytes(StandardCharsets.ISO_8859_1);
       line.argument(bytes, 0, bytes.length);
@@ -25,6 +29,16 @@ class MonitorLineTest {
   void escapesWhatIsNotPrintable() {
     assertThat(line("a\"b\\c'", "\n\r\t\b\7", "\0\33\177\200\377"))
         .endsWith(" \"a\\\"b\\\\c'\" \"\\n\\r\\t\\b\\a\" \"\\x00\\x1b\\x7f\\x80\\xff\"\r\n");
+  }
+
+  @Test
+  void cutsEarlierInAFullHeap() {
+    String value = "\0".repeat(MonitorLine.SHOWN_BYTES);
+    assertThat(line(800_000, "SET", "key", value)).hasSizeBetween(100_000, 100_100);
+    assertThat(line(-1, "SET", "key", value))
+        .hasSizeLessThan(9000)
+        .contains("\"key\" \"\\x00")
+        .endsWith(" more bytes)\"\r\n");
   }
 
   @Test
