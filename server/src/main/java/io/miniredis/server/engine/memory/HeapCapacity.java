@@ -19,10 +19,12 @@ import java.util.Map;
  */
 final class HeapCapacity {
   private static final long MIB = 1 << 20;
-  private static final long JVM_BYTES = 6 * MIB; // objects of the JDK, of Netty and of classes
+
+  /** Objects of the JDK, of Netty and of classes, in a warm server with hundreds of clients. */
+  private static final long JVM_BYTES = 9 * MIB;
 
   /** Free regions, the rest of those with the JVM's own arrays, and gaps between large arrays. */
-  private static final long G1_BYTES = 10 * MIB;
+  private static final long G1_BYTES = 7 * MIB;
 
   private static final long WIDE_HEAP = 32_700 * MIB; // the JVM's border is just below 32 GiB
 

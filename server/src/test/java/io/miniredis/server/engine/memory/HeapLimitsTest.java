@@ -29,14 +29,14 @@ class HeapLimitsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "Tenured Gen, 42, 24", // Serial by default
-    "Tenured Gen, 60, 36", // with a small young generation
-    "PS Old Gen, 42, 24",
+    "Tenured Gen, 42, 22", // Serial by default
+    "Tenured Gen, 60, 34", // with a small young generation
+    "PS Old Gen, 42, 22",
     "G1 Old Gen, 64, 32",
-    "ZGC Old Generation, 64, 24",
-    "ZHeap, 64, 24",
-    "Shenandoah, 64, 31",
-    "unknown, 64, 24"
+    "ZGC Old Generation, 64, 23",
+    "ZHeap, 64, 23",
+    "Shenandoah, 64, 28",
+    "unknown, 64, 22"
   })
   void theDataOfAHeapOf64MibDependsOnItsCollector(String pool, long poolMib, long dataMib) {
     assertThat(limits(64, pool, poolMib).data() / MIB).isEqualTo(dataMib);
