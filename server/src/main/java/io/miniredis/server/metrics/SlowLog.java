@@ -8,6 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** A log of slow or large commands (SLOWLOG, COMMANDLOG). Thread-safe. */
 public final class SlowLog {
+  private static final int MAX_NAME_LENGTH = 1024;
+
   /**
    * A slow or large command.
    *
@@ -18,7 +20,7 @@ public final class SlowLog {
    * @param argc the number of arguments, beginning with the command's name
    * @param arguments the arguments, shortened and without secrets
    * @param address the client's address, as in CLIENT LIST
-   * @param name the client's name
+   * @param name the client's name, shortened
    */
   public record Entry(
       long id,
@@ -49,11 +51,18 @@ public final class SlowLog {
       String name,
       long max) {
     long id = nextId.getAndIncrement();
-    entries.addFirst(new Entry(id, second, amount, cpuMicros, argc, arguments, address, name));
+    String shown = shortened(name);
+    entries.addFirst(new Entry(id, second, amount, cpuMicros, argc, arguments, address, shown));
     size.incrementAndGet();
     while (size.get() > max && entries.pollLast() != null) {
       size.decrementAndGet();
     }
+  }
+
+  /** A name may have megabytes, and the log is outside the limits of memory. */
+  private static String shortened(String name) {
+    int more = name.length() - MAX_NAME_LENGTH;
+    return more <= 0 ? name : name.substring(0, MAX_NAME_LENGTH) + "... (" + more + " more bytes)";
   }
 
   public int size() {
