@@ -1,6 +1,7 @@
 package io.miniredis.server.engine;
 
 import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.server.engine.blocking.BlockedClient;
 import io.miniredis.server.engine.keyspace.CachedSettings;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.memory.MemoryLimiter;
@@ -13,6 +14,8 @@ import io.miniredis.server.value.HeapReservation;
  * CONTRIBUTING.md says which method a command needs when.
  */
 public final class CallMemory {
+  private static final int FEW_KEYS = 16;
+
   private final DeclaredKeys keys;
   private final ReplyWriter reply;
   private final MemoryLimiter limiter;
@@ -90,6 +93,18 @@ public final class CallMemory {
     limiter
         .admission()
         .admitClientState(keys.args.bytes() + (long) bytesPerArgument * keys.args.argc());
+  }
+
+  /**
+   * Admits a wait for so many keys, before any change. A client may always wait for a few keys, so
+   * that consumers can empty a full server.
+   *
+   * @throws CommandError {@link CommandError#OUT_OF_HEAP}
+   */
+  public void admitWait(int keyCount) {
+    if (keyCount > FEW_KEYS && keys.mode == CallMode.DIRECT) {
+      limiter.admission().admitClientState(keys.args.bytes() + BlockedClient.KEY_BYTES * keyCount);
+    }
   }
 
   /**

@@ -61,6 +61,7 @@ final class BlockingListPop {
         return;
       }
     }
+    call.memory().admitWait(keys);
     call.block().onKeys(1, keys, ListValue.TYPE).until(timeout, TimeoutReply.NIL_ARRAY);
   }
 

@@ -60,6 +60,7 @@ final class LMPop {
       return;
     }
     if (blocks) {
+      call.memory().admitWait(afterKeys - first);
       call.block()
           .onKeys(first, afterKeys - first, ListValue.TYPE)
           .until(timeout, TimeoutReply.NIL_ARRAY);

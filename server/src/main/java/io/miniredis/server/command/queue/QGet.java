@@ -104,6 +104,7 @@ final class QGet implements Command {
     if (options.noWait) {
       call.reply().nilArray();
     } else {
+      call.memory().admitWait(options.keys); // with DONE there is one key, which is never refused
       call.block()
           .onKeys(1, options.keys, QueueValue.TYPE)
           .kind(QueueValue.GET)

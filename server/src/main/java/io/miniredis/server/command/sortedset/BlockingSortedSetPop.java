@@ -65,6 +65,7 @@ final class BlockingSortedSetPop {
         return;
       }
     }
+    call.memory().admitWait(keys);
     call.block().onKeys(1, keys, SortedSetValue.TYPE).until(timeout, TimeoutReply.NIL_ARRAY);
   }
 }

@@ -63,6 +63,7 @@ final class ZMPop {
       return;
     }
     if (blocks) {
+      call.memory().admitWait(end - first);
       call.block()
           .onKeys(first, end - first, SortedSetValue.TYPE)
           .until(timeout, TimeoutReply.NIL_ARRAY);

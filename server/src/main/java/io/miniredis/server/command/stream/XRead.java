@@ -60,6 +60,7 @@ final class XRead implements Command {
       call.reply().nilArray();
       return;
     }
+    call.memory().admitWait(ids.length);
     for (int i = 0; i < ids.length; i++) {
       int id = options.firstKey + ids.length + i;
       if (call.argIs(id, "$")) {

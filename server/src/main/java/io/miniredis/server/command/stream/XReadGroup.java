@@ -68,6 +68,9 @@ final class XReadGroup implements Command {
   @Override
   public void execute(Call call) {
     XReadOptions options = new XReadOptions(call, true);
+    if (options.block >= 0) {
+      call.memory().admitWait(options.streams); // before the consumer is created
+    }
     StreamId[] ids = new StreamId[options.streams];
     for (int i = 0; i < ids.length; i++) {
       int key = options.firstKey + i;

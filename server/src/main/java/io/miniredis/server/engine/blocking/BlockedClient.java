@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * #shards} and has won {@link #tryComplete}, so the client gets one reply at most.
  */
 public final class BlockedClient implements Session.BlockingState {
-  private static final long KEY_BYTES = 300; // measured, for a key that no other client follows
+  /** The heap for each key, measured for one that no other client follows. */
+  public static final long KEY_BYTES = 300;
 
   public final Session session;
   public final QueuedCommand command;

@@ -213,6 +213,28 @@ class HardLimitTest {
   }
 
   @Test
+  void aWaitForManyKeysIsRefusedIfItDoesNotFit() {
+    given("SETRANGE large 20000000 x");
+    fill(i -> "WATCH 1000*watched:" + i + ":#");
+    for (String wait :
+        List.of(
+            "BLPOP 1100*k# 0",
+            "BLMPOP 0 1100 1100*k# LEFT",
+            "BZPOPMIN 1100*k# 0",
+            "BZMPOP 0 1100 1100*k# MIN",
+            "XREAD BLOCK 0 STREAMS 1100*k# 1100*$",
+            "XREADGROUP GROUP g c BLOCK 0 STREAMS 1100*k# 1100*>",
+            "Q.GET 1100*k#")) {
+      assertThat(send(client, wait)).as(wait).startsWith("-OOM ");
+    }
+    server.client().write(words("BLPOP 16*k# 0"));
+    Await.until(
+        "a client waits for a few keys",
+        () -> send(client, "INFO clients").contains("blocked_clients:1"));
+    given("UNWATCH");
+  }
+
+  @Test
   void aMessageIsReservedForEachPatternThatMatches() {
     TestClient subscriber = server.client();
     subscriber.write(words("PSUBSCRIBE 100*[#c]"));
