@@ -22,6 +22,7 @@ final class MemoryQuota {
   static final long CLOSED = Long.MAX_VALUE;
 
   private static final long MIN_STEP = 1 << 20;
+  private static final long HANDLER_BYTES = 1 << 10;
   private static final int MIN_STEPS = 16; // measurements between zero and the limit
   private static final int VISITS = 512;
   private static final int STALE_SHARE = 8; // at most an eighth of the kept bytes may be garbage
@@ -111,11 +112,14 @@ final class MemoryQuota {
   private void measure(long wanted) {
     long unreachable = window == CLOSED ? wanted : Math.max(wanted, charged - window);
     long step = Math.max(MIN_STEP, limit / MIN_STEPS);
-    left = step; // leaves some memory for the error's handler
+    left = step;
     wasMeasured = true;
     long most = Math.min(limit - kept, room.getAsLong()) + kept;
-    long all = unreachable <= most ? inUse() + unreachable : unreachable;
-    if (all > most) {
+    long used = inUse();
+    long all = used + unreachable;
+    if (unreachable > most || all > most) {
+      // The error's handler may go one step beyond the limit, but not one more for each error.
+      left = Math.max(HANDLER_BYTES, Math.min(step, most - used + step));
       throw LuaError.plain("not enough memory");
     }
     left = Math.max(step, Math.min(most - all, limit / 4)); // the free heap may shrink soon

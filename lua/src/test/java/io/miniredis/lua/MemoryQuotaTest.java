@@ -53,6 +53,21 @@ class MemoryQuotaTest {
   }
 
   @Test
+  void callsThatFailDoNotAddToWhatAFunctionKeeps() {
+    LuaState state = new LuaState(4 << 20);
+    LuaLibrary.openAll(state);
+    String code =
+        "local t = {} return function() pcall(function() t[#t + 1] = ('x'):rep(200000) end) end";
+    LuaFunction grow = (LuaFunction) state.begin().call(state.load(LuaString.of(code), "@test"));
+    state.keep(grow);
+    for (int i = 0; i < 100; i++) {
+      state.begin().call(grow);
+      state.measureKept();
+    }
+    assertThat(state.keptBytes()).isBetween(3L << 20, 6L << 20);
+  }
+
+  @Test
   void aLargeFunctionAmongManyStopsCountingAtOnce() {
     LuaFunction large = keep(16_000);
     assertThat(rt.keptBytes()).isGreaterThan(10 << 20);
