@@ -3,10 +3,13 @@ package io.miniredis.server.command.connection;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.client.ClientInfoLine;
 import io.miniredis.server.engine.client.Session;
+import io.miniredis.server.engine.memory.MemoryBudget;
 import java.nio.charset.StandardCharsets;
 
 /** The text of CLIENT LIST and CLIENT INFO: a {@link ClientInfoLine} for each client. */
 final class ClientListReply {
+  private static final int COPIES = 4; // a builder that doubles, its string, and the bytes
+
   private final Call call;
   private final StringBuilder text = new StringBuilder();
 
@@ -17,7 +20,11 @@ final class ClientListReply {
   void add(Session session) {
     long arguments = session == call.session() ? argumentBytes() : 0;
     long input = session == call.session() && !call.isNested() ? inputBytes() : 0;
-    text.append(new ClientInfoLine(session, call.now(), arguments, input)).append('\n');
+    String line = new ClientInfoLine(session, call.now(), arguments, input).toString();
+    if (text.length() + line.length() > MemoryBudget.LARGE) {
+      call.memory().reserveWorking((long) COPIES * line.length());
+    }
+    text.append(line).append('\n');
   }
 
   /** Replies with all lines. */

@@ -235,6 +235,16 @@ class HardLimitTest {
   }
 
   @Test
+  void aListOfClientsIsRefusedIfItsTextDoesNotFit() {
+    for (int i = 0; i < 6; i++) {
+      assertThat(server.client().send("CLIENT", "SETNAME", "n".repeat(500_000))).isEqualTo("+OK");
+    }
+    fill();
+    assertRefused(send(client, "CLIENT LIST"));
+    assertThat(send(client, "CLIENT INFO")).contains("cmd=client|info");
+  }
+
+  @Test
   void aMessageIsReservedForEachPatternThatMatches() {
     TestClient subscriber = server.client();
     subscriber.write(words("PSUBSCRIBE 100*[#c]"));
