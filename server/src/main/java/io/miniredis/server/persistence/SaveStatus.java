@@ -180,6 +180,9 @@ final class SaveStatus {
       RdbLoader.Outcome lastLoad,
       long changes,
       @Nullable AppendOnlyFile aof) {
+    // In the order of a job's life, so that a job that seems to have ended has its result here.
+    boolean isRewriteScheduled = jobs.isScheduled(PersistenceJobs.Kind.REWRITE);
+    PersistenceJobs.Kind running = jobs.current();
     return new PersistenceInfo(
         lastSaveSeconds(),
         changes - changesSaved,
@@ -187,9 +190,9 @@ final class SaveStatus {
         failedSaves,
         lastLoad.loaded(),
         lastLoad.expired(),
-        jobs.current() == PersistenceJobs.Kind.SAVE || jobs.current() == PersistenceJobs.Kind.SYNC,
-        jobs.current() == PersistenceJobs.Kind.REWRITE,
-        jobs.isScheduled(PersistenceJobs.Kind.REWRITE),
+        running == PersistenceJobs.Kind.SAVE || running == PersistenceJobs.Kind.SYNC,
+        running == PersistenceJobs.Kind.REWRITE,
+        isRewriteScheduled,
         seconds(System.nanoTime() - jobs.begunNanos()),
         lastSaveFailed || savesGivenUp > 0,
         seconds(lastSaveNanos),
