@@ -82,7 +82,6 @@ final class FullServerFuzzer {
   private final AtomicLong lastKey = new AtomicLong();
   private volatile long endNanos;
   private volatile long holdsWritesUntil = System.nanoTime(); // the exception to the longest wait
-  private int failedRewrites; // in a row
 
   /**
    * @param maxWait the longest time from the first byte of a command to its reply
@@ -361,12 +360,21 @@ final class FullServerFuzzer {
     }
   }
 
-  /** A rewrite may be given up. The next one must succeed, and may hold writes for that. */
+  /**
+   * A rewrite may be given up. The next one, which the server may begin by itself, must succeed,
+   * and may hold writes for that.
+   */
   private void rewrite(TestClient client) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    if (failedRewrites > 0) {
-      holdsWritesUntil = deadline;
+    if (!tryRewrite(client)) {
+      do {
+        holdsWritesUntil = System.nanoTime() + PATIENCE.toNanos();
+      } while (!tryRewrite(client));
+      holdsWritesUntil = System.nanoTime();
     }
+  }
+
+  private boolean tryRewrite(TestClient client) {
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
     require(client.send("BGREWRITEAOF"), "\\+Background.*|-ERR Background.*already in progress");
     String info;
     do {
@@ -377,14 +385,12 @@ final class FullServerFuzzer {
       }
     } while (!info.contains("aof_rewrite_in_progress:0")
         || !info.contains("aof_rewrite_scheduled:0"));
-    if (failedRewrites > 0) {
-      holdsWritesUntil = System.nanoTime();
-    }
-    failedRewrites = info.contains("aof_last_bgrewrite_status:ok") ? 0 : failedRewrites + 1;
-    count(failedRewrites == 0 ? "rewrites" : "rewrites given up");
-    if (failedRewrites > 1) {
+    boolean succeeded = info.contains("aof_last_bgrewrite_status:ok");
+    count(succeeded ? "rewrites" : "rewrites given up");
+    if (!succeeded && !info.contains("aof_rewrites_consecutive_failures:1\r")) {
       throw new AssertionError("two rewrites in a row have failed");
     }
+    return succeeded;
   }
 
   /** When the crowds have left, the server returns its data and takes writes again. */
