@@ -225,7 +225,7 @@ final class Connection extends ChannelInboundHandlerAdapter
       } else {
         bufferInput(in);
       }
-      if (input.size() >= WRITE_OUT && inputPoll == null) {
+      if ((input.size() >= WRITE_OUT || input.isOneTooMany()) && inputPoll == null) {
         makeRoomForInput();
       }
       if (kept > 0) {

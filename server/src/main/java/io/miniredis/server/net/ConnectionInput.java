@@ -27,6 +27,7 @@ final class ConnectionInput {
   private static final int MAX_BACKLOG = Integer.MAX_VALUE - 16;
   private static final int LARGE_BUFFER = 256 * 1024; // more than a few reads have made it grow
   private static final int ARGUMENT_BYTES = 32; // positions in the decoder and the batch, a hash
+  private static final int ALWAYS_KEPT = 1024; // of an incomplete command, however full the heap is
 
   private final Config config;
   private final Users users;
@@ -158,7 +159,7 @@ final class ConnectionInput {
     if (capacity == 0) {
       boolean tooManyArguments =
           heapBytes() > 2L * b.capacity() + MemoryBudget.LARGE && memoryBudget.room() < 0;
-      return tooManyArguments
+      return tooManyArguments || (mayRun && isOneTooMany())
           ? InputBufferLimiter.Decision.REFUSED
           : InputBufferLimiter.Decision.GRANTED;
     }
@@ -178,6 +179,14 @@ final class ConnectionInput {
       }
     }
     return answer;
+  }
+
+  /**
+   * Whether the heap cannot keep this input, which is too small for a ticket. Evicted clients free
+   * their buffers later, and a burst of others would fill the heap first.
+   */
+  boolean isOneTooMany() {
+    return size() > ALWAYS_KEPT && ticket == null && memoryBudget.beyondTolerance() > 0;
   }
 
   /** The place of the large command that is being read; null if there is none. */

@@ -85,7 +85,7 @@ public final class ClientEviction {
       evict(Limit.DIRECT_MEMORY, outside - memory.relayed());
     }
     if (clients > memory.workingRoom() / 2) {
-      long beyond = -memory.room() - memory.borrowed.workingBytes() - memory.workingRoom() / 4;
+      long beyond = memory.beyondTolerance();
       if (beyond > 0) {
         evict(Limit.HEAP, clients - memory.unread() - beyond);
       }

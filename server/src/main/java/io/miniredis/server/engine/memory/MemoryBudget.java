@@ -134,6 +134,11 @@ public final class MemoryBudget {
     return room() - workingRoom() / 4;
   }
 
+  /** The bytes by which the hard limit is exceeded more than it may be for a moment. */
+  public long beyondTolerance() {
+    return -room() - borrowed.workingBytes() - workingRoom() / 4;
+  }
+
   /** Whether {@link #room} has so many bytes, if need be after a snapshot is given up. */
   boolean makeRoom(long bytes) {
     long missing = bytes - room();

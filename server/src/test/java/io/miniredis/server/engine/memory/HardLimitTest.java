@@ -235,6 +235,23 @@ class HardLimitTest {
   }
 
   @Test
+  void anOverdrawnHeapKeepsNoHalfOfASmallCommand() {
+    String command = TestClient.encode("SET", "key", "v".repeat(40_000));
+    TestClient slow = server.client();
+    long others = memory.room() + memory.workingRoom() / 2;
+    memory.takeAnyway(others);
+    slow.writeRaw(command.substring(0, 30_000));
+    Await.until(
+        "the input is dropped",
+        () -> send(client, "CLIENT LIST").matches("(?s).* qbuf=0 [^\n]* tot-net-in=30000 .*"));
+    memory.release(others);
+
+    slow.writeRaw(command.substring(30_000));
+    assertRefused(slow.read());
+    assertThat(slow.send(words("SET key SMALL"))).isEqualTo("+OK");
+  }
+
+  @Test
   void aListOfClientsIsRefusedIfItsTextDoesNotFit() {
     for (int i = 0; i < 6; i++) {
       assertThat(server.client().send("CLIENT", "SETNAME", "n".repeat(500_000))).isEqualTo("+OK");
