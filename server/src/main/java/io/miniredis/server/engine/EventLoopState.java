@@ -104,7 +104,7 @@ public final class EventLoopState {
     memory.credit().buffer(heap + unread - before, unread - session.buffers().unread());
     session.buffers().resize(heap + unread, unread);
     if (heap + unread > before) {
-      clientEviction.enforceLimit();
+      clientEviction.grown(session);
     }
   }
 

@@ -225,7 +225,7 @@ final class Connection extends ChannelInboundHandlerAdapter
       } else {
         bufferInput(in);
       }
-      if ((input.size() >= WRITE_OUT || input.isOneTooMany()) && inputPoll == null) {
+      if (input.size() > ConnectionInput.ALWAYS_KEPT && inputPoll == null) {
         makeRoomForInput();
       }
       if (kept > 0) {
@@ -835,7 +835,8 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public void close() {
-    if (session.buffers().unread() > 0) { // then it does not move to another loop
+    // With unsent replies it does not move to another loop.
+    if (session.buffers().unread() > 0 || output.hasPacedReplies()) {
       loop().killed(this);
     }
     try {

@@ -24,10 +24,12 @@ import org.jspecify.annotations.Nullable;
  * uses those of the event loop.
  */
 final class ConnectionInput {
+  /** The bytes of an incomplete command that are kept however full the heap is. */
+  static final int ALWAYS_KEPT = 1024;
+
   private static final int MAX_BACKLOG = Integer.MAX_VALUE - 16;
   private static final int LARGE_BUFFER = 256 * 1024; // more than a few reads have made it grow
   private static final int ARGUMENT_BYTES = 32; // positions in the decoder and the batch, a hash
-  private static final int ALWAYS_KEPT = 1024; // of an incomplete command, however full the heap is
 
   private final Config config;
   private final Users users;
@@ -185,7 +187,7 @@ final class ConnectionInput {
    * Whether the heap cannot keep this input, which is too small for a ticket. Evicted clients free
    * their buffers later, and a burst of others would fill the heap first.
    */
-  boolean isOneTooMany() {
+  private boolean isOneTooMany() {
     return size() > ALWAYS_KEPT && ticket == null && memoryBudget.beyondTolerance() > 0;
   }
 

@@ -251,6 +251,11 @@ final class ConnectionOutput {
         : (writes + handler.waitingWrites()) * WRITE_OVERHEAD + handler.chunkBytes();
   }
 
+  /** Whether replies wait on the heap. For any thread. */
+  boolean hasPacedReplies() {
+    return pendingCopies() + pendingBorrowed() > 0;
+  }
+
   /** The part of {@link #pending} that is copied on the heap. */
   private long pendingCopies() {
     PacedWrites handler = paced;

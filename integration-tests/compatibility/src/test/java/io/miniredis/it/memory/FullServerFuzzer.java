@@ -63,6 +63,11 @@ final class FullServerFuzzer {
           "EVAL \"return redis.call('GET', 'string')\" 0\r\n".repeat(15),
           "HGETALL hash\r\n" + "PING\r\n".repeat(5000),
           "*2\r\n$4\r\nECHO\r\n$900000\r\n" + "e".repeat(30_000));
+  private static final int BURST = 800;
+  private static final List<String> SMALL_BUFFERS =
+      List.of(
+          "LRANGE list 0 300\r\n".repeat(200),
+          "*2\r\n$4\r\nECHO\r\n$40000\r\n" + "e".repeat(39_000));
   private static final List<String> SUBSCRIPTIONS =
       List.of(
           "SUBSCRIBE channel\r\n",
@@ -123,6 +128,7 @@ final class FullServerFuzzer {
       server.awaitOutput("Ready to accept connections").awaitOutput("The console is at");
       storeReadData();
       fill();
+      attempt("bursts", this::sendBursts);
       endNanos = System.nanoTime() + time.toNanos();
       for (Thread actor : startActors()) {
         actor.join();
@@ -253,6 +259,16 @@ final class FullServerFuzzer {
         require(timed(client, "DEL", key), ":[01]");
         count("small commands");
         Crowd.pause(10);
+      }
+    }
+  }
+
+  /** Each buffer is too small to need a reservation, and all arrive before the loops run tasks. */
+  private void sendBursts() {
+    for (String request : SMALL_BUFFERS) {
+      try (Crowd crowd = new Crowd(port, BURST)) {
+        crowd.send(request);
+        Crowd.pause(700);
       }
     }
   }

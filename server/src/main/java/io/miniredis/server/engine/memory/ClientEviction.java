@@ -93,6 +93,23 @@ public final class ClientEviction {
   }
 
   /**
+   * Enforces the limits after a client's buffers have grown; on its event loop. The clients that
+   * this evicts may belong to a loop that is slow to close them. So far beyond the limit, a client
+   * that adds to a crowd of small backlogs is closed itself.
+   */
+  public void grown(Session session) {
+    enforceLimit();
+    long bytes = Limit.HEAP.bytesOf(session);
+    if (bytes >= 2 << MIN_SIZE
+        && bytes < MemoryBudget.LARGE
+        && !session.closing()
+        && memory.clients() > memory.workingRoom() / 2
+        && memory.beyondTolerance() > memory.workingRoom() / 8) {
+      close(session, Limit.HEAP);
+    }
+  }
+
+  /**
    * Enforces the limits, and closes the largest client if the heap has had no room for a second.
    */
   public void tick() {
