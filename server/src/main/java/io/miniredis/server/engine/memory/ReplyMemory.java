@@ -53,7 +53,9 @@ public final class ReplyMemory implements ReplySizeLimit {
   @Override
   public long grow(long size, boolean mayRefuse) {
     if (size <= MemoryBudget.LARGE) {
-      return mayRefuse && isOverdrawn() ? size - 1 : MemoryBudget.LARGE;
+      // A script's copies are made in vain if they overdraw, and each may cost a full collection.
+      boolean lacksRoom = isOverdrawn() || (copies > 1 && budget.room() < size * copies);
+      return mayRefuse && lacksRoom ? size - 1 : MemoryBudget.LARGE;
     }
     long wanted = size + MemoryBudget.LARGE;
     long more = Math.max(0, wanted * copies - reserved);

@@ -252,6 +252,17 @@ class HardLimitTest {
   }
 
   @Test
+  void aScriptGetsNoMediumReplyBeyondTheHardLimit() {
+    String script = "EVAL return_string.len(redis.call('GET','string')) 0";
+    given("SETRANGE string 399999 x");
+    long others = memory.room();
+    memory.takeAnyway(others);
+    assertThat(send(client, script)).contains("OOM");
+    memory.release(others);
+    assertThat(send(client, script)).isEqualTo(":400000");
+  }
+
+  @Test
   void aListOfClientsIsRefusedIfItsTextDoesNotFit() {
     for (int i = 0; i < 6; i++) {
       assertThat(server.client().send("CLIENT", "SETNAME", "n".repeat(500_000))).isEqualTo("+OK");
