@@ -15,6 +15,16 @@ class HangingDiskTest {
 
   private final HangingDisk disk = new HangingDisk();
 
+  /** The work that was given up goes on then, and takes locks. */
+  private void releaseDisk() {
+    disk.release();
+    Await.until(
+        "that work has ended",
+        () ->
+            Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().equals("mini-redis-end")));
+  }
+
   @Test
   void theFinalSnapshotTimesOut() throws Exception {
     LocalEngine local = new LocalEngine("save 3600 1");
@@ -25,8 +35,7 @@ class HangingDiskTest {
 
     assertThat(persistence.saveAtEnd(PATIENCE_MILLIS)).isEqualTo(FinalSaveResult.STUCK);
     assertThat(persistence.end(PATIENCE_MILLIS)).isFalse();
-    disk.release();
-    Await.until("nothing is written", () -> !persistence.info().isSaving());
+    releaseDisk();
     local.close();
     assertThat(TestLogs.takeErrors()).anyMatch(line -> line.contains("nothing was written for 50"));
   }
@@ -42,8 +51,7 @@ class HangingDiskTest {
     assertThat(persistence.saveAtEnd(PATIENCE_MILLIS)).isEqualTo(FinalSaveResult.STUCK);
     assertThat(persistence.end(10_000)).isFalse();
     assertThat(persistence.isAppending()).isFalse();
-    disk.release();
-    Await.until("nothing is written", () -> !persistence.info().isSaving());
+    releaseDisk();
     local.close();
     assertThat(TestLogs.takeErrors()).anyMatch(line -> line.contains("nothing was written for 50"));
   }
@@ -59,8 +67,7 @@ class HangingDiskTest {
     persistence.disableSaveAtEnd();
     persistence.abandon(PATIENCE_MILLIS);
     assertThat(persistence.end(PATIENCE_MILLIS)).isFalse();
-    disk.release();
-    Await.until("nothing is written", () -> !persistence.info().isSaving());
+    releaseDisk();
     local.close();
     assertThat(TestLogs.takeErrors()).anyMatch(line -> line.contains("nothing was written for 50"));
   }
