@@ -263,6 +263,9 @@ public final class ClusterGate {
   /** As {@link #route}; a command of a client also waits until this node is current enough. */
   private @Nullable String admit(Session session) {
     String refusal = route();
+    if (refusal != null && session.closing()) {
+      return ClusterRouting.WAIT; // a former leader has dismissed it after this command began
+    }
     if (refusal != null || queues) {
       return refusal;
     }
