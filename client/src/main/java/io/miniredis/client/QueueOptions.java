@@ -26,7 +26,10 @@ public final class QueueOptions {
           Map.entry("FACTOR", "2"),
           Map.entry("MAX", "3600000"),
           Map.entry("RESULTS", "3600000"),
-          Map.entry("RESULTBYTES", "4194304"),
+          Map.entry("JITTER", "50"),
+          Map.entry("ISOLATE", "30000"),
+          Map.entry("RESULTBYTES", "0"),
+          Map.entry("HISTORYBYTES", "4194304"),
           Map.entry("TIMELIMIT", "3600000"),
           Map.entry("MAXLEASED", "0"),
           Map.entry("DEADAGE", "0"),
@@ -188,6 +191,31 @@ public final class QueueOptions {
     return backoff(first).with("FACTOR", factor).with("MAX", max);
   }
 
+  /** The most by which each backoff is shortened at random, in percent; default 50. */
+  public int jitter() {
+    return (int) number("JITTER");
+  }
+
+  /** Sets the {@linkplain #jitter() jitter}: from 0, for exact delays, to 100 percent. */
+  public QueueOptions jitter(int percent) {
+    return with("JITTER", percent);
+  }
+
+  /**
+   * The time over which jobs whose leases were lost together are delivered again, one by one;
+   * default 30 seconds.
+   */
+  public Duration isolate() {
+    return time("ISOLATE");
+  }
+
+  /**
+   * Sets the {@linkplain #isolate() time} that keeps jobs apart after lost leases; zero for none.
+   */
+  public QueueOptions isolate(Duration time) {
+    return with("ISOLATE", time);
+  }
+
   /** The time for which finished jobs and their results are kept; default 1 hour. */
   public Duration results() {
     return time("RESULTS");
@@ -198,17 +226,27 @@ public final class QueueOptions {
     return with("RESULTS", kept);
   }
 
-  /**
-   * The total size of the finished jobs and results that are kept; default 4 MiB. The oldest are
-   * dropped first.
-   */
+  /** The total size of the results that are kept; default 0. The oldest are dropped first. */
   public long resultBytes() {
     return number("RESULTBYTES");
   }
 
-  /** Sets the total size of the finished jobs and results that are kept, in bytes. */
+  /** Sets the total size of the results that are kept, in bytes; 0 for no limit. */
   public QueueOptions resultBytes(long bytes) {
     return with("RESULTBYTES", bytes);
+  }
+
+  /**
+   * The total size of the records of finished jobs; default 4 MiB, for about 30,000 jobs. The
+   * oldest are dropped first.
+   */
+  public long historyBytes() {
+    return number("HISTORYBYTES");
+  }
+
+  /** Sets the total size of the records of finished jobs, in bytes. */
+  public QueueOptions historyBytes(long bytes) {
+    return with("HISTORYBYTES", bytes);
   }
 
   /**

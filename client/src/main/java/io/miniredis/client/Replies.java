@@ -62,7 +62,7 @@ final class Replies {
       case "QUEUEFULL" -> new QueueFullException(message);
       case "QUEUESHUTDOWN" -> new QueueShutDownException(message);
       case "JOBDEAD" -> new JobDeadException(message);
-      case "NORESULT" -> new NoResultException(message);
+      case "NORESULT", "JOBDONE", "JOBCANCELLED" -> new NoResultException(message);
       case "NOQUEUE" -> new NoSuchQueueException(message);
       case "NOTLEASED" -> new NotLeasedException(message, named(message));
       default -> new QueueCommandException(message);

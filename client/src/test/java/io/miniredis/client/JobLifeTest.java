@@ -223,7 +223,7 @@ class JobLifeTest {
 
   @Test
   void theHistoryHasABoundedSizeAndGivesWayOnAFullServer() throws Exception {
-    queue.create(DEFAULTS.resultBytes(2000));
+    queue.create(DEFAULTS.historyBytes(2000));
     queue.putAll(Collections.nCopies(100, "a"));
     takeAll();
     long kept = queue.admin().info().finished();

@@ -53,6 +53,10 @@ public final class ServerClock implements InstantSource {
    * clients are closed, delays of faults end, a snapshot begins if a save point is reached. Clients
    * that were served by this have their replies on the way.
    *
+   * <p>A queue's worker gets no time to work meanwhile, so a lease that begins within this call
+   * counts from its end. A worker that is running a job gets a quarter of a second to acknowledge
+   * it first.
+   *
    * <p>A command that another thread is just sending has no order with this call. So a test that
    * advances time past a blocking command's timeout first waits until the client is blocked ({@link
    * MiniRedis#blockedClients}).

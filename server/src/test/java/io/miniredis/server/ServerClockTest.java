@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.engine.EngineInvariants;
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.ReplyText;
 import io.miniredis.testkit.TestClient;
 import java.time.Clock;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
@@ -157,7 +159,7 @@ class ServerClockTest {
     server.clock().advance(Duration.ofSeconds(6));
     assertThat(first.read()).contains("late");
     assertThat(server.blockedClients()).isOne();
-    server.clock().advance(Duration.ofSeconds(2)); // the first lease ended a second ago
+    server.clock().advance(Duration.ofMillis(2001)); // from the end of the first advance
     assertThat(server.blockedClients()).isZero();
     assertThat(second.read()).contains("late");
     assertThat(client.send("Q.EXTEND", "q", "a", "1")).isEqualTo(":1");
@@ -166,7 +168,7 @@ class ServerClockTest {
   @Test
   void repeatingJobsRunAtEachScheduledTime() {
     TestClient client = client();
-    client.send("Q.CREATE", "q", "LEASE", "500", "MAXDELIVERIES", "1", "DEADLETTER", "dead");
+    client.send("Q.CREATE", "q", "LEASE", "0");
     client.send("Q.REPEAT", "q", "tick", "EVERY", "1000", "payload");
     for (int i = 0; i < 5; i++) {
       TestClient worker = client();
@@ -174,9 +176,46 @@ class ServerClockTest {
       awaitBlocked(i + 1);
     }
     server.clock().advance(Duration.ofSeconds(10));
-    // each had a job, and lost it when its lease ended
     assertThat(server.blockedClients()).isZero();
-    assertThat(client.send("Q.LEN", "dead")).isEqualTo(":5");
+    assertThat(client.send("Q.INFO", "q")).contains("total-done :5 ");
+  }
+
+  @Test
+  void aJobRunsOnceHoweverFarTheClockAdvances() {
+    TestClient client = client();
+    client.send("Q.PUT", "q", "late", "DELAY", "3600000");
+    TestClient worker = client();
+    worker.write("Q.GET", "q");
+    awaitBlocked(1);
+    client().write("Q.GET", "q");
+    awaitBlocked(2);
+
+    server.clock().advance(Duration.ofDays(2));
+    server.clock().advance(SECOND);
+
+    assertThat(server.blockedClients()).isOne();
+    String delivery = ReplyText.delivery(worker.read());
+    assertThat(client.send("Q.CHECK", "q", "1", delivery)).as("TIMELIMIT").isEqualTo("[+held]");
+    assertThat(client.send("Q.EXTEND", "q", "1", "5000")).isEqualTo(":5000");
+  }
+
+  @Test
+  void aWorkerGetsAMomentToAcknowledgeItsJobBeforeTheClockAdvances() throws Exception {
+    TestClient worker = client();
+    worker.send("Q.PUT", "q", "job");
+    worker.send("Q.GET", "q", "WITHLEASE");
+    Thread test = new Thread(() -> server.clock().advance(Duration.ofHours(1)));
+
+    test.start();
+    Await.until("it waits for the worker", () -> waitsForWorkers(test));
+
+    assertThat(worker.send("Q.DONE", "q", "1")).isEqualTo(":1");
+    test.join();
+  }
+
+  private static boolean waitsForWorkers(Thread thread) {
+    return Arrays.stream(thread.getStackTrace())
+        .anyMatch(frame -> frame.getMethodName().equals("awaitWorkers"));
   }
 
   @ParameterizedTest

@@ -159,6 +159,11 @@ public final class CallMemory {
     return limiter.credit().isNearlyFull();
   }
 
+  /** As {@link #isNearlyFull}, but also if the server would evict keys instead. */
+  public boolean isNearLimit() {
+    return limiter.credit().isNearLimit();
+  }
+
   /** Whether the heap is too full for more data. */
   public boolean isBeyondGrowth() {
     return limiter.budget().isBeyondGrowth();

@@ -28,6 +28,14 @@ public interface Command {
     return spec.is(flag);
   }
 
+  /**
+   * Whether this call may use the reserve of a full server, since work that frees memory waits for
+   * it. Called without locks, also for malformed calls.
+   */
+  default boolean mayUseReserve(Call call) {
+    return false;
+  }
+
   /** Whether a call with small arguments and a small reply takes a microsecond or two at most. */
   default boolean isLight(CommandSpec spec) {
     return spec.is(CommandFlag.FAST);

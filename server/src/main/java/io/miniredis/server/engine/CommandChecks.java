@@ -142,6 +142,7 @@ public final class CommandChecks {
     }
     if (credit.isExhausted()
         && row.is(CommandFlag.DENYOOM, call, session.transactionIfAny())
+        && (queueing || !row.command().mayUseReserve(call) || !budget.hasReserveLeft())
         && session.slowWork() == null) { // a resumed command was admitted when it began
       return budget.excessError();
     }

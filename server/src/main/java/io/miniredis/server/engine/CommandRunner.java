@@ -315,7 +315,7 @@ public final class CommandRunner {
         if (conditions.has(ServerConditions.SNAPSHOT_LAGS) && isHeldBySnapshot(call)) {
           return Outcome.HELD;
         }
-        admit(call, row.spec);
+        admit(call, row);
       } else if (admission.limitsReplay() && row.spec.grows) {
         admitReplicated(call);
       }
@@ -383,8 +383,10 @@ public final class CommandRunner {
   }
 
   /** Applies the limits of the heap; a command that gathers may copy the values of its keys. */
-  private void admit(Call call, CommandSpec spec) {
-    admission.admit(spec, call, call.isNested());
+  private void admit(Call call, CommandTable.Row row) {
+    CommandSpec spec = row.spec;
+    boolean usesReserve = CommandAdmission.isLarge(call) && row.command.mayUseReserve(call);
+    admission.admit(spec, call, call.isNested(), usesReserve);
     if (spec.gathers && budget.isTight()) {
       reservations.reserve(bytesOfKeys(call), MemoryUse.of(spec, call.isNested()));
     }

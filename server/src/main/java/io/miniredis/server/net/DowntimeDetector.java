@@ -27,9 +27,12 @@ final class DowntimeDetector {
     lastTick = monotonicMillis.now();
   }
 
-  /** Reports a downtime if the loop runs late. To be called before timers run. */
+  /**
+   * Reports a downtime if the loop runs late, but none for time that a test has skipped. To be
+   * called before timers run.
+   */
   void check() {
-    if (System.nanoTime() - due > LATE_NANOS) {
+    if (System.nanoTime() - due > LATE_NANOS && !monotonicMillis.wasAdvancedAfter(lastTick)) {
       downtime.ended(monotonicMillis.now() - lastTick);
     }
   }

@@ -143,7 +143,7 @@ class AllocationTest {
 
   @Test
   void theHistoryOfAQueueCostsItsRecords() {
-    server.client().send("Q.CREATE", "q", "RESULTBYTES", "10000");
+    server.client().send("Q.CREATE", "q", "HISTORYBYTES", "10000");
     assertEachJobCosts(
         JOB + 32 + 96
             + 2 * 56); // the entry, its record, and two buffers unless the JIT removes them

@@ -53,6 +53,16 @@ class DowntimeDetectorTest {
   }
 
   @Test
+  void anAdvanceByATestIsNoDowntimeThoughTheLoopIsLate() {
+    detector.expect(-TimeUnit.SECONDS.toNanos(1));
+    server.engine.monotonicMillis().beginAdvance(TimeUnit.SECONDS.toNanos(1));
+    server.clock.advance(Duration.ofSeconds(1));
+    detector.check();
+    server.advance(Duration.ZERO);
+    assertThat(other.hasAnswer()).isTrue();
+  }
+
+  @Test
   void aClockThatIsMovedEndsLeasesAtTheirTime() {
     detector.expect(TimeUnit.SECONDS.toNanos(1));
     server.clock.advance(Duration.ofSeconds(1));

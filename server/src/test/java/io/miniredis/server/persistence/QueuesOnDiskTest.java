@@ -100,6 +100,33 @@ class QueuesOnDiskTest {
     assertThat(send(again, "Q.GET q TIMEOUT 20000")).contains("q 1 a :1");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"PING", "BGREWRITEAOF"})
+  void tokensIsolationAndRemovedSchedulesSurviveARestart(String beforeTheEnd) {
+    MiniRedis server = start(true);
+    TestClient client = client(server);
+    send(client, "Q.CREATE q MAXDELIVERIES 2");
+    send(client, "Q.REPEAT q old EVERY 99999 p");
+    send(client, "Q.UNREPEAT q old");
+    send(client, "Q.MPUT q TOKEN t VALUES 2 a b");
+    send(client, "Q.GET q COUNT 2");
+    server.clock().advance(Duration.ofSeconds(30));
+    assertThat(jobs(send(client, "Q.GET q COUNT 2"))).isEqualTo("[[q 1 a :2]]");
+    assertThat(send(client, beforeTheEnd)).startsWith("+");
+    Await.until(
+        "the file is rewritten",
+        () -> send(client, "INFO persistence").contains("aof_rewrite_in_progress:0"));
+    server.close();
+    clock.advance(Duration.ofSeconds(30));
+
+    TestClient again = client(start(true));
+    assertThat(send(again, "Q.MPUT q TOKEN t VALUES 2 a b")).isEqualTo("[1 2]");
+    assertThat(send(again, "Q.REPEAT q old EVERY 99999 NX p")).isEqualTo("nil");
+    assertThat(send(again, "Q.GET q NOWAIT")).isEqualTo("nil");
+    send(again, "Q.DONE q 1");
+    assertThat(jobs(send(again, "Q.GET q NOWAIT"))).isEqualTo("[[q 2 b :2]]");
+  }
+
   private static String send(TestClient client, String line) {
     return client.send(line.split(" "));
   }

@@ -54,6 +54,27 @@ final class DeadLetters {
     JobReply.notifyResultWaiters(call, job);
   }
 
+  /** The dead letter of the job that had an id in a queue; null if there is none with that id. */
+  static @Nullable QueueJob find(Call call, QueueValue queue, Slice id) {
+    byte[] key = queue.deadLetterKey();
+    if (key.length == 0 || !call.hasLocked(key)) {
+      return null;
+    }
+    QueueValue letters;
+    try {
+      letters = call.linked(key).find(1, QueueValue.TYPE);
+    } catch (CommandError otherType) {
+      return null;
+    }
+    QueueJob letter = letters == null ? null : letters.find(id);
+    JobOrigin origin = letter == null ? null : letter.origin();
+    return origin != null
+            && origin.id().isEmpty()
+            && call.arg(1).contentEquals(Slice.of(origin.key()))
+        ? letter
+        : null;
+  }
+
   /** Whether the heap has room for a payload in another job, and in the log. */
   static boolean hasRoomForCopy(Call call, Slice payload) {
     long copies = call.propagation().isPropagated() ? 2 : 1;

@@ -2,6 +2,7 @@ package io.miniredis.server.command.queue;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.queue.JobHistory;
 import io.miniredis.server.value.queue.JobOutcome;
 import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueValue;
@@ -10,10 +11,16 @@ import io.miniredis.server.value.queue.QueueValue;
  * Keeps the attempts and the ends of jobs. The log has each decision, since it depends on the free
  * memory: a server that refuses writes gives up history, so that working off a queue makes room. An
  * idle queue gives up most of its history a little earlier, so that the histories of many queues
- * never keep new jobs out.
+ * never keep new jobs out. Results and tokens, on which clients rely, go after the finished jobs.
  */
 final class History {
   private static final int MAX_TEXT_LENGTH_WHEN_FULL = 64;
+  private static final int MAX_ERROR_LENGTH = 8192;
+  private static final int MAX_ERROR_LENGTH_WHEN_NEARLY_FULL = 512;
+
+  // What is given up before the memory is counted again:
+  private static final int STEP_BYTES = 256 * 1024;
+  private static final int STEP_TOKENS = 1024;
 
   private History() {}
 
@@ -24,18 +31,74 @@ final class History {
         : text;
   }
 
+  /** Cuts the error of a job, which may have a stack trace, between two characters of UTF-8. */
+  static Slice affordableError(Call call, Slice text) {
+    if (text.length() <= MAX_ERROR_LENGTH_WHEN_NEARLY_FULL || call.isReplayed()) {
+      return affordable(call, text);
+    }
+    int length =
+        call.memory().isNearlyFull() ? MAX_ERROR_LENGTH_WHEN_NEARLY_FULL : MAX_ERROR_LENGTH;
+    if (length >= text.length()) {
+      return text;
+    }
+    for (int i = 0; i < 3 && (text.array()[text.offset() + length] & 0xc0) == 0x80; i++) {
+      length--;
+    }
+    return affordable(call, new Slice().wrap(text.array(), text.offset(), length));
+  }
+
   /**
-   * Forgets at most {@code max} finished jobs if the server is nearly full. Returns their number.
+   * Gives up a part of the history if the server is nearly full.
+   *
+   * @param max the maximum amount of work
+   * @return the work done
    */
   static int makeRoom(Call call, QueueValue queue, long now, int max) {
-    int dispensable = queue.dispensableFinished(now);
-    if (dispensable > 0 && !call.memory().isNearlyFull()) {
-      queue.memoryChecked(now);
+    JobHistory history = queue.history();
+    if (!history.isMemoryCheckDue(now)) {
       return 0;
     }
-    int n = Math.min(dispensable, max);
-    giveUp(call, queue, n);
-    return n;
+    if (history.dispensableFinished() > 0 && call.memory().isNearlyFull()) {
+      int n = Math.min(history.dispensableFinished(), max);
+      giveUp(call, queue, n);
+      return n;
+    }
+    if (giveUpResults(call, queue, 0) || giveUpTokens(call, queue)) {
+      return max;
+    }
+    history.memoryChecked(now);
+    return 0;
+  }
+
+  /**
+   * Gives up the oldest results if the memory is nearly used up: more than have just been added.
+   * Unlike finished jobs they have no limit by default, so they also give way to keys of a cache.
+   */
+  static boolean giveUpResults(Call call, QueueValue queue, long addedBytes) {
+    JobHistory history = queue.history();
+    if (!history.hasDispensableResults() || !call.memory().isNearLimit()) {
+      return false;
+    }
+    history.giveUpResults(addedBytes + STEP_BYTES);
+    QueuePropagation.of(call, "KEEPRESULTS", history.results());
+    return true;
+  }
+
+  /** Checks the memory now and then, since puts may fill it between two timed checks. */
+  static void afterToken(Call call, QueueValue queue) {
+    if (queue.history().tokens() % STEP_TOKENS == 0) {
+      giveUpTokens(call, queue);
+    }
+  }
+
+  private static boolean giveUpTokens(Call call, QueueValue queue) {
+    JobHistory history = queue.history();
+    if (history.dispensableTokens() == 0 || !call.memory().isNearLimit()) {
+      return false;
+    }
+    history.keepTokens(history.tokens() - Math.min(STEP_TOKENS, history.dispensableTokens()));
+    QueuePropagation.of(call, "KEEPTOKENS", history.tokens());
+    return true;
   }
 
   static boolean isKept(Call call, QueueValue queue) {

@@ -27,7 +27,7 @@ final class QAlter implements Command {
   @Override
   public void execute(Call call) {
     QueueValue queue = QueueArguments.existing(call);
-    queue.options(QueueArguments.options(call, queue.options()));
+    queue.options(QueueArguments.options(call, call.argc(), queue.options()));
     call.reply().simple("OK");
     call.changed(1, QueueEvents.ALTER);
   }

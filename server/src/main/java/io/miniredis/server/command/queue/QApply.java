@@ -42,6 +42,10 @@ import org.jspecify.annotations.Nullable;
  * ATTEMPT id at error                   a job keeps its delivery, which fails next
  * PROGRESS id percent message           a consumer has reported
  * THROTTLE id until                     a ready job is delayed by the rate limit of its group
+ * POSTPONE id until                     a job that was released is delayed
+ * TOKEN token receipt until             a put had a token
+ * KEEPTOKENS n, KEEPRESULTS n           the history gives up all but the newest ones
+ * SWEEP at                              ids, results and tokens have expired
  * SLIDE at                              the window of the queue's rate limit has moved
  * CANCEL id                             a job is removed in any state
  * RESULT id result until [id ...]       jobs had a result
@@ -58,6 +62,7 @@ import org.jspecify.annotations.Nullable;
  * REPEAT name every cron at payload [id]  a job is repeated; the one that is there
  * REPEATMISSED ...                      the same with MISSED RUN
  * NEXT name at [id]                     it comes next at another time
+ * SKIP name n                           it has skipped so many times
  * </pre>
  */
 final class QApply implements Command {
@@ -160,6 +165,15 @@ final class QApply implements Command {
       queue.finish(job(call, queue, FIRST, null), outcome, at);
     } else if (call.argIs(2, "FORGET")) {
       queue.forgetFinished(call.arg(FIRST));
+    } else if (call.argIs(2, "TOKEN")) {
+      argc(call, 6);
+      queue.history().token(call.arg(FIRST), call.arg(4), QueueArguments.time(call, 5));
+    } else if (call.argIs(2, "KEEPTOKENS")) {
+      queue.history().keepTokens(QueueArguments.within(call, FIRST, 0, Integer.MAX_VALUE));
+    } else if (call.argIs(2, "KEEPRESULTS")) {
+      queue.history().keepResults(QueueArguments.within(call, FIRST, 0, Integer.MAX_VALUE));
+    } else if (call.argIs(2, "SWEEP")) {
+      queue.history().expire(QueueArguments.time(call, FIRST), Integer.MAX_VALUE);
     } else if (call.argIs(2, "ATTEMPT")) {
       argc(call, 6);
       long at = QueueArguments.time(call, 4);
@@ -228,14 +242,23 @@ final class QApply implements Command {
       return true;
     }
     if (call.argIs(2, "NEXT") && call.argc() >= 5) {
-      RepeatingJob repeat = queue.repeats().find(call.arg(3));
-      if (repeat == null) {
-        throw NO_REPEAT;
-      }
-      scheduleNext(call, queue, repeat, QueueArguments.time(call, 4), 5);
+      scheduleNext(call, queue, repeat(call, queue), QueueArguments.time(call, 4), 5);
+      return true;
+    }
+    if (call.argIs(2, "SKIP")) {
+      argc(call, 5);
+      queue.skip(repeat(call, queue), QueueArguments.within(call, 4, 0, QueueOptions.MAX_MILLIS));
       return true;
     }
     return false;
+  }
+
+  private static RepeatingJob repeat(Call call, QueueValue queue) {
+    RepeatingJob repeat = queue.repeats().find(call.arg(FIRST));
+    if (repeat == null) {
+      throw NO_REPEAT;
+    }
+    return repeat;
   }
 
   private static void applyUpdate(Call call, QueueValue queue, boolean withPayload) {
@@ -297,11 +320,11 @@ final class QApply implements Command {
       queue.cancel(job(call, queue, FIRST, null));
     } else if (call.argIs(2, "SLIDE")) {
       queue.slideRate(QueueArguments.time(call, FIRST));
-    } else if (call.argIs(2, "THROTTLE")) {
+    } else if (call.argIs(2, "THROTTLE") || call.argIs(2, "POSTPONE")) {
       argc(call, 5);
       long until = QueueArguments.time(call, 4);
       QueueJob job = job(call, queue, FIRST, JobState.READY);
-      if (job.waitsForGroup()) {
+      if (job.waitsForGroup() && call.argIs(2, "THROTTLE")) {
         throw NO_JOB;
       }
       queue.throttle(job, until, now);

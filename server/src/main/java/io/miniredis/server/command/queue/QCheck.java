@@ -39,7 +39,9 @@ final class QCheck implements Command {
       if (job == null) {
         call.reply().simple("lost");
       } else {
-        call.reply().simple(limit > 0 && now - job.deliveredAt() >= limit ? "overtime" : "held");
+        call.reply()
+            .simple(
+                limit > 0 && now - QueueArguments.begin(call, job) >= limit ? "overtime" : "held");
       }
     }
   }

@@ -16,6 +16,10 @@ import java.util.Locale;
  * QueueOption}. A queue that a put has created gets these options; one that Q.CREATE has created
  * must have the named ones already, so that a program can create its queues at each start.
  *
+ * <p>NX restores a queue that the server may have lost, and undoes no change: the reply is nil if
+ * Q.CREATE has created the queue already, and one that a put has created keeps what Q.ALTER has
+ * set.
+ *
  * <p>Checked in this order: the options in their order, the key's type, that an existing queue is
  * not shut down with no job left to deliver (QUEUESHUTDOWN), that it has the options.
  */
@@ -24,7 +28,8 @@ final class QCreate implements Command {
   static final String OPTIONS =
       "[MAXSIZE n] [ORDER <FIFO | LIFO | PRIORITY>] [LEASE ms] [MAXDELIVERIES n] [DEADLETTER key]"
           + " [DEDUP ms] [BACKOFF ms] [FACTOR f] [MAX ms] [RESULTS ms] [RESULTBYTES n] [TIMELIMIT ms] [MAXLEASED n] [DEADAGE ms] [MAXDEAD n] [IDLE ms]"
-          + " [RATE n] [RATEWINDOW ms] [GROUPRATE n] [GROUPWINDOW ms]";
+          + " [RATE n] [RATEWINDOW ms] [GROUPRATE n] [GROUPWINDOW ms]"
+          + " [HISTORYBYTES n] [JITTER percent] [ISOLATE ms]";
 
   private final PersistenceWarning warning;
 
@@ -33,7 +38,7 @@ final class QCreate implements Command {
   }
 
   static final CommandSpec Q_CREATE =
-      CommandSpec.queue("Q.CREATE", -2, "key " + OPTIONS)
+      CommandSpec.queue("Q.CREATE", -2, "key " + OPTIONS + " [NX]")
           .keys(
               KeySpec.readWrite(1, KeySpec.Use.INSERT),
               KeySpec.readWrite(2, KeySpec.Use.INSERT).afterKeyword("DEADLETTER"))
@@ -42,8 +47,14 @@ final class QCreate implements Command {
 
   @Override
   public void execute(Call call) {
-    QueueOptions options = QueueArguments.options(call, QueueOptions.DEFAULT);
+    boolean ifMissing = call.argc() % 2 == 1 && call.argIs(call.argc() - 1, "NX");
+    int end = ifMissing ? call.argc() - 1 : call.argc();
+    QueueOptions options = QueueArguments.options(call, end, QueueOptions.DEFAULT);
     QueueValue queue = call.find(1, QueueValue.TYPE);
+    if (ifMissing && queue != null && (!queue.isImplicit() || queue.isShutDown())) {
+      call.reply().nil();
+      return;
+    }
     if (queue != null) {
       QueueArguments.checkNotClosed(call, queue);
     }
@@ -52,11 +63,11 @@ final class QCreate implements Command {
       warning.queueCreated(call);
       call.changed(1, QueueEvents.CREATE);
     } else if (queue.isImplicit()) {
-      queue.options(options);
+      queue.options(ifMissing ? queue.options().withDefaultsFrom(options) : options);
       queue.create();
       call.changed(1, QueueEvents.CREATE);
     } else {
-      checkEqual(queue.options(), QueueArguments.options(call, queue.options()));
+      checkEqual(queue.options(), QueueArguments.options(call, end, queue.options()));
     }
     call.reply().simple("OK");
   }

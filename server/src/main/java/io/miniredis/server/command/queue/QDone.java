@@ -4,6 +4,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.queue.FinishedJob;
 import io.miniredis.server.value.queue.JobOutcome;
 import io.miniredis.server.value.queue.JobState;
 import io.miniredis.server.value.queue.QueueJob;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Q.RESULT. DELIVERY, with a number for each id, requires that the job has not been delivered
  * again, and suffices also after the end of the lease. The ids end at the first option, from the
  * second id on.
+ *
+ * <p>With REPEATABLE a job that this delivery has completed already counts as acknowledged, as long
+ * as the history has it. So a client can repeat a command whose reply was lost.
  *
  * <p>Checked in this order: the options in their order, that the queue exists (NOQUEUE) and is one,
  * and that all jobs are leased (NOTLEASED names the others).
@@ -41,7 +45,8 @@ final class QDone implements Command {
   }
 
   static final CommandSpec Q_DONE =
-      CommandSpec.queue("Q.DONE", -3, "key id [id ...] [RESULT r] [DELIVERY n [n ...]]")
+      CommandSpec.queue(
+              "Q.DONE", -3, "key id [id ...] [RESULT r] [DELIVERY n [n ...]] [REPEATABLE]")
           .deletesFrom(1)
           .fast()
           .docs("1.0.0", "O(N) for N ids", "Acknowledges leased jobs.");
@@ -54,6 +59,7 @@ final class QDone implements Command {
     }
     int result = 0;
     int delivery = 0;
+    boolean repeatable = false;
     for (int i = end; i < call.argc(); ) {
       if (call.argIs(i, "RESULT") && i + 1 < call.argc()) {
         result = i + 1;
@@ -61,32 +67,55 @@ final class QDone implements Command {
       } else if (call.argIs(i, "DELIVERY") && i + end - FIRST < call.argc()) {
         delivery = i + 1;
         i += 1 + end - FIRST;
+      } else if (call.argIs(i, "REPEATABLE")) {
+        repeatable = true;
+        i++;
       } else {
         throw QueueArguments.unexpected(call.arg(i));
       }
+    }
+    if (repeatable && delivery == 0) {
+      throw QueueErrors.REPEATABLE;
     }
     Named named = call.reusable(Named.class, Named::new);
     if (delivery > 0) {
       named.parseDeliveries(call, delivery, end - FIRST);
     }
     QueueValue queue = QueueArguments.existing(call);
-    List<QueueJob> jobs = named.jobs;
-    find(call, queue, end, delivery == 0 ? null : named.deliveries, jobs);
+    find(call, queue, end, delivery == 0 ? null : named.deliveries, repeatable, named.jobs);
+    if (result > 0 && named.jobs.size() > 1) {
+      call.memory().reserveWorking((named.jobs.size() - 1L) * call.length(result)); // a copy each
+    }
+    call.reply().integer(end - FIRST);
+    if (!named.jobs.isEmpty()) {
+      complete(call, queue, named.jobs, result);
+    }
+  }
+
+  /**
+   * Completes jobs, and clears their list.
+   *
+   * @param result the index of their result, or 0
+   */
+  private static void complete(Call call, QueueValue queue, List<QueueJob> jobs, int result) {
+    long keptAt = keptAt(call, queue, jobs.size());
     long resultUntil = result == 0 ? 0 : call.monotonicMillis().now() + queue.options().results();
-    long keptAt = keptAt(call, queue, end - FIRST);
     boolean areAwaited = JobReply.hasResultWaiters(call, 1);
-    for (int i = FIRST; i < end; i++) {
-      finish(call, queue, jobs.get(i - FIRST), keptAt);
+    for (int i = 0; i < jobs.size(); i++) {
+      QueueJob job = jobs.get(i);
+      finish(call, queue, job, keptAt);
       if (areAwaited) {
-        JobReply.notifyResultWaiters(call, jobs.get(i - FIRST));
+        JobReply.notifyResultWaiters(call, job);
       }
       if (result > 0) {
-        queue.result(call.arg(i), call.arg(result), resultUntil);
+        queue.result(job.id(call.scratch()), call.arg(result), resultUntil);
       }
     }
+    QueuePropagation.done(call, jobs, keptAt, result, resultUntil);
+    if (result > 0) {
+      History.giveUpResults(call, queue, (long) jobs.size() * call.length(result));
+    }
     jobs.clear();
-    QueuePropagation.done(call, FIRST, end, keptAt, result, resultUntil);
-    call.reply().integer(end - FIRST);
     call.changed(1, QueueEvents.DONE);
   }
 
@@ -99,11 +128,10 @@ final class QDone implements Command {
     if (job == null || !job.isHeldBy(delivery)) {
       throw QueueArguments.notLeased(call.arg(id).toString());
     }
-    long keptAt = keptAt(call, queue, 1);
-    finish(call, queue, job, keptAt);
-    JobReply.notifyResultWaiters(call, job);
-    QueuePropagation.done(call, id, id + 1, keptAt, 0, 0);
-    call.changed(1, QueueEvents.DONE);
+    List<QueueJob> jobs = call.reusable(Named.class, Named::new).jobs;
+    jobs.clear();
+    jobs.add(job);
+    complete(call, queue, jobs, 0);
   }
 
   /** The tick for the history of jobs that are done; 0 if it has no room for them. */
@@ -123,9 +151,19 @@ final class QDone implements Command {
     queue.done(job);
   }
 
+  private static boolean isDone(Call call, QueueValue queue, Slice id, long delivery) {
+    FinishedJob finished = queue.finished(id, call.monotonicMillis().now());
+    return finished != null && finished.wasDoneBy(delivery);
+  }
+
   /** Finds the jobs; throws NOTLEASED with the ids that are not leased or come twice. */
   private static void find(
-      Call call, QueueValue queue, int end, long @Nullable [] deliveries, List<QueueJob> jobs) {
+      Call call,
+      QueueValue queue,
+      int end,
+      long @Nullable [] deliveries,
+      boolean repeatable,
+      List<QueueJob> jobs) {
     jobs.clear();
     StringBuilder wrong = null;
     Slice id = call.scratch();
@@ -137,7 +175,9 @@ final class QDone implements Command {
               : job.isHeldBy(deliveries[i - FIRST]))
           && queue.mark(job, true)) {
         jobs.add(job);
-      } else {
+      } else if (!repeatable
+          || deliveries == null
+          || !isDone(call, queue, id, deliveries[i - FIRST])) {
         wrong = wrong == null ? new StringBuilder() : wrong;
         QueueArguments.appendId(wrong, call.arg(i));
       }

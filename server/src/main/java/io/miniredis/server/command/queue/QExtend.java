@@ -38,12 +38,16 @@ final class QExtend implements Command {
     QueueValue queue = QueueArguments.existing(call);
     QueueJob job = QueueArguments.find(call, queue, 2, fenced ? DELIVERY + 1 : 0);
     long now = call.monotonicMillis().now();
-    long latest = job == null ? now : queue.latestEnd(job);
+    long latest = job == null ? now : queue.latestEnd(job, QueueArguments.begin(call, job));
     if (job == null || latest <= now) {
       throw QueueArguments.notLeased(call.arg(2).toString());
     }
     queue.resume(job, now);
-    queue.extend(job, Math.min(call.monotonicMillis().after(millis), latest), now);
+    queue.extend(
+        job,
+        Math.min(
+            call.monotonicMillis().endOfAdvance(call.monotonicMillis().after(0)) + millis, latest),
+        now);
     QueuePropagation.of(call, "EXTEND", job, true);
     call.reply().integer(Math.min(millis, latest - now));
     call.changed(1, QueueEvents.EXTEND);

@@ -9,13 +9,13 @@ import io.miniredis.server.value.queue.QueueValue;
 
 /**
  * Returns a failed job to its queue, and replies with its new state: {@code ready} after the
- * others, {@code delayed} for DELAY milliseconds or by the queue's BACKOFF, {@code dead} after
- * MAXDELIVERIES deliveries or with DEAD; {@code dropped} if the queue was shut down at once. ERROR
- * stores the reason, for Q.JOB.
+ * others, {@code delayed} for DELAY milliseconds or by the queue's BACKOFF and JITTER, {@code dead}
+ * after MAXDELIVERIES deliveries or with DEAD; {@code dropped} if the queue was shut down at once.
+ * ERROR stores the reason for Q.JOB: a line, and perhaps a stack trace, of at most 8 KiB together.
  *
- * <p>RELEASE undoes the delivery instead: the job is the next one to be taken, and nothing counts
- * as a failure. DELIVERY requires that the job has not been delivered again, and suffices also
- * after the end of the lease.
+ * <p>RELEASE undoes the delivery instead: the job is the next one to be taken, or with DELAY waits
+ * so long, and nothing counts as a failure. DELIVERY requires that the job has not been delivered
+ * again, and suffices also after the end of the lease.
  *
  * <p>Checked in this order: the options in their order, that the queue exists (NOQUEUE) and is one,
  * that the job is leased (NOTLEASED), that the user may write the dead-letter queue of a job that
@@ -42,14 +42,19 @@ final class QFail implements Command {
     if (options.release) {
       queue.release(job);
       QueuePropagation.of(call, 1, "RELEASE", job);
+      if (options.delay > 0 && !job.hasEnded()) {
+        long until = call.monotonicMillis().after(options.delay);
+        queue.throttle(job, until, call.monotonicMillis().now());
+        QueuePropagation.of(call, 1, "POSTPONE", job, until, null);
+      }
       reply(call, job);
       call.changed(1, QueueEvents.RELEASE);
       return;
     }
-    History.failedAttempt(
-        call, queue, job, options.error > 0 ? call.arg(options.error) : new Slice());
+    Slice error =
+        options.error > 0 ? History.affordableError(call, call.arg(options.error)) : new Slice();
+    History.failedAttempt(call, queue, job, error);
     if (options.error > 0) {
-      Slice error = History.affordable(call, call.arg(options.error));
       queue.error(job, error.toBytes());
       QueuePropagation.error(call, job, error);
     }
@@ -61,7 +66,10 @@ final class QFail implements Command {
       return;
     }
     queue.fail(job, false);
-    long delay = options.delay >= 0 ? options.delay : queue.options().backoff(job.deliveries());
+    long delay =
+        options.delay >= 0
+            ? options.delay
+            : queue.options().backoff(job.deliveries(), call.randomness().generator());
     long now = call.monotonicMillis().now();
     queue.requeue(job, delay == 0 ? now : call.monotonicMillis().after(delay), now);
     QueuePropagation.of(call, "FAIL", job, delay > 0);

@@ -38,7 +38,7 @@ final class QFailOptions {
         throw QueueArguments.unexpected(options.word());
       }
     }
-    if (o.release && (o.dead || o.delay >= 0 || o.error > 0)) {
+    if (o.release && (o.dead || o.error > 0)) {
       throw QueueErrors.RELEASE;
     }
     return o;

@@ -12,10 +12,12 @@ import io.miniredis.server.engine.blocking.TimeoutReply;
 import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.clock.Downtime;
+import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeySpec;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.queue.JobIsolation;
 import io.miniredis.server.value.queue.JobOutcome;
 import io.miniredis.server.value.queue.QueueConsumer;
 import io.miniredis.server.value.queue.QueueJob;
@@ -34,8 +36,9 @@ import org.jspecify.annotations.Nullable;
  * The keys end at the first option, from the second key on.
  *
  * <p>WITHLEASE adds the milliseconds of the lease to each job, and WITHHEADERS then an array with
- * the names and values of its headers. CONSUMER is the {@linkplain ConsumerName name} for
- * Q.CONSUMERS. A job that RATE or GROUPRATE holds back counts as absent.
+ * the names and values of its headers, and WITHISOLATION then the ordinal of its {@link
+ * JobIsolation}. CONSUMER is the {@linkplain ConsumerName name} for Q.CONSUMERS. A job that RATE,
+ * GROUPRATE or its isolation holds back counts as absent.
  *
  * <p>DONE acknowledges the previous job first, as Q.DONE does: a worker needs one command a job.
  * That happens once, also if the client then blocks. Every reply but NOTLEASED, NOQUEUE and those
@@ -44,11 +47,13 @@ import org.jspecify.annotations.Nullable;
  * <p>If a blocked client has disconnected before its jobs are sent, their delivery is undone.
  *
  * <p>Checked in this order: the options in their order, whether a queue was deleted while the
- * client waited (NOQUEUE), with DONE that the queue exists (NOQUEUE) and the job is leased
- * (NOTLEASED), key by key the type, that not all queues are shut down and empty (QUEUESHUTDOWN).
+ * client waited (NOQUEUE), that the last of several keys is no timeout as BRPOP takes it, with DONE
+ * that the queue exists (NOQUEUE) and the job is leased (NOTLEASED), key by key the type, that not
+ * all queues are shut down and empty (QUEUESHUTDOWN).
  */
 final class QGet implements Command {
   private static final int LEASE_BYTES = 96;
+  private static final int MAX_NUMBER_LENGTH = 32;
   private static final int UNCHECKED_BYTES = 4096; // of the reply, between two checks of the memory
 
   private final Clock clock;
@@ -69,7 +74,7 @@ final class QGet implements Command {
               "Q.GET",
               -2,
               "key [key ...] [COUNT n] [LEASE ms] [DONE id delivery] [CONSUMER name] [WITHLEASE]"
-                  + " [WITHHEADERS] [TIMEOUT ms | NOWAIT]")
+                  + " [WITHHEADERS] [WITHISOLATION] [TIMEOUT ms | NOWAIT]")
           .keys(KeySpec.readWrite(1, ACCESS, DELETE, INCOMPLETE).upTo(QGetOptions.WORDS))
           .flags(CommandFlag.WRITE, CommandFlag.BLOCKING, CommandFlag.FAST)
           .docs(
@@ -82,6 +87,9 @@ final class QGet implements Command {
     QGetOptions options = QGetOptions.parse(call);
     if (call.block().isValueLost()) {
       throw QueueErrors.GONE;
+    }
+    if (!options.namesConsumer()) {
+      checkLastKey(call, options.keys);
     }
     QueueValue first = call.find(1, QueueValue.TYPE);
     boolean othersFirst = false;
@@ -110,6 +118,35 @@ final class QGet implements Command {
           .kind(QueueValue.GET)
           .until(options.timeout, TimeoutReply.NIL_ARRAY);
     }
+  }
+
+  /**
+   * Refuses {@code Q.GET q 1}, which would wait for ever, also for a queue named 1. A worker that
+   * names its CONSUMER means such a queue.
+   */
+  private static void checkLastKey(Call call, int last) {
+    if (last > 1
+        && !call.block().isServed()
+        && isNumber(call.arg(last))
+        && call.find(last, QueueValue.TYPE) == null) {
+      throw CommandError.of(
+          "ERR there is no queue named "
+              + call.arg(last)
+              + ": for a timeout, write TIMEOUT and the milliseconds");
+    }
+  }
+
+  /** Unlike a parser of doubles, this allocates nothing. */
+  private static boolean isNumber(Slice key) {
+    int sign = !key.isEmpty() && key.array()[key.offset()] == '-' ? 1 : 0;
+    int digits = 0;
+    int points = 0;
+    for (int i = 0; i < key.length() && i < MAX_NUMBER_LENGTH; i++) {
+      byte b = key.array()[key.offset() + i];
+      digits += b >= '0' && b <= '9' ? 1 : 0;
+      points += b == '.' ? 1 : 0;
+    }
+    return digits > 0 && points <= 1 && sign + digits + points == key.length();
   }
 
   /** Takes jobs from the first keys that have any. */
@@ -183,10 +220,13 @@ final class QGet implements Command {
       @Nullable QueueGetUndo undo) {
     long lease = options.lease < 0 ? queue.options().lease() : options.lease;
     long nanos = clock.nanos();
-    long until = lease == 0 ? 0 : call.monotonicMillis().after(nanos, lease);
     long now = call.monotonicMillis().at(nanos);
     long tick = call.monotonicMillis().after(nanos, 0);
+    long until = lease == 0 ? 0 : call.monotonicMillis().endOfAdvance(tick) + lease;
     QueueConsumer consumer = queue.consumer(options.consumer(call), now);
+    if (options.withLease) {
+      consumer.renews();
+    }
     boolean kept = lease == 0 && History.isKept(call, queue);
     Effects propagated =
         lease == 0
@@ -235,7 +275,11 @@ final class QGet implements Command {
   /** Writes a job, with the further elements that the options ask for. */
   private static void reply(Call call, int key, QueueJob job, QGetOptions options, long lease) {
     ReplyWriter reply = call.reply();
-    reply.array(5 + (options.withLease ? 1 : 0) + (options.withHeaders ? 1 : 0));
+    reply.array(
+        5
+            + (options.withLease ? 1 : 0)
+            + (options.withHeaders ? 1 : 0)
+            + (options.withIsolation ? 1 : 0));
     call.reply(call.arg(key));
     Slice text = call.scratch();
     JobReply.bulk(reply, job.id(text));
@@ -247,6 +291,9 @@ final class QGet implements Command {
     }
     if (options.withHeaders) {
       JobReply.headers(reply, job);
+    }
+    if (options.withIsolation) {
+      reply.integer(job.isolation().ordinal());
     }
   }
 }

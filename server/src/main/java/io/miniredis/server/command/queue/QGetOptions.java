@@ -16,6 +16,7 @@ final class QGetOptions {
     new KeySpec.Option("CONSUMER", 1),
     new KeySpec.Option("WITHLEASE", 0),
     new KeySpec.Option("WITHHEADERS", 0),
+    new KeySpec.Option("WITHISOLATION", 0),
     new KeySpec.Option("TIMEOUT", 1),
     new KeySpec.Option("NOWAIT", 0)
   };
@@ -39,6 +40,7 @@ final class QGetOptions {
   boolean noWait;
   boolean withLease;
   boolean withHeaders;
+  boolean withIsolation;
   private boolean hasTimeout;
   private int consumer; // its index, or 0
   private final ConsumerName ofSession = new ConsumerName();
@@ -68,6 +70,7 @@ final class QGetOptions {
     consumer = 0;
     withLease = false;
     withHeaders = false;
+    withIsolation = false;
     timeout = 0;
     noWait = false;
     hasTimeout = false;
@@ -80,6 +83,8 @@ final class QGetOptions {
       withLease = true;
     } else if (options.accept("WITHHEADERS")) {
       withHeaders = true;
+    } else if (options.accept("WITHISOLATION")) {
+      withIsolation = true;
     } else if (options.option("CONSUMER")) {
       consumer = options.value();
       ConsumerName.given(call, consumer);
@@ -99,6 +104,10 @@ final class QGetOptions {
     } else {
       throw QueueArguments.unexpected(options.word());
     }
+  }
+
+  boolean namesConsumer() {
+    return consumer != 0;
   }
 
   /** The name of the consumer. */

@@ -7,6 +7,7 @@ import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueValue;
+import java.nio.ByteBuffer;
 
 /**
  * Puts a job into a queue, created with default options if absent, and replies with the job's id:
@@ -25,9 +26,12 @@ import io.miniredis.server.value.queue.QueueValue;
  * <p>With TTL the job is dropped unless it was delivered within that many milliseconds. Each HEADER
  * stays with the job, apart from its payload.
  *
+ * <p>A put with the {@linkplain PutToken TOKEN} of an earlier one changes nothing, and gets the
+ * same reply. FOLLOWUP marks the put of a running job, which may use the reserve of a full server.
+ *
  * <p>Checked in this order: the options in their order, whether the queue was deleted while the
- * client waited (NOQUEUE), the key's type, the id, that the queue is not shut down (QUEUESHUTDOWN),
- * that it has priorities if one is given, that there is room.
+ * client waited (NOQUEUE), the key's type, the token, the id, that the queue is not shut down
+ * (QUEUESHUTDOWN), that it has priorities if one is given, that there is room.
  */
 final class QPut implements Command {
   private final PersistenceWarning warning;
@@ -41,13 +45,19 @@ final class QPut implements Command {
               "Q.PUT",
               -3,
               "key payload [PRIORITY p] [DELAY ms] [ID id [REPLACE]] [GROUP name] [TTL ms]"
-                  + " [HEADER name value [HEADER name value ...]] [TIMEOUT ms | NOWAIT]")
+                  + " [HEADER name value [HEADER name value ...]] [TOKEN token] [FOLLOWUP]"
+                  + " [TIMEOUT ms | NOWAIT]")
           .insertsInto(1)
           .flags(CommandFlag.DENYOOM, CommandFlag.BLOCKING, CommandFlag.FAST)
           .docs(
               "1.0.0",
               "O(1), O(log N) in a priority queue",
               "Enqueues a job; blocks while the queue is full.");
+
+  @Override
+  public boolean mayUseReserve(Call call) {
+    return QPutOptions.isFollowUp(call, 3, false);
+  }
 
   @Override
   public void execute(Call call) {
@@ -57,7 +67,16 @@ final class QPut implements Command {
     }
     QueueValue queue = call.find(1, QueueValue.TYPE);
     long now = options.now(call);
+    ByteBuffer earlier = options.token.begin(call, queue, options.id, false, 1, now);
     Slice id = options.id == 0 ? null : call.arg(options.id);
+    if (earlier != null) {
+      if (id == null) {
+        PutToken.replyIds(call, earlier);
+      } else {
+        call.reply(id);
+      }
+      return;
+    }
     if (id != null && queue != null && !options.replace && queue.isTaken(id, now)) {
       call.reply().integer(0);
       return;
@@ -71,6 +90,7 @@ final class QPut implements Command {
     long due = options.due(call);
     QueueJob job = target.put(id, call.arg(2), options.priority, due, now, call.time());
     options.finish(call, target, job, due);
+    options.token.keep(call, target, now);
     call.reply(job.id(call.scratch()));
     call.changed(1, QueueEvents.PUT);
   }

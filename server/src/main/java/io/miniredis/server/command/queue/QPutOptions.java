@@ -12,6 +12,7 @@ import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueOrder;
 import io.miniredis.server.value.queue.QueueValue;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** The options of Q.PUT and Q.MPUT, and the wait for room in the queue. */
@@ -20,10 +21,19 @@ final class QPutOptions {
       CommandError.of(
           "ERR the headers of a job must have at most " + JobHeaders.MAX_BYTES + " bytes");
 
+  private static final int MAX_PREFIX_LENGTH = 500;
+  private static final CommandError PREFIX =
+      CommandError.of(
+          "ERR IDPREFIX must have from 1 to "
+              + MAX_PREFIX_LENGTH
+              + " bytes, and must not be a number");
+
   /** The heap of a job's headers beyond their bytes, or their record in the log. */
   private static final int HEADERS_OVERHEAD = 128;
 
-  /** Index of the id, or 0. */
+  final PutToken token = new PutToken();
+
+  /** Index of the id or, in a batch, of the prefix of the ids; or 0. */
   int id;
 
   /** Index of the name of the group, or 0. */
@@ -42,6 +52,7 @@ final class QPutOptions {
   long priority;
   long delay;
   private long timeout;
+  private boolean followUp;
   private boolean noWait;
   private boolean hasTimeout;
 
@@ -76,7 +87,18 @@ final class QPutOptions {
     return o;
   }
 
+  /** Whether a put has the option FOLLOWUP. Its arguments may be malformed. */
+  static boolean isFollowUp(Call call, int from, boolean batch) {
+    try {
+      return parse(call, from, batch).followUp;
+    } catch (CommandError malformed) {
+      return false;
+    }
+  }
+
   private void clear() {
+    token.clear();
+    followUp = false;
     id = 0;
     group = 0;
     values = 0;
@@ -111,6 +133,13 @@ final class QPutOptions {
       QueueArguments.id(call, group);
     } else if (options.option("HEADER", 2)) {
       addHeader(call, options.value());
+    } else if (options.option("TOKEN")) {
+      token.parse(call, options.value());
+    } else if (options.accept("FOLLOWUP")) {
+      followUp = true;
+    } else if (batch && options.option("IDPREFIX")) {
+      id = options.value();
+      checkPrefix(call.arg(id));
     } else if (!batch && options.option("ID")) {
       id = options.value();
       checkId(call, id);
@@ -153,6 +182,25 @@ final class QPutOptions {
     }
   }
 
+  private static void checkPrefix(Slice prefix) {
+    if (prefix.length() > MAX_PREFIX_LENGTH || Slice.of(prefix + "1").isLong()) {
+      throw PREFIX;
+    }
+  }
+
+  /** The id of a job of a batch with IDPREFIX. */
+  Slice idInBatch(Call call, int index) {
+    return Slice.of((call.arg(id).toString() + index).getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  /** Reserves memory for the ids of a batch, which may be much longer than its payloads. */
+  void reserveIds(Call call, long jobs) {
+    if (id != 0) {
+      call.memory().reserve(2 * jobs * call.length(id)); // DEDUP keeps a copy
+      call.memory().reserveEffects(jobs * call.length(id));
+    }
+  }
+
   /** Checks that the queue accepts jobs. */
   void check(@Nullable QueueValue queue) {
     if (queue != null && queue.isShutDown()) {
@@ -188,7 +236,7 @@ final class QPutOptions {
    * clock a millisecond.
    */
   long now(Call call) {
-    if (call.time() != tickReadAt || id != 0 || delay != 0) {
+    if (call.time() != tickReadAt || id != 0 || delay != 0 || token.isGiven()) {
       tick = call.monotonicMillis().now();
       tickReadAt = call.time();
     }
@@ -203,6 +251,7 @@ final class QPutOptions {
   /** Propagates a job that was put, and sets its attributes. */
   void finish(Call call, QueueValue queue, QueueJob job, long due) {
     QueuePropagation.put(call, job, id > 0, due);
+    token.add(job);
     if (group > 0) {
       queue.attribute(job, JobAttribute.GROUP, call.arg(group));
       QueuePropagation.attribute(call, 1, job, JobAttribute.GROUP, call.arg(group));

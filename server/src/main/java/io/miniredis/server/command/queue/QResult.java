@@ -8,6 +8,7 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.queue.FinishedJob;
 import io.miniredis.server.value.queue.JobState;
 import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueValue;
@@ -18,13 +19,15 @@ import io.miniredis.server.value.queue.QueueValue;
  * a transaction and in a script.
  *
  * <p>Checked in this order: the options, whether the queue was deleted while the client waited
- * (NOQUEUE), that it exists (NOQUEUE) and is one, that the job is not dead (JOBDEAD, with the error
- * of its last failure), that there is such a job or a result (NORESULT).
+ * (NOQUEUE), that it exists (NOQUEUE) and is one. A job without a result is an error that tells its
+ * fate: JOBDEAD with the first line of its last error, also if it has moved to the dead-letter
+ * queue; JOBDONE; JOBCANCELLED; and NORESULT if it is unknown.
  */
 final class QResult implements Command {
   static final CommandSpec Q_RESULT =
       CommandSpec.queue("Q.RESULT", -3, "key id [TIMEOUT ms | NOWAIT]")
           .reads(1)
+          .followsLinks()
           .flags(CommandFlag.BLOCKING, CommandFlag.FAST)
           .docs("1.0.0", "O(1)", "Returns the result of a job; blocks until it is done.");
 
@@ -43,11 +46,9 @@ final class QResult implements Command {
     if (result != null) {
       JobReply.bulk(call.reply(), result);
     } else if (job != null && job.state() == JobState.DEAD) {
-      byte[] error = job.error();
-      throw CommandError.of(
-          "JOBDEAD the job is dead" + (error == null ? "" : ": " + Slice.of(error)));
+      throw dead(job);
     } else if (job == null) {
-      throw QueueErrors.NO_RESULT;
+      throw fate(call, queue);
     } else if (noWait) {
       call.reply().nil();
     } else {
@@ -57,5 +58,31 @@ final class QResult implements Command {
           .kind(QueueValue.RESULT)
           .until(timeout, TimeoutReply.NIL);
     }
+  }
+
+  /** The error for a job that is not in the queue, and has no result. */
+  private static CommandError fate(Call call, QueueValue queue) {
+    FinishedJob finished = queue.finished(call.arg(2), call.monotonicMillis().now());
+    if (finished == null) {
+      QueueJob letter = DeadLetters.find(call, queue, call.arg(2));
+      return letter == null ? QueueErrors.NO_RESULT : dead(letter);
+    }
+    return switch (finished.outcome()) {
+      case DONE -> QueueErrors.JOB_DONE;
+      case CANCELLED -> QueueErrors.JOB_CANCELLED;
+      case STALE -> QueueErrors.JOB_STALE;
+      case MOVED, DISCARDED -> dead(finished.error());
+    };
+  }
+
+  private static CommandError dead(QueueJob job) {
+    byte[] error = job.error();
+    return dead(error == null ? new Slice() : Slice.of(error));
+  }
+
+  private static CommandError dead(Slice error) {
+    return CommandError.of(
+        "JOBDEAD the job is dead"
+            + error.toString().lines().findFirst().map(line -> ": " + line).orElse(""));
   }
 }

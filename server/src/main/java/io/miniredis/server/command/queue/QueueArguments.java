@@ -75,16 +75,19 @@ final class QueueArguments {
     return MoreMath.clamp(n, least, most);
   }
 
-  /** The options from argument 2 on, and those of {@code others} that are not named. */
-  static QueueOptions options(Call call, QueueOptions others) {
+  /**
+   * The options from argument 2 to before {@code end}, and those of {@code others} that are not
+   * named.
+   */
+  static QueueOptions options(Call call, int end, QueueOptions others) {
     QueueOptions options = others;
     boolean linked = false;
-    for (int i = 2; i < call.argc(); i += 2) {
+    for (int i = 2; i < end; i += 2) {
       QueueOption option = call.arg(i).oneOf(QueueOption.values());
       if (option == null) {
         throw CommandError.of("ERR a queue has no option " + call.arg(i));
       }
-      if (i + 1 == call.argc()) {
+      if (i + 1 == end) {
         throw CommandError.of("ERR " + option + " needs a value");
       }
       if (option == QueueOption.DEADLETTER) {
@@ -169,6 +172,11 @@ final class QueueArguments {
     }
     resume(call, queue, job);
     return job;
+  }
+
+  /** The tick from which the time limit of a job's delivery counts. */
+  static long begin(Call call, QueueJob job) {
+    return call.monotonicMillis().endOfAdvance(job.deliveredAt());
   }
 
   /** Leases a job again whose consumer is late. */

@@ -11,6 +11,11 @@ final class QueueErrors {
   static final CommandError FULL = CommandError.of("QUEUEFULL the queue is full");
   static final CommandError NO_RESULT =
       CommandError.of("NORESULT there is no such job, and no result of one is kept");
+  static final CommandError JOB_DONE =
+      CommandError.of("JOBDONE the job is done, and has no result");
+  static final CommandError JOB_CANCELLED = CommandError.of("JOBCANCELLED the job was cancelled");
+  static final CommandError JOB_STALE =
+      CommandError.of("JOBCANCELLED the job was dropped, since nobody had begun it within its TTL");
   static final CommandError SHUT_DOWN = CommandError.of("QUEUESHUTDOWN the queue is shut down");
   static final CommandError CLOSED =
       CommandError.of(
@@ -32,7 +37,8 @@ final class QueueErrors {
   static final CommandError COUNT = CommandError.of("ERR COUNT must be a positive integer");
   static final CommandError REPLACE = CommandError.of("ERR REPLACE needs an ID");
   static final CommandError RELEASE =
-      CommandError.of("ERR RELEASE cannot be combined with DEAD, DELAY or ERROR");
+      CommandError.of("ERR RELEASE cannot be combined with DEAD or ERROR");
+  static final CommandError REPEATABLE = CommandError.of("ERR REPEATABLE needs DELIVERY");
   static final CommandError STALE =
       CommandError.of("ERR TTL must be longer than DELAY, or the job is never ready");
 

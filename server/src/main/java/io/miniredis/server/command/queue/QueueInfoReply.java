@@ -57,5 +57,6 @@ final class QueueInfoReply {
     map.put("total-dead", totals.dead());
     map.put("total-stale", totals.stale());
     map.put("total-discarded", totals.discarded());
+    map.put("total-skipped", totals.skipped());
   }
 }

@@ -10,6 +10,7 @@ import io.miniredis.server.value.queue.QueueConsumer;
 import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueValue;
 import io.miniredis.server.value.queue.RepeatingJob;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,25 +101,42 @@ final class QueuePropagation {
   }
 
   /**
-   * Propagates that jobs are done: those at the arguments from {@code first} to before {@code end}.
+   * Propagates that jobs are done.
    *
    * @param keptAt the tick at which the history has got them; 0 if it has not
+   * @param result the index of their result, or 0
    */
-  static void done(Call call, int first, int end, long keptAt, int result, long resultUntil) {
+  static void done(Call call, List<QueueJob> jobs, long keptAt, int result, long resultUntil) {
     if (!call.propagation().isPropagated()) {
       return;
     }
+    Slice id = call.scratch();
     Effects effect = keptAt == 0 ? begin(call, 1, "DONE") : begin(call, 1, "DONEAT").add(keptAt);
-    for (int i = first; i < end; i++) {
-      effect.add(call.arg(i));
+    for (int i = 0; i < jobs.size(); i++) {
+      effect.add(jobs.get(i).id(id));
     }
     effect.end();
     if (result > 0) {
-      effect = begin(call, 1, "RESULT").add(call.arg(first)).add(call.arg(result)).add(resultUntil);
-      for (int i = first + 1; i < end; i++) {
-        effect.add(call.arg(i));
+      effect =
+          begin(call, 1, "RESULT").add(jobs.get(0).id(id)).add(call.arg(result)).add(resultUntil);
+      for (int i = 1; i < jobs.size(); i++) {
+        effect.add(jobs.get(i).id(id));
       }
       effect.end();
+    }
+  }
+
+  /** Propagates the receipt of a put, whose token is at an argument. */
+  static void token(Call call, int token, Slice receipt, long until) {
+    if (call.propagation().isPropagated()) {
+      begin(call, 1, "TOKEN").add(call.arg(token)).add(receipt).add(until).end();
+    }
+  }
+
+  /** Propagates one of the {@link QApply} operations that take only a number. */
+  static void of(Call call, String what, long number) {
+    if (call.propagation().isPropagated()) {
+      begin(call, 1, what).add(number).end();
     }
   }
 
@@ -143,13 +161,6 @@ final class QueuePropagation {
   static void forget(Call call, Slice id) {
     if (call.propagation().isPropagated()) {
       begin(call, 1, "FORGET").add(id).end();
-    }
-  }
-
-  /** Propagates that the window of the rate limit has moved to a tick. */
-  static void slide(Call call, long now) {
-    if (call.propagation().isPropagated()) {
-      begin(call, 1, "SLIDE").add(now).end();
     }
   }
 
@@ -207,6 +218,13 @@ final class QueuePropagation {
     if (call.propagation().isPropagated()) {
       Effects effect = begin(call, 1, "NEXT").add(repeat.name(new Slice())).add(repeat.at());
       endWithPending(effect, repeat);
+    }
+  }
+
+  /** Propagates that a repeating job has skipped so many times. */
+  static void skipped(Call call, RepeatingJob repeat, long times) {
+    if (call.propagation().isPropagated()) {
+      begin(call, 1, "SKIP").add(repeat.name(new Slice())).add(times).end();
     }
   }
 

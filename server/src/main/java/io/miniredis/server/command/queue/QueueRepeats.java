@@ -15,13 +15,16 @@ import java.util.List;
 
 /** Commands about jobs that are put again and again. */
 final class QueueRepeats {
+  private static final int FIRST_OPTION = 5;
+
   private QueueRepeats() {}
 
   static final CommandSpec Q_REPEAT =
       CommandSpec.queue(
               "Q.REPEAT",
               -6,
-              "key name <EVERY ms | CRON expression [ZONE zone]> [MISSED <SKIP | RUN>] payload")
+              "key name <EVERY ms | CRON expression [ZONE zone]> [MISSED <SKIP | RUN>] [NX]"
+                  + " payload")
           .insertsInto(1)
           .denyOom()
           .docs("1.0.0", "O(1)", "Enqueues a job on a schedule.");
@@ -32,21 +35,31 @@ final class QueueRepeats {
    * zone. The queue is made if absent. Replies OK. An existing name is replaced; if nothing about
    * it is new, its time stays as it is.
    *
-   * <p>While the job of the last time is neither done nor dead, none is put. A time is missed if
-   * the server was down then, and for ten minutes after it. With MISSED RUN a job is put
-   * nevertheless, one for all missed times. A full queue gets its job all the same.
+   * <p>While the job of the last time is neither done nor dead, none is put; if it waits for a
+   * retry, it runs at once instead. A time is missed if the server was down then, and for ten
+   * minutes after it. With MISSED RUN a job is put nevertheless, one for all missed times. A full
+   * queue gets its job all the same.
+   *
+   * <p>NX restores a repeating job that the server may have lost, and undoes no change: the reply
+   * is nil if the name exists, or if Q.UNREPEAT or Q.SHUTDOWN has removed it.
    *
    * <p>Checked in this order: the name, the options in their order, the key's type, that the queue
    * is not shut down (QUEUESHUTDOWN).
    */
   static void repeat(Call call) {
     Slice name = QueueArguments.id(call, 2);
-    RepeatSchedule schedule = schedule(call);
+    int end = call.argc() - 1;
+    boolean ifMissing = (end - FIRST_OPTION) % 2 == 1 && call.argIs(end - 1, "NX");
+    RepeatSchedule schedule = schedule(call, ifMissing ? end - 1 : end);
     QueueValue queue = call.findOrCreate(1, QueueValue.TYPE);
+    RepeatingJob old = queue.repeats().find(name);
+    if (ifMissing && (old != null || queue.repeats().wasRemoved(name) || queue.isShutDown())) {
+      call.reply().nil();
+      return;
+    }
     if (queue.isShutDown()) {
       throw QueueErrors.SHUT_DOWN;
     }
-    RepeatingJob old = queue.repeats().find(name);
     Slice payload = call.arg(call.argc() - 1);
     if (old == null
         || !old.schedule().equals(schedule)
@@ -56,7 +69,8 @@ final class QueueRepeats {
     call.reply().simple("OK");
   }
 
-  private static RepeatSchedule schedule(Call call) {
+  /** Parses the schedule, whose options end before an argument. */
+  private static RepeatSchedule schedule(Call call, int end) {
     long every = 0;
     String cron = "";
     if (call.argIs(3, "EVERY")) {
@@ -70,8 +84,8 @@ final class QueueRepeats {
       throw QueueArguments.unexpected(call.arg(3));
     }
     boolean runsMissed = false;
-    for (int i = 5; i < call.argc() - 1; i += 2) {
-      if (i + 2 == call.argc()) {
+    for (int i = FIRST_OPTION; i < end; i += 2) {
+      if (i + 1 == end) {
         throw QueueArguments.unexpected(call.arg(i));
       } else if (call.argIs(i, "ZONE") && every == 0) {
         cron = CronExpression.in(call.arg(i + 1).toString(), cron);
@@ -106,7 +120,7 @@ final class QueueRepeats {
    * Replies with the repeating jobs of a queue, in no defined order: an array of maps, each of
    * name, every (milliseconds, or nil), cron and zone (or nil), missed, payload, next (milliseconds
    * since the epoch), pending (the id of the job that was put last and is neither done nor dead, or
-   * nil). Empty if the key does not exist.
+   * nil), skipped (the number of times at which no job was run). Empty if the key does not exist.
    *
    * <p>Checked: the key's type.
    */
@@ -141,6 +155,7 @@ final class QueueRepeats {
     map.put("next", byCron ? repeat.at() : call.monotonicMillis().toEpochMillis(repeat.at()));
     QueueJob pending = repeat.pending();
     map.put("pending", pending == null ? null : pending.id(text));
+    map.put("skipped", repeat.skipped());
     map.end();
   }
 
@@ -163,7 +178,7 @@ final class QueueRepeats {
       call.reply().integer(0);
       return;
     }
-    queue.repeats().remove(repeat);
+    queue.repeats().end(repeat);
     call.reply().integer(1);
     call.changed(1, QueueEvents.UNREPEAT);
   }

@@ -48,7 +48,10 @@ final class QueueTimedWork implements TimedWork {
       call.changed(1, KeyspaceEvent.DEL);
       return 1;
     }
-    slideRate(call, queue, now);
+    relaxLimits(call, queue, now);
+    if (queue.history().hasExpired(now)) {
+      QueuePropagation.of(call, "SWEEP", now); // a replica has no timers
+    }
     int n = queue.turn(now, max);
     n += DeadLetters.discard(call, queue, max - n);
     n += History.makeRoom(call, queue, now, max - n);
@@ -76,12 +79,16 @@ final class QueueTimedWork implements TimedWork {
     return n;
   }
 
-  /** Moves the window of the rate limit, and wakes the consumers that it has held back. */
-  private static void slideRate(Call call, QueueValue queue, long now) {
+  /**
+   * Moves the window of the rate limit, ends the spacing of jobs that have lost a lease, and wakes
+   * the consumers that these have held back.
+   */
+  private static void relaxLimits(Call call, QueueValue queue, long now) {
     boolean heldBack = queue.isThrottled();
     queue.slideRate(now);
+    heldBack |= queue.endSpacing(now);
     if (heldBack && queue.canGet()) {
-      QueuePropagation.slide(call, now);
+      QueuePropagation.of(call, "SLIDE", now);
       call.changed(1, QueueEvents.READY);
     }
   }
@@ -96,9 +103,7 @@ final class QueueTimedWork implements TimedWork {
   private static void handle(
       Call call, QueueValue queue, QueueJob job, long now, Downtime downtime) {
     if (job.state() == JobState.DELAYED) {
-      requeue(call, queue, job, now);
-      QueuePropagation.of(call, 1, "READY", job);
-      call.changed(1, QueueEvents.READY);
+      endDelay(call, queue, job);
       return;
     }
     long earliest = downtime.earliestEnd(job.deliveredAt(), queue.options().lease());
@@ -108,7 +113,7 @@ final class QueueTimedWork implements TimedWork {
       call.changed(1, QueueEvents.EXTEND);
       return;
     }
-    boolean exceeded = job.due() >= queue.latestEnd(job);
+    boolean exceeded = job.due() >= queue.latestEnd(job, QueueArguments.begin(call, job));
     Slice reason = exceeded ? TIME_LIMIT : LEASE_EXPIRED;
     History.failedAttempt(call, queue, job, reason);
     if (exceeded || queue.isSpent(job)) {
@@ -125,6 +130,13 @@ final class QueueTimedWork implements TimedWork {
     requeue(call, queue, job, now); // without a backoff: the lease was the wait
     QueuePropagation.of(call, "EXPIRE", job, false);
     call.changed(1, QueueEvents.EXPIRE);
+  }
+
+  /** Makes a delayed job ready. */
+  static void endDelay(Call call, QueueValue queue, QueueJob job) {
+    requeue(call, queue, job, call.monotonicMillis().now());
+    QueuePropagation.of(call, 1, "READY", job);
+    call.changed(1, QueueEvents.READY);
   }
 
   /** Drops a job that nobody has begun in time, from the queue at an argument. */

@@ -16,12 +16,16 @@ import io.miniredis.server.value.queue.RepeatingJob;
 final class RepeatScheduler {
   private static final long LOOKED_AFTER = 60_000; // the longest sleep
   private static final long LATE = 600_000; // for instance after a restart; later is missed
+  private static final int MAX_COUNTED =
+      1000; // times of a cron expression that were missed in a row
 
   private RepeatScheduler() {}
 
   /**
    * Puts a repeating job, whether the queue is full or not, unless its previous job is neither done
-   * nor dead, its time was missed, or the heap is beyond its limit of growth.
+   * nor dead, its time was missed, or the heap is beyond its limit of growth. A previous job that
+   * waits for its retry runs now instead, so that a backoff does not silence the schedule, and
+   * failed jobs neither pile up nor overlap.
    */
   static void fire(Call call, QueueValue queue, RepeatingJob repeat) {
     long now = now(call, repeat);
@@ -35,7 +39,17 @@ final class RepeatScheduler {
       return;
     }
     boolean missed = now - at > LATE && !repeat.schedule().runsMissed();
-    boolean put = repeat.pending() == null && !missed && hasRoom(call, repeat);
+    QueueJob pending = repeat.pending();
+    boolean put = pending == null && !missed && hasRoom(call, repeat);
+    boolean retries = pending != null && pending.awaitsRetry() && !missed;
+    long skipped = timesDue(repeat, now) - (put || retries ? 1 : 0);
+    if (skipped > 0) {
+      queue.skip(repeat, skipped);
+      QueuePropagation.skipped(call, repeat, skipped);
+    }
+    if (pending != null && retries) {
+      QueueTimedWork.endDelay(call, queue, pending);
+    }
     if (put) {
       QueueJob job = put(call, queue, repeat);
       QueuePropagation.put(call, job, false, 0);
@@ -47,6 +61,20 @@ final class RepeatScheduler {
     } else {
       call.resized(1);
     }
+  }
+
+  /** The number of times of a repeating job that have come, from its next one on. */
+  private static long timesDue(RepeatingJob repeat, long now) {
+    long every = repeat.schedule().every();
+    if (every > 0) {
+      return (now - repeat.at()) / every + 1;
+    }
+    CronExpression cron = CronExpression.parse(repeat.schedule().cron());
+    int times = 0;
+    for (long at = repeat.at(); at <= now && times < MAX_COUNTED; times++) {
+      at = cron == null ? Long.MAX_VALUE : cron.next(at);
+    }
+    return times;
   }
 
   private static boolean hasRoom(Call call, RepeatingJob repeat) {

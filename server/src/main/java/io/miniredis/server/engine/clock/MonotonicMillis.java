@@ -1,6 +1,7 @@
 package io.miniredis.server.engine.clock;
 
 import io.miniredis.backport.MoreMath;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -14,11 +15,13 @@ public final class MonotonicMillis {
   private static final long FARTHEST = Long.MAX_VALUE / 4 / NANOS_PER_TICK;
 
   private static final long LATEST = 1L << 42;
+  private static final int MAX_ADVANCES = 64;
 
   private final Clock clock;
   private final AtomicLong lastStamp = new AtomicLong();
   private final AtomicLong skipped = new AtomicLong();
   private volatile long base;
+  private volatile long[] advances = {}; // the last ones, as pairs of begin and end
 
   public MonotonicMillis(Clock clock) {
     this.clock = clock;
@@ -52,6 +55,43 @@ public final class MonotonicMillis {
     long before = base;
     continueFrom(tick);
     skipped.addAndGet(base - before);
+  }
+
+  /**
+   * Notes that the clock is about to be advanced by so many nanoseconds. By one thread at a time.
+   */
+  public void beginAdvance(long nanos) {
+    long[] known = advances;
+    int from = Math.max(0, known.length - 2 * (MAX_ADVANCES - 1));
+    long[] more = Arrays.copyOfRange(known, from, known.length + 2);
+    more[more.length - 2] = after(0);
+    more[more.length - 1] = after(clock.nanos() + nanos, 0);
+    advances = more;
+  }
+
+  /** Whether an advance of the clock has ended after a tick, or will. */
+  public boolean wasAdvancedAfter(long tick) {
+    long[] known = advances;
+    return known.length > 0 && known[known.length - 1] > tick;
+  }
+
+  /** Forgets the advances, after the clock was set back. */
+  public void forgetAdvances() {
+    advances = new long[0];
+  }
+
+  /**
+   * The end of the advance of the clock that passes over a tick; else the tick itself. A lease
+   * counts from there, since its holder gets no time to work while a test advances the clock.
+   */
+  public long endOfAdvance(long tick) {
+    long[] known = advances;
+    for (int i = known.length - 2; i >= 0 && tick <= known[i + 1]; i -= 2) {
+      if (tick > known[i]) {
+        return known[i + 1];
+      }
+    }
+    return tick;
   }
 
   /** The time of a tick in milliseconds since the epoch, unless the wall clock was adjusted. */

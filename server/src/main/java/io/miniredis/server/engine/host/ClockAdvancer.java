@@ -3,7 +3,10 @@ package io.miniredis.server.engine.host;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.clock.AdjustableClock;
+import io.miniredis.server.engine.keyspace.QueueMetrics;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
@@ -20,11 +23,13 @@ import java.util.function.Supplier;
 public final class ClockAdvancer {
   private static final long NEVER = Long.MAX_VALUE;
   private static final long MILLIS_PER_SECOND = 1000;
+  private static final int MILLIS_FOR_WORKERS = 250;
 
   private final Supplier<List<Engine>> engines;
   private final AdjustableClock clock;
   private final Runnable settle;
   private final ReentrantLock one = new ReentrantLock(); // one thread at a time moves the clock
+  private long awaitedInVain; // the tick of a delivery
 
   /**
    * @param engines the servers that share the clock
@@ -42,7 +47,9 @@ public final class ClockAdvancer {
     boolean stopped = clock.isStopped();
     try {
       settle.run();
+      awaitWorkers();
       clock.stop();
+      engines.get().forEach(engine -> engine.monotonicMillis().beginAdvance(nanos));
       runUntil(clock.nanos() + nanos);
     } finally {
       if (!stopped) {
@@ -50,6 +57,31 @@ public final class ClockAdvancer {
       }
       rearmTimers();
       one.unlock();
+    }
+  }
+
+  /**
+   * Gives the workers of queues a moment to acknowledge their jobs. A test that has seen its
+   * handler run advances the clock before the acknowledgement arrives, which would end the lease
+   * and run the job again. No job is waited for twice.
+   */
+  private void awaitWorkers() {
+    for (int waited = 0; ; waited++) {
+      long last =
+          engines.get().stream()
+              .filter(engine -> !engine.busy().isOn())
+              .flatMap(engine -> engine.queueMetrics().stream())
+              .mapToLong(QueueMetrics::lastDeliveryToBusyWorker)
+              .max()
+              .orElse(0);
+      if (last == 0 || last == awaitedInVain) {
+        return;
+      }
+      if (waited == MILLIS_FOR_WORKERS) {
+        awaitedInVain = last;
+        return;
+      }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
     }
   }
 
@@ -73,6 +105,7 @@ public final class ClockAdvancer {
     one.lock();
     try {
       clock.restore();
+      engines.get().forEach(engine -> engine.monotonicMillis().forgetAdvances());
       rearmTimers();
     } finally {
       one.unlock();

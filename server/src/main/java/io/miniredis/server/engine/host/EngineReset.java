@@ -108,6 +108,7 @@ public final class EngineReset {
       // The first deliveries of the next test must not get the numbers of earlier ones.
       engine.monotonicMillis().skipTo(engine.monotonicMillis().nextUnstamped());
       engine.downtime().forget();
+      engine.monotonicMillis().forgetAdvances();
       change.run();
       engine.serverCron().activeExpiry().enable(true);
       engine.serverCron().pause(false);

@@ -8,6 +8,7 @@ import io.miniredis.server.value.queue.QueueValue;
  * The metrics of a queue for monitoring: jobs by state, and counters since its creation.
  *
  * @param oldestMillis how long the first of the waiting jobs could have been taken, or 0
+ * @param lastDeliveryToBusyWorker see {@link QueueValue#lastDeliveryToBusyWorker}
  */
 public record QueueMetrics(
     int database,
@@ -22,7 +23,8 @@ public record QueueMetrics(
     long failed,
     long expired,
     long died,
-    long stale) {
+    long stale,
+    long lastDeliveryToBusyWorker) {
   static QueueMetrics of(int database, KeyEntry entry, long now) {
     QueueValue queue = (QueueValue) entry.value;
     QueueStats totals = queue.totals();
@@ -39,7 +41,8 @@ public record QueueMetrics(
         totals.failed(),
         totals.expired(),
         totals.dead(),
-        totals.stale());
+        totals.stale(),
+        queue.lastDeliveryToBusyWorker());
   }
 
   /** The sums of two queues, with the database and key of this one. */
@@ -57,6 +60,7 @@ public record QueueMetrics(
         failed + other.failed,
         expired + other.expired,
         died + other.died,
-        stale + other.stale);
+        stale + other.stale,
+        Math.max(lastDeliveryToBusyWorker, other.lastDeliveryToBusyWorker));
   }
 }

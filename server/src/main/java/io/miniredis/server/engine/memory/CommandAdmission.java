@@ -52,17 +52,24 @@ public final class CommandAdmission {
    *
    * @param nested whether a transaction or a script runs it. As in Redis these may exceed {@code
    *     maxmemory}, since no key can be evicted meanwhile.
+   * @param usesReserve whether its data may take the {@linkplain MemoryBudget#hasReserveLeft
+   *     reserve}
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
-  public void admit(CommandSpec spec, Arguments args, boolean nested) {
+  public void admit(CommandSpec spec, Arguments args, boolean nested, boolean usesReserve) {
     if (credit.isSpent() && spec.grows) {
       admitGrowth();
     }
-    if (args.bytes() + (long) ELEMENT_BYTES * args.argc() >= ADMITTED) {
-      admitLarge(spec, args, nested);
+    if (isLarge(args)) {
+      admitLarge(spec, args, nested, usesReserve ? MemoryUse.RESERVE : MemoryUse.of(spec, nested));
     } else if (nested && spec.writes && conditions.has(ServerConditions.LOGGED)) {
       reserveEffects(args.bytes(), nested);
     }
+  }
+
+  /** Whether arguments are so large that they need a reservation. */
+  public static boolean isLarge(Arguments args) {
+    return args.bytes() + (long) ELEMENT_BYTES * args.argc() >= ADMITTED;
   }
 
   /** Makes replayed commands need admission: they are a master's, which may have more heap. */
@@ -97,14 +104,14 @@ public final class CommandAdmission {
     }
   }
 
-  private void admitLarge(CommandSpec spec, Arguments args, boolean nested) {
+  private void admitLarge(CommandSpec spec, Arguments args, boolean nested, MemoryUse use) {
     credit.requestRecount();
     if (spec.grows) {
       long stored = storedBytes(spec, args);
       reservations.require(
           stored + effectCopies(conditions) * args.bytes(),
           MemoryUse.WORKING); // all at once, for eviction
-      reservations.reserve(stored, MemoryUse.of(spec, nested));
+      reservations.reserve(stored, use);
     } else if (spec.group() == CommandGroup.CONNECTION) {
       admitClientState(HeapSize.ofContent(args.bytes())); // a name, or prefixes to track
     } else if (!spec.writes || spec.is(CommandFlag.BLOCKING)) {

@@ -95,6 +95,14 @@ public record HeapLimits(long data, long growth, long hard, String setting, long
   }
 
   /**
+   * The bytes beyond {@link #data} for the puts of running jobs. They end well below {@link
+   * #growth}, beyond which no job could be taken any more.
+   */
+  public long reserve() {
+    return (growth - data) / 2;
+  }
+
+  /**
    * The data up to which a replica follows its master. It is more than a master with the same heap
    * accepts, and leaves the room to load that data again.
    */

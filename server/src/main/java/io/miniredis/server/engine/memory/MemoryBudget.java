@@ -209,6 +209,20 @@ public final class MemoryBudget {
   }
 
   /**
+   * Whether the {@link #excess} is within the reserve: {@link HeapLimits#reserve}, but at most a
+   * sixteenth of the limit.
+   */
+  public boolean hasReserveLeft() {
+    return excess() < Math.min(limit() / 16, limits.reserve());
+  }
+
+  /** The lower one of {@code maxmemory} and {@link #heapLimit}. */
+  long limit() {
+    long max = maxmemory;
+    return max == 0 ? limits.data() : Math.min(max, limits.data());
+  }
+
+  /**
    * The error line for a command with the flag {@code denyoom} while there is an {@link #excess}.
    */
   public String excessError() {

@@ -47,9 +47,12 @@ public final class MemoryCredit {
 
   /** Whether less than an eighth of the limit is left, and no key may be evicted. */
   public boolean isNearlyFull() {
-    long data = budget.limits().data();
-    long limit = budget.maxmemory == 0 ? data : Math.min(budget.maxmemory, data);
-    return !eviction.isOn() && budget.excess() > -limit / 8;
+    return !eviction.isOn() && isNearLimit();
+  }
+
+  /** Whether less than an eighth of the limit is left, be it in a cache. */
+  public boolean isNearLimit() {
+    return budget.excess() > -budget.limit() / 8;
   }
 
   /** Evicts keys if more than the limit is used. No shard may be locked. */

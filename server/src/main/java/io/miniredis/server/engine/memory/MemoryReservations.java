@@ -80,6 +80,9 @@ public final class MemoryReservations {
     if (use == MemoryUse.REPLICATED) {
       return budget.limits().replicated();
     }
+    if (use == MemoryUse.RESERVE) {
+      return budget.limits().data() + budget.limits().reserve();
+    }
     return use == MemoryUse.DATA ? budget.limits().data() : budget.limits().growth();
   }
 

@@ -7,6 +7,9 @@ import io.miniredis.server.engine.spec.CommandSpec;
 public enum MemoryUse {
   /** Data of a command with the flag {@code denyoom}: up to {@link HeapLimits#data}. */
   DATA,
+  /** The same for a command that may use the reserve: up to {@link HeapLimits#reserve} more. */
+  RESERVE,
+
   /** Other data: up to {@link HeapLimits#growth}. */
   GROWTH,
   /** Data of a master's command: up to {@link HeapLimits#replicated}. It cannot wait for room. */

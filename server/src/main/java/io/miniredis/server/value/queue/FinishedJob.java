@@ -32,6 +32,14 @@ public record FinishedJob(
   private static final int NO_ATTEMPT = -1;
   private static final Slice NOTHING = new Slice();
 
+  /** Whether the consumer of the delivery with this number has completed the job. */
+  public boolean wasDoneBy(long delivery) {
+    return outcome == JobOutcome.DONE
+        && !attempts.isEmpty()
+        && putAt + attempts.get(attempts.size() - 1).startedAfter()
+            == delivery / QueueJob.DELIVERIES_PER_MILLI;
+  }
+
   /**
    * Packs a job that is about to leave its queue.
    *

@@ -19,8 +19,14 @@ public enum JobAttribute {
   PROGRESS,
   /** The last failed {@linkplain JobAttempt attempts}. */
   ATTEMPTS,
-  /** The job is delayed by the rate limit of its group, and keeps its turn there. No text. */
+  /**
+   * The job is delayed by a rate limit or by its consumer, and keeps its turn in its group. No
+   * text.
+   */
   THROTTLED,
   /** The packed {@link JobHeaders}. */
-  HEADERS
+  HEADERS,
+
+  /** The name of the {@link JobIsolation}. */
+  ISOLATION
 }

@@ -27,6 +27,8 @@ final class JobDetails {
   /** The job of the same id that takes this one's place when its delivery ends. */
   @Nullable QueueJob successor;
 
+  JobIsolation isolation = JobIsolation.NONE;
+
   long bytes() {
     byte[] e = error;
     JobOrigin o = origin;
@@ -47,6 +49,9 @@ final class JobDetails {
 
   /** Passes the attributes to a visitor. */
   void show(QueueJob job, QueueVisitor image) {
+    if (isolation != JobIsolation.NONE) {
+      image.attribute(JobAttribute.ISOLATION, Slice.of(isolation.name()));
+    }
     JobExpiry x = expiry;
     if (x != null) {
       image.attribute(JobAttribute.EXPIRY, new Slice().number(x.due));

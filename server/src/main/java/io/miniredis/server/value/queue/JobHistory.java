@@ -10,34 +10,44 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The past of a queue: finished jobs, their results, and the ids that count as duplicates. Finished
- * jobs and results share one limit of size, and the oldest go first.
+ * The past of a queue: finished jobs, their results, the ids that count as duplicates, and the
+ * tokens of recent puts. Beyond a limit of size the oldest go first. A finished job goes with its
+ * result, or it would seem to have had none.
  */
-final class JobHistory {
+public final class JobHistory {
   private static final Slice NOTHING = new Slice();
 
   /** The finished jobs that stay on a server that is nearly full. */
   private static final int MIN_FINISHED = 100;
 
+  /** The same for results and tokens. */
+  private static final long MIN_RESULT_BYTES = 4 << 20;
+
+  private static final int MIN_TOKENS = 10_000;
+
+  private static final int MAX_TOKENS = 1_000_000;
   private static final long MILLIS_PER_MEMORY_CHECK = 1000;
 
   // Each is created with its first entry.
   private @Nullable RecentIds ids; // of recent jobs, existing or not
   private @Nullable RecentIds results;
   private @Nullable RecentIds finished;
+  private @Nullable RecentIds tokens;
   private long memoryCheck; // the tick of the next one
 
+  JobHistory() {}
+
   long bytes() {
-    return bytes(ids) + bytes(results) + bytes(finished);
+    return bytes(ids) + bytes(results) + bytes(finished) + bytes(tokens);
   }
 
   private static long bytes(@Nullable RecentIds table) {
     return table == null ? 0 : table.bytes();
   }
 
-  /** Whether a client may still rely on an id or a result. Finished jobs only inform. */
+  /** Whether a client may still rely on an id, a result or a token. Finished jobs only inform. */
   boolean isNeeded() {
-    return size(ids) + size(results) > 0;
+    return size(ids) + size(results) + size(tokens) > 0;
   }
 
   private static int size(@Nullable RecentIds table) {
@@ -73,6 +83,62 @@ final class JobHistory {
   /** Points {@code into} at the result of a job; null if there is none. */
   @Nullable Slice result(Slice id, long now, Slice into) {
     return results == null ? null : results.find(id, now, into);
+  }
+
+  /** Keeps the token of a put until a time, which must not be before those of the others. */
+  public void token(Slice token, Slice receipt, long until) {
+    if (tokens == null) {
+      tokens = new RecentIds();
+    }
+    tokens.remember(token, receipt, until);
+    keepTokens(MAX_TOKENS);
+  }
+
+  /** Points {@code into} at the receipt of a put; null if its token is unknown. */
+  public @Nullable Slice receipt(Slice token, long now, Slice into) {
+    return tokens == null ? null : tokens.find(token, now, into);
+  }
+
+  public int tokens() {
+    return size(tokens);
+  }
+
+  /** The number of tokens that a server that is nearly full may give up. */
+  public int dispensableTokens() {
+    return Math.max(0, size(tokens) - MIN_TOKENS);
+  }
+
+  /** Forgets all tokens but so many of the newest. */
+  public void keepTokens(long count) {
+    while (tokens != null && tokens.size() > count) {
+      tokens.forgetFirst();
+    }
+  }
+
+  public int results() {
+    return size(results);
+  }
+
+  public boolean hasDispensableResults() {
+    return size(results) > 1 && entryBytes(results) > MIN_RESULT_BYTES;
+  }
+
+  /** Forgets the oldest results, of about so many bytes, as far as they are dispensable. */
+  public void giveUpResults(long bytes) {
+    limitResults(Math.max(MIN_RESULT_BYTES, entryBytes(results) - bytes));
+  }
+
+  private void limitResults(long maxBytes) {
+    while (size(results) > 1 && entryBytes(results) > maxBytes) {
+      keepResults(size(results) - 1);
+    }
+  }
+
+  /** Forgets all results but so many of the newest. */
+  public void keepResults(long count) {
+    while (results != null && results.size() > count) {
+      forget(PackedRecord.key(results.inOrder().after.record, new Slice()));
+    }
   }
 
   /** Keeps the facts of a job that is about to leave the queue. */
@@ -173,21 +239,19 @@ final class JobHistory {
 
   /** Drops the finished jobs and results for which the options leave no room, but for the last. */
   void limit(QueueOptions options) {
-    long maxBytes = options.value(QueueOption.RESULTBYTES);
     if (options.results() == 0) {
       forEachOf(table -> table.expire(Long.MAX_VALUE, Integer.MAX_VALUE), results, finished);
     }
-    while (maxBytes > 0 && entryBytes(results) + entryBytes(finished) > maxBytes) {
-      if (finished != null && finished.size() > 1 && oldest(finished) <= oldest(results)) {
-        if (results != null && !results.isEmpty()) {
-          results.forget(PackedRecord.key(finished.inOrder().after.record, new Slice()));
-        }
-        finished.forgetFirst();
-      } else if (results != null && results.size() > 1) {
-        results.forgetFirst();
-      } else {
-        return;
-      }
+    long resultBytes = options.value(QueueOption.RESULTBYTES);
+    if (resultBytes > 0) {
+      limitResults(resultBytes);
+    }
+    long maxBytes = options.value(QueueOption.HISTORYBYTES);
+    while (maxBytes > 0
+        && finished != null
+        && finished.size() > 1
+        && finished.entryBytes() > maxBytes) {
+      finished.forgetFirst();
     }
   }
 
@@ -195,28 +259,39 @@ final class JobHistory {
     return table == null ? 0 : table.entryBytes();
   }
 
-  /** The expiry of the oldest entry that may be dropped. */
-  private static long oldest(@Nullable RecentIds table) {
-    return table == null || table.size() < 2 ? Long.MAX_VALUE : table.inOrder().after.due;
+  /** The number of finished jobs that a server that is nearly full may give up. */
+  public int dispensableFinished() {
+    return Math.max(0, size(finished) - MIN_FINISHED);
   }
 
-  /** The finished jobs that may make room for data; 0 unless a check of the memory is due. */
-  int dispensable(long now) {
-    return nextMemoryCheck() <= now ? size(finished) - MIN_FINISHED : 0;
+  /** A queue with anything dispensable is due once a second, to check the memory. */
+  public boolean isMemoryCheckDue(long now) {
+    return nextMemoryCheck() <= now;
   }
 
-  void memoryChecked(long now) {
+  public void memoryChecked(long now) {
     memoryCheck = now + MILLIS_PER_MEMORY_CHECK;
   }
 
   private long nextMemoryCheck() {
-    return size(finished) > MIN_FINISHED ? memoryCheck : Long.MAX_VALUE;
+    return dispensableFinished() > 0 || dispensableTokens() > 0 || hasDispensableResults()
+        ? memoryCheck
+        : Long.MAX_VALUE;
   }
 
   /** The time of the next expiry or check of the memory; Long.MAX_VALUE if there is none. */
   long nextDue() {
-    return Math.min(
-        Math.min(next(ids), nextMemoryCheck()), Math.min(next(results), next(finished)));
+    long next = Math.min(next(ids), Math.min(next(results), next(tokens)));
+    return Math.min(next, Math.min(nextMemoryCheck(), next(finished)));
+  }
+
+  /** Whether {@link #expire} would remove an id, a result or a token. */
+  public boolean hasExpired(long now) {
+    return hasExpired(ids, now) || hasExpired(results, now) || hasExpired(tokens, now);
+  }
+
+  private static boolean hasExpired(@Nullable RecentIds table, long now) {
+    return table != null && !table.isEmpty() && table.inOrder().after.due <= now;
   }
 
   private static long next(@Nullable RecentIds table) {
@@ -224,9 +299,10 @@ final class JobHistory {
   }
 
   /** Removes expired entries, with a limited amount of work. Returns the work done. */
-  int expire(long now, int max) {
+  public int expire(long now, int max) {
     int n = ids == null ? 0 : ids.expire(now, max);
     n += results == null ? 0 : results.expire(now, max - n);
+    n += tokens == null ? 0 : tokens.expire(now, max - n);
     return finished == null ? n : n + finished.expire(now, max - n);
   }
 
@@ -248,6 +324,10 @@ final class JobHistory {
     if (results != null) {
       visit.accept(results, image::result);
     }
+    if (tokens != null) {
+      visit.accept(
+          tokens, (token, receipt, until) -> image.entry(QueueEntry.TOKEN, token, receipt, until));
+    }
     if (finished != null) {
       visit.accept(
           finished, (id, value, until) -> image.entry(QueueEntry.FINISHED, id, value, until));
@@ -255,12 +335,12 @@ final class JobHistory {
   }
 
   void moved() {
-    forEachOf(RecentIds::moved, ids, results, finished);
+    forEachOf(RecentIds::moved, ids, results, finished, tokens);
   }
 
   /** Orders the entries that were loaded in no order. */
   void sort() {
-    forEachOf(RecentIds::sort, ids, results);
+    forEachOf(RecentIds::sort, ids, results, tokens);
     if (finished != null) {
       finished.inOrder().sort(entry -> FinishedJob.order(entry.record));
     }

@@ -162,10 +162,12 @@ public final class QueueBuilder implements QueueVisitor {
    */
   @Override
   public void entry(QueueEntry kind, Slice key, Slice value, long time) {
-    if (kind == QueueEntry.FINISHED) {
-      queue.history.restoreFinished(key, value, time);
-    } else {
-      queue.rates().restore(kind, key, value, time);
+    switch (kind) {
+      case FINISHED -> queue.history.restoreFinished(key, value, time);
+      case RATE, GROUP_RATE -> queue.rates().restore(kind, key, value, time);
+      case TOKEN -> queue.history.token(key, value, time);
+      case SKIPPED -> queue.repeats().restoreSkipped(key, value);
+      case UNREPEATED -> queue.repeats().rememberRemoved(key);
     }
   }
 

@@ -9,6 +9,7 @@ public final class QueueConsumer extends QueueNode {
 
   private final Slice name;
   int leased;
+  boolean renews; // not saved
   boolean listed = true; // a job may outlast its consumer's entry in the table
 
   QueueConsumer(Slice name) {
@@ -29,6 +30,11 @@ public final class QueueConsumer extends QueueNode {
   /** The tick of its last delivery. */
   public long lastDelivery() {
     return due;
+  }
+
+  /** Notes that it is a worker that renews its leases while it lives. */
+  public void renews() {
+    renews = true;
   }
 
   long bytes() {

@@ -7,5 +7,14 @@ public enum QueueEntry {
   /** A number of deliveries for the queue's rate limit; the entry's time is theirs. */
   RATE,
   /** The deliveries for the rate limit of a group, by its name. */
-  GROUP_RATE
+  GROUP_RATE,
+
+  /** The receipt of a put, by its token. */
+  TOKEN,
+
+  /** The number of times that the repeating job of a name has skipped, after that job. No time. */
+  SKIPPED,
+
+  /** The name of a repeating job that was removed. No value and no time. */
+  UNREPEATED
 }

@@ -27,7 +27,7 @@ public class QueueJob extends QueueNode {
   @Nullable QueueConsumer consumer; // of the last delivery
   boolean marked;
   boolean scheduled; // put with a delay that is not over
-  boolean throttled; // delayed by the rate limit of its group
+  boolean throttled; // delayed by the rate limit of its group, or put off by its consumer
   boolean ended;
 
   /** A job in a priority queue. */
@@ -174,6 +174,21 @@ public class QueueJob extends QueueNode {
   public final @Nullable QueueJob successor() {
     JobDetails d = details;
     return d == null ? null : d.successor;
+  }
+
+  public final JobIsolation isolation() {
+    JobDetails d = details;
+    return d == null ? JobIsolation.NONE : d.isolation;
+  }
+
+  /** Whether the job is one of the {@link SuspectJobs}. */
+  final boolean isSuspect() {
+    return isolation() != JobIsolation.NONE;
+  }
+
+  /** Whether the job is delayed because it has failed. */
+  public final boolean awaitsRetry() {
+    return state == JobState.DELAYED && deliveries > 0 && !throttled;
   }
 
   /** The group, or null. */

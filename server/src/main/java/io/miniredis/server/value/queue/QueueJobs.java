@@ -3,6 +3,7 @@ package io.miniredis.server.value.queue;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.TableSnapshotIterator;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -12,10 +13,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The jobs of a queue. Each is in an index by id, and in one list by state: ready jobs in a linked
  * list (FIFO, LIFO) or a heap (priorities), delayed and leased ones in a timer wheel, dead ones in
- * a linked list.
+ * a linked list. Ready jobs that have lost a lease are with the {@link SuspectJobs}.
  */
 final class QueueJobs {
   static final long NUMBERS_PER_MILLI = 1000; // more than are possible
+
+  /** A purge of one in so many jobs, or more, builds a new index. */
+  private static final int REBUILT_SHARE = 4;
 
   private final QueueOrder order;
   private JobIndex byId = new JobIndex();
@@ -27,6 +31,8 @@ final class QueueJobs {
   private @Nullable TimerWheel wheel; // created with the first timed job
   private @Nullable JobGroups groups; // created with the first
   private @Nullable QueueConsumers consumers; // created with the first
+  private @Nullable SuspectJobs suspects; // created with the first
+  private long spread; // the option ISOLATE
   private boolean hadLetters;
   private long bytes;
   private long lastReady = Long.MAX_VALUE; // the tick; the wall clock of a put may be far ahead
@@ -35,6 +41,11 @@ final class QueueJobs {
   QueueJobs(QueueOrder order) {
     this.order = order;
     this.heap = order == QueueOrder.PRIORITY ? new QueueHeap() : null;
+  }
+
+  /** Sets the option ISOLATE. */
+  void spread(long millis) {
+    spread = millis;
   }
 
   /** The heap size, without this object. */
@@ -46,6 +57,7 @@ final class QueueJobs {
         + bytes
         + (h == null ? 0 : h.bytes())
         + (w == null ? 0 : w.bytes())
+        + (suspects == null ? 0 : suspects.bytes())
         + (consumers == null ? 0 : consumers.bytes())
         + (g == null ? 0 : g.bytes());
   }
@@ -75,11 +87,27 @@ final class QueueJobs {
 
   /** The next job to take, or null. */
   @Nullable QueueJob first() {
-    QueueHeap h = heap;
+    QueueJob first = first(ready, heap);
+    SuspectJobs s = suspects;
+    QueueJob suspect = s == null ? null : first(s.ready, s.heap);
+    if (s == null || suspect == null || !s.admits(suspect, spread)) {
+      return first;
+    }
+    return first == null || comesBefore(suspect, first) ? suspect : first;
+  }
+
+  private boolean comesBefore(QueueJob job, QueueJob other) {
+    return switch (order) {
+      case FIFO -> job.due < other.due;
+      case LIFO -> job.due > other.due;
+      case PRIORITY -> ((QueueJob.Prioritized) job).comesBefore((QueueJob.Prioritized) other);
+    };
+  }
+
+  private @Nullable QueueJob first(QueueNode end, @Nullable QueueHeap h) {
     if (h != null) {
       return h.first();
     }
-    QueueNode end = ready;
     QueueNode first = order == QueueOrder.FIFO ? end.after : end.before;
     return first == end ? null : (QueueJob) first;
   }
@@ -87,13 +115,13 @@ final class QueueJobs {
   /** See {@link QueueValue#forEach}. */
   void forEach(JobState state, long start, long count, Consumer<QueueJob> visitor) {
     JobPager page = new JobPager(state, start, count, visitor);
-    QueueHeap h = heap;
     TimerWheel w = wheel;
-    if (state == JobState.READY && h != null) {
-      h.forEach((int) Math.min(count(state), start + count), page);
-      waitInGroups(page);
-    } else if (state == JobState.READY) {
-      page.walk(ready, order == QueueOrder.FIFO);
+    if (state == JobState.READY) {
+      int max = (int) Math.min(count(state), start + count);
+      forEachReady(ready, heap, max, page);
+      if (suspects != null) {
+        forEachReady(suspects.ready, suspects.heap, max, page);
+      }
       waitInGroups(page);
     } else if (state == JobState.DEAD) {
       page.walk(dead, true);
@@ -104,6 +132,14 @@ final class QueueJobs {
               page.accept(job);
             }
           });
+    }
+  }
+
+  private void forEachReady(QueueNode end, @Nullable QueueHeap h, int max, JobPager page) {
+    if (h == null) {
+      page.walk(end, order == QueueOrder.FIFO);
+    } else {
+      h.forEach(max, page);
     }
   }
 
@@ -169,6 +205,9 @@ final class QueueJobs {
   void show(QueueVisitor image) {
     Consumer<QueueJob> visitor = job -> show(job, image);
     new JobPager(JobState.READY, 0, Long.MAX_VALUE, visitor).walk(ready, true);
+    if (suspects != null) {
+      new JobPager(JobState.READY, 0, Long.MAX_VALUE, visitor).walk(suspects.ready, true);
+    }
     forEach(JobState.DELAYED, 0, Long.MAX_VALUE, visitor);
     forEach(JobState.LEASED, 0, Long.MAX_VALUE, visitor);
     waitInGroups(new JobPager(JobState.READY, 0, Long.MAX_VALUE, visitor));
@@ -218,6 +257,9 @@ final class QueueJobs {
 
   private void ended(QueueJob job) {
     countLease(job, false);
+    if (job.isSuspect()) {
+      suspects().count(-1);
+    }
     counts[job.state.ordinal()]--;
     scheduled(job, false);
     bytes -= job.bytes();
@@ -275,9 +317,10 @@ final class QueueJobs {
     job.delivery = 0;
     bytes += job.bytes();
     boolean reorders = priority != job.priority() && !job.waitsForGroup();
-    boolean moves = reorders || due != 0 || job.state == JobState.DELAYED;
+    boolean moves = reorders || due != 0 || job.state == JobState.DELAYED || job.isSuspect();
     if (moves) {
       unlink(job);
+      isolate(job, JobIsolation.NONE);
     }
     if (job instanceof QueueJob.Prioritized p) {
       p.priority = priority;
@@ -293,7 +336,14 @@ final class QueueJobs {
    */
   int purge(JobState state, Consumer<QueueJob> visitor) {
     int n = count(state);
-    if (n > 0) {
+    if (n > 0 && n < Arrays.stream(counts).sum() / REBUILT_SHARE) {
+      List<QueueJob> few = new ArrayList<>(n);
+      forEach(state, 0, n, few::add);
+      for (QueueJob job : few) {
+        remove(job);
+        visitor.accept(job);
+      }
+    } else if (n > 0) {
       JobIndex rest = new JobIndex();
       List<QueueJob> succeeded = new ArrayList<>();
       byId.forEach(
@@ -364,12 +414,51 @@ final class QueueJobs {
         job.throttled = true;
         scheduled(job, false);
       }
+      case ISOLATION -> restoreIsolation(job, value);
       case ORIGIN -> {
         JobOrigin origin = JobOrigin.parse(value);
         details(job, details -> details.origin = origin);
         hadLetters = true;
       }
     }
+  }
+
+  private void restoreIsolation(QueueJob job, Slice name) {
+    JobIsolation isolation = name.oneOf(JobIsolation.values());
+    if (isolation == null || find(job.id(text)) != job) {
+      throw new IllegalArgumentException("a job has the isolation " + name);
+    }
+    if (job.state == JobState.READY && !job.waitsForGroup()) {
+      unlink(job);
+      isolate(job, isolation);
+      readyList(job).precededBy(job);
+      addToHeap(job);
+    } else {
+      isolate(job, isolation);
+    }
+  }
+
+  /** Changes the isolation of a job that is in no list of ready jobs. */
+  void isolate(QueueJob job, JobIsolation isolation) {
+    if (isolation != job.isolation()) {
+      countSuspectLease(job, -1);
+      suspects().count((isolation == JobIsolation.NONE ? 0 : 1) - (job.isSuspect() ? 1 : 0));
+      details(job, details -> details.isolation = isolation);
+      countSuspectLease(job, 1);
+    }
+  }
+
+  private void countSuspectLease(QueueJob job, int change) {
+    if (job.state == JobState.LEASED && job.isSuspect()) {
+      suspects().countLease(job, change);
+    }
+  }
+
+  private SuspectJobs suspects() {
+    if (suspects == null) {
+      suspects = new SuspectJobs(order);
+    }
+    return suspects;
   }
 
   private static Slice name(Slice consumer) {
@@ -410,6 +499,7 @@ final class QueueJobs {
 
   /** Counts the begin or the end of a lease for the job's consumer, if the job is leased. */
   private void countLease(QueueJob job, boolean begins) {
+    countSuspectLease(job, begins ? 1 : -1);
     QueueConsumer consumer = job.consumer();
     if (consumer != null && begins) {
       job.consumer = consumers().leaseBegins(consumer);
@@ -531,7 +621,7 @@ final class QueueJobs {
   /** Removes a job from its list. */
   void unlink(QueueJob job) {
     beforeChange(job);
-    QueueHeap h = heap;
+    QueueHeap h = heapFor(job);
     if (h != null && job.state == JobState.READY && !((QueueJob.Prioritized) job).isOut()) {
       h.remove((QueueJob.Prioritized) job);
     }
@@ -546,41 +636,67 @@ final class QueueJobs {
     QueueNode list = listFor(job);
     lastReady = now > 0 ? now : lastReady;
     long since = now > 0 ? now : Math.min(job.putAt(), lastReady);
-    job.due = Math.max(list.before.due + 1, since * NUMBERS_PER_MILLI);
+    boolean hasItsTurn = list == readyList(job);
+    long last =
+        hasItsTurn && suspects != null
+            ? Math.max(ready.before.due, suspects.ready.before.due)
+            : list.before.due;
+    job.due = Math.max(last + 1, since * NUMBERS_PER_MILLI);
     list.precededBy(job);
-    if (list == ready) {
+    if (hasItsTurn) {
       addToHeap(job);
     }
+  }
+
+  private QueueNode readyList(QueueJob job) {
+    return job.isSuspect() ? suspects().ready : ready;
+  }
+
+  private @Nullable QueueHeap heapFor(QueueJob job) {
+    return job.isSuspect() ? suspects().heap : heap;
+  }
+
+  /** The ready job that has waited longest, except in groups; null if there is none. */
+  @Nullable QueueJob oldestReady() {
+    QueueJob first = ready.after instanceof QueueJob job ? job : null;
+    return suspects != null
+            && suspects.ready.after instanceof QueueJob suspect
+            && (first == null || suspect.due < first.due)
+        ? suspect
+        : first;
   }
 
   /** The list for a ready job: that of its group if another one of that comes first. */
   private QueueNode listFor(QueueJob job) {
     JobGroup group = job.group();
-    return group == null || group.admits(job) ? ready : group.line();
+    return group == null || group.admits(job) ? readyList(job) : group.line();
   }
 
   /** Adds a job to the ready ones as the next to be taken, among those of its priority. */
   void readyFirst(QueueJob job) {
-    if (order == QueueOrder.LIFO || ready.isAlone() || listFor(job) != ready) {
+    QueueJob oldest = oldestReady();
+    if (order == QueueOrder.LIFO || oldest == null || listFor(job) != readyList(job)) {
       ready(job, 0);
       return;
     }
     state(job, JobState.READY);
-    job.due = ready.after.due - 1;
-    ready.after.precededBy(job);
+    job.due = oldest.due - 1;
+    readyList(job).after.precededBy(job);
     addToHeap(job);
   }
 
   private void addToHeap(QueueJob job) {
-    if (heap != null) {
-      heap.add((QueueJob.Prioritized) job);
+    QueueHeap h = heapFor(job);
+    if (h != null) {
+      h.add((QueueJob.Prioritized) job);
     }
   }
 
   /** The tick since which a job has been ready, the longest of all; Long.MAX_VALUE if none is. */
   long readySince() {
     long first = groups == null ? Long.MAX_VALUE : groups.firstWaiting();
-    first = ready.isAlone() ? first : Math.min(first, ready.after.due);
+    QueueJob oldest = oldestReady();
+    first = oldest == null ? first : Math.min(first, oldest.due);
     return first == Long.MAX_VALUE ? first : first / NUMBERS_PER_MILLI;
   }
 
@@ -599,6 +715,7 @@ final class QueueJobs {
   /** Adds a job to the dead ones. Its {@code due} orders them, and contains the time. */
   void dead(QueueJob job, long now) {
     state(job, JobState.DEAD);
+    isolate(job, JobIsolation.NONE);
     job.due = Math.max(dead.before.due + 1, now * NUMBERS_PER_MILLI);
     dead.precededBy(job);
     followInGroup(job);
@@ -638,6 +755,9 @@ final class QueueJobs {
   void sort() {
     ready.sort();
     dead.sort();
+    if (suspects != null) {
+      suspects.ready.sort();
+    }
     JobGroups g = groups;
     if (g != null) {
       g.sort();
@@ -691,7 +811,22 @@ final class QueueJobs {
    */
   long nextDue() {
     TimerWheel w = wheel;
-    return w == null ? Long.MAX_VALUE : w.next();
+    return Math.min(w == null ? Long.MAX_VALUE : w.next(), endOfSpacing());
+  }
+
+  private long endOfSpacing() {
+    SuspectJobs s = suspects;
+    QueueJob suspect = s == null ? null : first(s.ready, s.heap);
+    return s == null || suspect == null ? Long.MAX_VALUE : s.nextDue(suspect, spread);
+  }
+
+  /** Lets the next suspect be delivered if it has waited for this tick. Returns whether it has. */
+  boolean endSpacing(long now) {
+    boolean ends = endOfSpacing() <= now;
+    if (ends) {
+      suspects().endSpacing();
+    }
+    return ends;
   }
 
   /** Collects due nodes, with a limited amount of work. Returns the work done. */

@@ -38,8 +38,8 @@ public enum QueueOption {
   /** The time for which finished jobs and their results are kept. */
   RESULTS(Kind.TIME, 3_600_000),
 
-  /** The total size of the finished jobs and results that are kept. */
-  RESULTBYTES(Kind.BYTES, 4 << 20),
+  /** The total size of the results that are kept. */
+  RESULTBYTES(Kind.BYTES, 0),
 
   /** The maximum duration of a delivery, with all extensions of its lease. */
   TIMELIMIT(Kind.TIME, 3_600_000),
@@ -62,7 +62,16 @@ public enum QueueOption {
   /** The maximum number of deliveries of one group in each GROUPWINDOW. */
   GROUPRATE(Kind.GROUP_RATE, 0),
   /** The length of the sliding window of GROUPRATE. */
-  GROUPWINDOW(Kind.WINDOW, 1000);
+  GROUPWINDOW(Kind.WINDOW, 1000),
+
+  /** The total size of the finished jobs that are kept, without their results. */
+  HISTORYBYTES(Kind.BYTES, 4 << 20),
+
+  /** The percentage by which the delay before a retry is shortened at most, at random. */
+  JITTER(Kind.PERCENT, 50),
+
+  /** The time over which jobs that have lost a lease are spread. 0: no {@link JobIsolation}. */
+  ISOLATE(Kind.TIME, 30_000);
 
   private static final double MAX_FACTOR = 1000;
 
@@ -71,6 +80,7 @@ public enum QueueOption {
     TIME(QueueOptions.MAX_MILLIS, "from 0 to " + QueueOptions.MAX_MILLIS + " milliseconds"),
     WINDOW(QueueOptions.MAX_MILLIS, "from 1 to " + QueueOptions.MAX_MILLIS + " milliseconds"),
     GROUP_RATE(100_000, "a number from 0 to 100000"), // each delivery copies the group's window
+    PERCENT(100, "a percentage from 0 to 100"),
     BYTES(Long.MAX_VALUE, "a number of bytes"),
     ORDER(QueueOrder.values().length - 1, "FIFO, LIFO or PRIORITY"),
     FACTOR(Long.MAX_VALUE, "a number from 1 to 1000"),

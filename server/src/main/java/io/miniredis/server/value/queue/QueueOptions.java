@@ -4,6 +4,7 @@ import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** The options of a queue: a value for each {@link QueueOption}. */
@@ -67,6 +68,13 @@ public final class QueueOptions {
     return null;
   }
 
+  /** These options, with the values of {@code others} for those that have their default. */
+  public QueueOptions withDefaultsFrom(QueueOptions others) {
+    long[] merged = values.clone();
+    Arrays.setAll(merged, i -> values[i] == DEFAULT.values[i] ? others.values[i] : values[i]);
+    return new QueueOptions(merged, deadLetter.isEmpty() ? others.deadLetter : deadLetter);
+  }
+
   public long maxSize() {
     return value(QueueOption.MAXSIZE);
   }
@@ -105,8 +113,14 @@ public final class QueueOptions {
     return value(QueueOption.RESULTS);
   }
 
-  /** The delay before a retry, after this number of deliveries. */
-  public long backoff(int deliveries) {
+  /** The delay before a retry after this number of deliveries, with jitter. */
+  public long backoff(int deliveries, RandomGenerator random) {
+    long millis = backoff(deliveries);
+    long jitter = millis * value(QueueOption.JITTER) / 100;
+    return jitter == 0 ? millis : millis - random.nextLong(jitter + 1);
+  }
+
+  private long backoff(int deliveries) {
     long max = value(QueueOption.MAX);
     double millis = value(QueueOption.BACKOFF) * Math.pow(factor(), Math.max(0, deliveries - 1));
     return (long) Math.min(millis, max == 0 ? MAX_MILLIS : max);

@@ -3,7 +3,7 @@ package io.miniredis.server.value.queue;
 /** Counters of a queue since its creation. */
 public final class QueueStats {
   /** The number of counters. */
-  public static final int SIZE = 8;
+  public static final int SIZE = 9;
 
   long put;
   long delivered;
@@ -13,6 +13,7 @@ public final class QueueStats {
   long dead;
   long stale;
   long discarded;
+  long skipped;
 
   /** Jobs put; requeued ones are not counted again. */
   public long put() {
@@ -54,6 +55,11 @@ public final class QueueStats {
     return discarded;
   }
 
+  /** Times of repeating jobs at which no job was run. */
+  public long skipped() {
+    return skipped;
+  }
+
   void countFailure(boolean leaseEnded) {
     failed += leaseEnded ? 0 : 1;
     expired += leaseEnded ? 1 : 0;
@@ -66,7 +72,7 @@ public final class QueueStats {
 
   /** All counters, in the order of this class. */
   long[] all() {
-    return new long[] {put, delivered, done, failed, expired, dead, stale, discarded};
+    return new long[] {put, delivered, done, failed, expired, dead, stale, discarded, skipped};
   }
 
   static QueueStats of(long[] all) {
@@ -79,6 +85,7 @@ public final class QueueStats {
     totals.dead = all[5];
     totals.stale = all[6];
     totals.discarded = all[7];
+    totals.skipped = all[8];
     return totals;
   }
 }

@@ -64,6 +64,7 @@ public final class QueueValue extends Value {
     this.implicit = implicit;
     this.totals = totals;
     this.jobs = new QueueJobs(options.order());
+    jobs.spread(options.value(QueueOption.ISOLATE));
     this.repeats = new RepeatingJobRegistry(jobs);
     this.deadLetterKey = options.deadLetterKey();
     this.linkedHash = hash(deadLetterKey);
@@ -101,6 +102,7 @@ public final class QueueValue extends Value {
     deadLetterKey = changed.deadLetterKey();
     linkedHash = hash(deadLetterKey);
     history.limit(changed);
+    jobs.spread(changed.value(QueueOption.ISOLATE));
     if (reorders) {
       QueueValue reordered = copy();
       jobs = reordered.jobs;
@@ -128,9 +130,13 @@ public final class QueueValue extends Value {
     return jobs.count(state);
   }
 
-  /** The tick since which a job has been ready, the longest of all; Long.MAX_VALUE if none is. */
+  /**
+   * The tick since which a job has waited for a worker, the longest of all. Long.MAX_VALUE if none
+   * is ready, or if that job is a dead letter, which waits for a person.
+   */
   public long readySince() {
-    return jobs.readySince();
+    QueueJob oldest = jobs.oldestReady();
+    return oldest != null && oldest.origin() != null ? Long.MAX_VALUE : jobs.readySince();
   }
 
   /** The number of ready and delayed jobs. */
@@ -201,7 +207,10 @@ public final class QueueValue extends Value {
     return group == null ? 0 : rates().groupFreeAt(options, group, now);
   }
 
-  /** Delays a ready job for the rate limit of its group, in which it keeps its turn. */
+  /**
+   * Delays a ready job, for the rate limit of its group or at the wish of its last consumer. It
+   * keeps its turn in its group.
+   */
   public void throttle(QueueJob job, long until, long now) {
     jobs.unlink(job);
     job.throttled = true;
@@ -225,6 +234,14 @@ public final class QueueValue extends Value {
     jobs.forEachConsumer(visitor);
   }
 
+  /** The tick of the last delivery to a worker that renews its leases and holds some; else 0. */
+  public long lastDeliveryToBusyWorker() {
+    long[] last = {0};
+    jobs.forEachConsumer(
+        each -> last[0] = each.renews && each.leased > 0 ? Math.max(last[0], each.due) : last[0]);
+    return last[0];
+  }
+
   public void pause(boolean on) {
     paused = on;
   }
@@ -237,9 +254,10 @@ public final class QueueValue extends Value {
   }
 
   /**
-   * Visits the jobs in a state: ready ones in the order of taking, delayed and leased ones by time,
-   * dead ones by time of death. The time is proportional to {@code start} and {@code count}; for
-   * delayed and leased jobs, to the total number of both.
+   * Visits the jobs in a state: ready ones in the order of taking, but those that have lost a lease
+   * or wait for their group after the others; delayed and leased ones by time, dead ones by time of
+   * death. The time is proportional to {@code start} and {@code count}; for delayed and leased
+   * jobs, to the total number of both.
    *
    * @param start the number of jobs to skip
    */
@@ -288,6 +306,17 @@ public final class QueueValue extends Value {
   /** The repeating jobs. */
   public RepeatingJobRegistry repeats() {
     return repeats;
+  }
+
+  /** Counts times of a repeating job at which no job was run. */
+  public void skip(RepeatingJob repeat, long times) {
+    repeats.countSkipped(repeat, times);
+    totals.skipped += times;
+  }
+
+  /** The finished jobs, results and tokens. */
+  public JobHistory history() {
+    return history;
   }
 
   QueueJobs jobs() {
@@ -369,6 +398,14 @@ public final class QueueValue extends Value {
    */
   public @Nullable QueueNode pollDue() {
     return jobs.pollDue();
+  }
+
+  /**
+   * Lets the next job that has lost a lease be delivered, if it has waited for this tick. Returns
+   * whether it has.
+   */
+  public boolean endSpacing(long now) {
+    return jobs.endSpacing(now);
   }
 
   /** Schedules a node of {@link #pollDue} again, unless it is in a list already. */
@@ -526,6 +563,7 @@ public final class QueueValue extends Value {
       jobs.attempts(job, attempts.subList(0, Math.max(0, attempts.size() - 1)));
       totals.dead -= job.state == JobState.DEAD ? 1 : 0;
       extend(job, now, now);
+      jobs.isolate(job, JobIsolation.NONE); // its consumer lives
       job.deliveries = Math.max(1, job.deliveries); // Q.RETRY may have reset them
     }
   }
@@ -543,10 +581,12 @@ public final class QueueValue extends Value {
   /**
    * The time at which a lease must end that is extended: TIMELIMIT after the delivery, or at the
    * end of the lease that the job has already.
+   *
+   * @param begin the tick from which the delivery counts
    */
-  public long latestEnd(QueueJob job) {
+  public long latestEnd(QueueJob job, long begin) {
     long limit = options().value(QueueOption.TIMELIMIT);
-    long end = limit == 0 ? Long.MAX_VALUE : job.deliveredAt() + limit;
+    long end = limit == 0 ? Long.MAX_VALUE : begin + limit;
     return job.state == JobState.LEASED ? Math.max(end, job.due) : end;
   }
 
@@ -615,18 +655,6 @@ public final class QueueValue extends Value {
     return history.oldestFinished();
   }
 
-  /**
-   * The number of finished jobs that may make room for data. A queue with many is due once a second
-   * for that; after {@link #memoryChecked} the number is 0 until the next time.
-   */
-  public int dispensableFinished(long now) {
-    return history.dispensable(now);
-  }
-
-  public void memoryChecked(long now) {
-    history.memoryChecked(now);
-  }
-
   /** Forgets a finished job, but not its result. */
   public void forgetFinished(Slice id) {
     history.forgetFinished(id);
@@ -644,13 +672,22 @@ public final class QueueValue extends Value {
     jobs.progress(job, job.progress().next(percent, message.toString()));
   }
 
-  /** Counts a delivery that has failed, or whose lease has ended. */
+  /** Counts a delivery that has failed, or whose lease has ended, which isolates the job. */
   public void fail(QueueJob job, boolean leaseEnded) {
     totals.countFailure(leaseEnded);
+    jobs.isolate(job, leaseEnded ? isolationAfterLoss(job) : JobIsolation.NONE);
     if (!leaseEnded) {
       jobs.beforeChange(job);
       job.delivery = 0;
     }
+  }
+
+  private JobIsolation isolationAfterLoss(QueueJob job) {
+    if (options.value(QueueOption.ISOLATE) == 0) {
+      return JobIsolation.NONE;
+    }
+    boolean hasOneLeft = job.deliveries + 1L == options.maxDeliveries();
+    return job.isSuspect() || hasOneLeft ? JobIsolation.ALONE : JobIsolation.SPACED;
   }
 
   /** Sets the message of a job's last failure; null if there is none. */

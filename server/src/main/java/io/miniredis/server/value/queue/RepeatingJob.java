@@ -9,10 +9,11 @@ import org.jspecify.annotations.Nullable;
  * A schedule that puts the same job again and again. Its record contains a name and the payload.
  */
 public final class RepeatingJob extends QueueNode {
-  private static final int OBJECT_BYTES = 160; // including the id of the last job
+  private static final int OBJECT_BYTES = 168; // including the id of the last job
 
   private final QueueJobs jobs;
   private final RepeatSchedule schedule;
+  long skipped;
   private long at;
   private long foundAt = Long.MAX_VALUE;
   private @Nullable Slice last; // only the id: a reference would keep the job itself in memory
@@ -45,6 +46,11 @@ public final class RepeatingJob extends QueueNode {
   void at(long time) {
     at = time;
     foundAt = Long.MAX_VALUE;
+  }
+
+  /** The number of its times at which no job was run. */
+  public long skipped() {
+    return skipped;
   }
 
   /** The wall clock when {@link #at} was found; Long.MAX_VALUE if another run has found it. */

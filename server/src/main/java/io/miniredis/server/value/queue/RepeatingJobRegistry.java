@@ -4,17 +4,23 @@ import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.RecordTable;
 import io.miniredis.server.value.table.TableSnapshotIterator;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The repeating jobs of a queue, by name. */
 public final class RepeatingJobRegistry {
   private static final int OBJECT_BYTES = 32;
+  private static final int MAX_REMOVED = 1000;
+  private static final int REMOVED_BYTES = 96; // around the name
 
   private final QueueJobs jobs;
   private @Nullable RecordTable byName; // created with the first
+  private @Nullable Set<String> removed; // names, the oldest first; created with the first
   private long bytes = OBJECT_BYTES;
 
   RepeatingJobRegistry(QueueJobs jobs) {
@@ -59,15 +65,61 @@ public final class RepeatingJobRegistry {
     RepeatingJob old = find(name);
     if (old != null) {
       repeat.last(old.pending());
+      repeat.skipped = old.skipped;
       remove(old);
     }
+    forgetRemoved(name.toString());
     table.insert(repeat, Hashing.hash(name));
     bytes += repeat.bytes();
     return repeat;
   }
 
-  /** Removes a repeating job. */
-  public void remove(RepeatingJob repeat) {
+  /** Removes a repeating job, and remembers that it is not wanted. */
+  public void end(RepeatingJob repeat) {
+    remove(repeat);
+    rememberRemoved(repeat.name(new Slice()));
+  }
+
+  /** Whether a name is among the last ones that {@link #end} has removed, and was not put again. */
+  public boolean wasRemoved(Slice name) {
+    return removed != null && removed.contains(name.toString());
+  }
+
+  void rememberRemoved(Slice name) {
+    if (removed == null) {
+      removed = new LinkedHashSet<>();
+    }
+    bytes += removed.add(name.toString()) ? REMOVED_BYTES + name.length() : 0;
+    if (removed.size() > MAX_REMOVED) {
+      forgetRemoved(removed.iterator().next());
+    }
+  }
+
+  private void forgetRemoved(String name) {
+    if (removed != null && removed.remove(name)) {
+      bytes -= REMOVED_BYTES + name.length();
+    }
+  }
+
+  void countSkipped(RepeatingJob repeat, long times) {
+    beforeChange(repeat);
+    repeat.skipped += times;
+  }
+
+  /**
+   * Sets the skipped times of a repeating job of a file.
+   *
+   * @throws IllegalArgumentException if there is no such job, or the number is invalid
+   */
+  void restoreSkipped(Slice name, Slice times) {
+    RepeatingJob repeat = find(name);
+    if (repeat == null || !times.isLong()) {
+      throw new IllegalArgumentException("the skipped times of " + name + " are invalid");
+    }
+    repeat.skipped = times.asLong();
+  }
+
+  private void remove(RepeatingJob repeat) {
     RecordTable table = byName;
     if (table != null) {
       Slice name = repeat.name(new Slice());
@@ -110,6 +162,7 @@ public final class RepeatingJobRegistry {
 
   /** Begins to visit all repeating jobs in steps; null if there are none. */
   @Nullable TableSnapshotIterator walk(QueueVisitor image) {
+    showRemoved(image);
     return byName == null
         ? null
         : byName.walk(o -> show((RepeatingJob) o, ((RepeatingJob) o).lastId(), image));
@@ -121,7 +174,15 @@ public final class RepeatingJobRegistry {
     }
   }
 
+  private void showRemoved(QueueVisitor image) {
+    for (String name : removed == null ? Set.<String>of() : removed) {
+      Slice key = Slice.of(name.getBytes(StandardCharsets.ISO_8859_1));
+      image.entry(QueueEntry.UNREPEATED, key, new Slice(), 0);
+    }
+  }
+
   void show(QueueVisitor image) {
+    showRemoved(image);
     forEach(
         repeat -> {
           QueueJob job = repeat.pending();
@@ -136,5 +197,9 @@ public final class RepeatingJobRegistry {
         repeat.schedule(),
         repeat.at(),
         pending);
+    if (repeat.skipped != 0) {
+      image.entry(
+          QueueEntry.SKIPPED, repeat.name(new Slice()), new Slice().number(repeat.skipped), 0);
+    }
   }
 }

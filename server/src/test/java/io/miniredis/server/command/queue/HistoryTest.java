@@ -47,4 +47,68 @@ class HistoryTest extends QueueTestBase {
     assertThat(send(command + "x".repeat(1000))).doesNotStartWith("-");
     assertThat(send("Q.JOB q 1")).contains("x".repeat(64)).doesNotContain("x".repeat(65));
   }
+
+  @Test
+  void aJobKeepsTheBeginningOfItsStackTrace() {
+    send("Q.CREATE q DEADLETTER d");
+    send("Q.PUT q p");
+    send("Q.GET q");
+    client.send("Q.FAIL", "q", "1", "DEAD", "ERROR", "oops\n" + "x".repeat(100_000));
+    assertThat(send("Q.JOB d 1")).contains("x".repeat(8187)).doesNotContain("x".repeat(8188));
+    assertThat(send("Q.RESULT q 1")).isEqualTo("-JOBDEAD the job is dead: oops");
+  }
+
+  @Test
+  void resultsStayForTheirTimeUnlessTheMemoryRunsOut() {
+    String result = "r".repeat(1 << 20);
+    send("Q.MPUT q VALUES 8" + " p".repeat(8));
+    send("Q.GET q COUNT 8");
+    send("Q.DONE q 1 RESULT first");
+    send("Q.DONE q 2 3 4 5 6 7 8 RESULT " + result);
+    pass(3_590_000);
+    assertThat(send("Q.RESULT q 1")).isEqualTo("first");
+
+    send("CONFIG SET maxmemory " + usedMemory() * 9 / 10);
+    pass(1000);
+    for (int step = 0; step < 10; step++) {
+      pass(1);
+    }
+    assertThat(send("Q.PUT q p")).isEqualTo("9");
+    assertThat(send("Q.RESULT q 1")).as("not JOBDONE").startsWith("-NORESULT");
+    assertThat(send("Q.RESULT q 8")).isEqualTo(result);
+  }
+
+  @Test
+  void aServerThatIsNearlyFullKeepsTheNewestTokens() {
+    send("CONFIG SET maxmemory 1gb");
+    send("Q.CREATE q RESULTS 0 LEASE 0");
+    client.send(
+        "EVAL",
+        "for i = 1, 12000 do redis.call('Q.PUT', KEYS[1], 'p', 'TOKEN', i) redis.call('Q.GET', KEYS[1]) end",
+        "1",
+        "q");
+    pass(1000);
+    assertThat(send("Q.PUT q p TOKEN 1")).isEqualTo("1");
+
+    send("CONFIG SET maxmemory 1");
+    pass(1000);
+    for (int step = 0; step < 10; step++) {
+      pass(1);
+    }
+    send("CONFIG SET maxmemory 0");
+    assertThat(send("Q.PUT q p TOKEN 2001")).isEqualTo("2001");
+    assertThat(send("Q.PUT q p TOKEN 2000")).isEqualTo("12001");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Q.PUT next p FOLLOWUP", "Q.MPUT next FOLLOWUP VALUES 1 p"})
+  void runningJobsHaveAReserveForTheirPuts(String followUp) {
+    send("SET ballast " + "x".repeat(4 << 20));
+    send("CONFIG SET maxmemory " + usedMemory() * 97 / 100);
+    assertThat(send("Q.PUT next FOLLOWUP")).as("a payload").startsWith("-OOM");
+    assertThat(send(followUp)).contains("1");
+
+    send("CONFIG SET maxmemory " + usedMemory() * 85 / 100);
+    assertThat(send(followUp)).startsWith("-OOM");
+  }
 }

@@ -95,4 +95,24 @@ class QueueFencingTest extends QueueTestBase {
     assertThat(send("Q.FAIL late 1 RELEASE DELIVERY " + delivery)).isEqualTo("+ready");
     assertThat(send("Q.JOB late 1")).contains("deliveries :0");
   }
+
+  @Test
+  void anAcknowledgementCanBeRepeatedByTheDeliveryThatMadeIt() {
+    send("Q.MPUT q VALUES 2 a b");
+    String late = delivery(send("Q.GET q LEASE 10"));
+    String other = delivery(send("Q.GET q"));
+    pass(10);
+    String again = delivery(send("Q.GET q"));
+    pass(5);
+    String done = "Q.DONE q 1 RESULT r DELIVERY " + again;
+    assertThat(send(done + " REPEATABLE")).isEqualTo(":1");
+    assertThat(send(done + " REPEATABLE")).isEqualTo(":1");
+    assertThat(send(done)).startsWith("-NOTLEASED");
+    assertThat(send("Q.DONE q 1 DELIVERY " + late + " REPEATABLE")).startsWith("-NOTLEASED");
+    assertThat(send("Q.DONE q 1 2 RESULT s DELIVERY " + again + " " + other + " REPEATABLE"))
+        .isEqualTo(":2");
+    assertThat(send("Q.RESULT q 1") + send("Q.RESULT q 2")).isEqualTo("rs");
+    assertThat(send("Q.INFO q")).contains("total-done :2 ");
+    assertThat(send("Q.DONE q 1 RESULT r REPEATABLE")).isEqualTo("-ERR REPEATABLE needs DELIVERY");
+  }
 }

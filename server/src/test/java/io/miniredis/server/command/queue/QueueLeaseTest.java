@@ -170,7 +170,7 @@ class QueueLeaseTest extends QueueTestBase {
     TestClient worker = server.client();
     worker.write("Q.GET", "q", "DONE", "1", delivery);
     assertThat(joiner.read()).isEqualTo("+OK");
-    assertThat(asker.read()).startsWith("-NORESULT");
+    assertThat(asker.read()).startsWith("-JOBDONE");
     send("Q.PUT q b");
     assertThat(jobs(worker.read())).isEqualTo("[[q 2 b :1]]");
     assertThat(send("Q.INFO q")).contains("total-done :1");

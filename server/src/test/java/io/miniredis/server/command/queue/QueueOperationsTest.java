@@ -42,7 +42,8 @@ class QueueOperationsTest extends QueueTestBase {
         .contains("backoff :5 backoff-factor 3 backoff-max :50 results :3600000")
         .contains("ready :0 delayed :1 leased :2 dead :0 unfinished :3 paused :0 shutdown :0")
         .contains("next-age :-1 total-put :4 total-delivered :3 total-done :1 total-failed :0")
-        .contains("total-stale :0 total-discarded :0 waiting-gets :1 waiting-puts :0");
+        .contains(
+            "total-stale :0 total-discarded :0 total-skipped :0 waiting-gets :1 waiting-puts :0");
   }
 
   @Test
@@ -133,13 +134,46 @@ class QueueOperationsTest extends QueueTestBase {
     assertThat(first.hasInput()).isFalse();
     send("Q.DONE q 1");
     String none = "-NORESULT there is no such job, and no result of one is kept";
-    assertThat(first.read()).as("done without a result").isEqualTo(none);
+    assertThat(first.read()).as("done without a result").startsWith("-JOBDONE");
     pass(10);
     assertThat(third.read()).as("not yet").isEqualTo("nil");
     assertThat(send("Q.RESULT q 2")).isEqualTo("r2");
     pass(3_600_000);
     assertThat(send("Q.RESULT q 2")).as("no longer").isEqualTo(none);
     assertThat(send("Q.RESULT q 99 NOWAIT")).as("unknown").isEqualTo(none);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "DEADLETTER d, Q.FAIL q 1 DEAD ERROR oops, -JOBDEAD the job is dead: oops",
+    "DEADLETTER d RESULTS 0, Q.FAIL q 1 DEAD ERROR oops, -JOBDEAD the job is dead: oops",
+    "DEADAGE 1, Q.FAIL q 1 DEAD ERROR oops, -JOBDEAD the job is dead: oops",
+    "DEADLETTER d, Q.CANCEL q 1, -JOBCANCELLED the job was cancelled",
+    "DEADLETTER d, Q.FAIL q 1 RELEASE DELAY 99, '-JOBCANCELLED the job was dropped, since nobody had begun it within its TTL'",
+    "DEADLETTER d, Q.DONE q 1, '-JOBDONE the job is done, and has no result'",
+  })
+  void aJobWithoutAResultTellsItsFate(String options, String end, String reply) {
+    send("Q.CREATE q " + options);
+    send("Q.PUT q a TTL 10");
+    send("Q.GET q");
+    TestClient waiter = waiter("Q.RESULT q 1");
+    send(end);
+    pass(10);
+    assertThat(waiter.read()).isEqualTo(reply);
+    assertThat(send("Q.RESULT q 1")).isEqualTo(reply);
+    assertThat(send("Q.RESULT q 2")).startsWith("-NORESULT");
+  }
+
+  @Test
+  void aFewJobsArePurgedFromAmongMany() {
+    send("Q.MPUT q GROUP g VALUES 20" + " p".repeat(20));
+    send("Q.GET q");
+    send("Q.FAIL q 1 DEAD");
+    send("Q.GET q");
+    assertThat(send("Q.PURGE q STATE DEAD")).isEqualTo(":1");
+    assertThat(send("Q.PURGE q STATE LEASED")).isEqualTo(":1");
+    assertThat(send("Q.INFO q")).contains("ready :18 delayed :0 leased :0 dead :0 ");
+    assertThat(jobs(send("Q.GET q NOWAIT"))).isEqualTo("[[q 3 p :1]]");
   }
 
   @Test
@@ -192,7 +226,7 @@ class QueueOperationsTest extends QueueTestBase {
     send("Q.FAIL q 1 ERROR oops");
     assertThat(first.read()).isEqualTo("-JOBDEAD the job is dead: oops");
     send("Q.GET q LEASE 0");
-    assertThat(second.read()).startsWith("-NORESULT");
+    assertThat(second.read()).startsWith("-JOBDONE");
     send("DEL q");
     assertThat(third.read()).startsWith("-NOQUEUE");
   }

@@ -89,6 +89,7 @@ class QueueOptionsTest extends QueueTestBase {
     "LEASE x, LEASE must be from 0 to 3155760000000 milliseconds",
     "ORDER RANDOM, 'ORDER must be FIFO, LIFO or PRIORITY'",
     "FACTOR nan, FACTOR must be a number from 1 to 1000",
+    "JITTER 101, JITTER must be a percentage from 0 to 100",
     "RESULTBYTES -1, RESULTBYTES must be a number of bytes",
     "DEADLETTER q, DEADLETTER must be another key",
     "SIZE 5, a queue has no option SIZE",
@@ -98,5 +99,21 @@ class QueueOptionsTest extends QueueTestBase {
     assertThat(send("Q.CREATE q " + options)).isEqualTo("-ERR " + error);
     send("Q.CREATE q");
     assertThat(send("Q.ALTER q " + options)).isEqualTo("-ERR " + error);
+  }
+
+  @Test
+  void nxDeclaresALostQueueAndUndoesNoChange() {
+    String declare = "Q.CREATE q MAXDELIVERIES 3 DEADLETTER d NX";
+    assertThat(send(declare)).isEqualTo("+OK");
+    send("Q.ALTER q MAXDELIVERIES 5");
+    assertThat(send(declare)).isEqualTo("nil");
+    assertThat(send("Q.INFO q")).contains("maxdeliveries :5 deadletter d ");
+
+    send("FLUSHDB");
+    send("Q.PUT q a");
+    send("Q.ALTER q MAXDELIVERIES 7");
+    assertThat(send(declare)).isEqualTo("+OK");
+    assertThat(send("Q.INFO q")).contains("maxdeliveries :7 deadletter d ", "ready :1 ");
+    assertThat(send(declare)).isEqualTo("nil");
   }
 }

@@ -183,7 +183,7 @@ class QueuePutGetTest extends QueueTestBase {
 
   @Test
   void failedJobsComeBackLaterAndLater() {
-    send("Q.CREATE q BACKOFF 100 FACTOR 3 MAX 500");
+    send("Q.CREATE q BACKOFF 100 FACTOR 3 MAX 500 JITTER 0");
     send("Q.PUT q a");
     for (int wait : new int[] {100, 300, 500, 500}) {
       assertThat(send("Q.GET q NOWAIT")).isNotEqualTo("nil");
@@ -254,5 +254,50 @@ class QueuePutGetTest extends QueueTestBase {
     send("SET second text");
     assertThat(send("Q.GET first second COUNT 2 LEASE 0")).startsWith("-WRONGTYPE");
     assertThat(send("Q.LEN first")).isEqualTo(":1");
+  }
+
+  @Test
+  void jobsThatFailTogetherComeBackApartAndNoLaterThanTheirBackoff() {
+    send("Q.MPUT q VALUES 100" + " p".repeat(100));
+    send("Q.GET q COUNT 100");
+    for (int id = 1; id <= 100; id++) {
+      send("Q.FAIL q " + id);
+    }
+    pass(499);
+    assertThat(send("Q.INFO q")).contains("ready :0 ");
+    pass(251);
+    assertThat(send("Q.INFO q")).doesNotContain("ready :0 ", "delayed :0 ");
+    pass(250);
+    assertThat(send("Q.INFO q")).contains("ready :100 ");
+  }
+
+  @Test
+  void aJobThatIsPutOffKeepsItsAttemptsAndItsTurn() {
+    send("Q.CREATE q MAXDELIVERIES 1");
+    send("Q.MPUT q GROUP g VALUES 2 a b");
+    send("Q.GET q");
+    assertThat(send("Q.FAIL q 1 RELEASE DELAY 100")).isEqualTo("+delayed");
+    pass(99);
+    assertThat(send("Q.GET q NOWAIT")).isEqualTo("nil");
+    pass(1);
+    assertThat(jobs(send("Q.GET q NOWAIT"))).isEqualTo("[[q 1 a :1]]");
+    assertThat(send("Q.INFO q")).contains("total-failed :0 ");
+  }
+
+  @Test
+  void aTimeoutAsBrpopTakesItIsRefusedUnlessItNamesAQueue() {
+    send("Q.MPUT q VALUES 2 a b");
+    for (String timeout : new String[] {"0", "1", "0.5"}) {
+      assertThat(send("Q.GET q " + timeout))
+          .isEqualTo(
+              "-ERR there is no queue named "
+                  + timeout
+                  + ": for a timeout, write TIMEOUT and the milliseconds");
+    }
+    assertThat(send("Q.GET 1 2 CONSUMER worker NOWAIT")).isEqualTo("nil");
+    assertThat(send("Q.GET 1 NOWAIT")).isEqualTo("nil");
+    assertThat(jobs(send("Q.GET 1 q"))).isEqualTo("[[q 1 a :1]]");
+    send("Q.CREATE 1");
+    assertThat(jobs(send("Q.GET q 1"))).isEqualTo("[[q 2 b :1]]");
   }
 }

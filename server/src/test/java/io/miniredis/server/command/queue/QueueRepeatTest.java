@@ -34,12 +34,44 @@ class QueueRepeatTest extends QueueTestBase {
     assertThat(send("Q.LEN q")).isEqualTo(":1");
     assertThat(send("Q.REPEATS q"))
         .isEqualTo(
-            "[[name tick every :1000 cron nil zone nil missed skip payload work next :1700000003000 pending 1]]");
+            "[[name tick every :1000 cron nil zone nil missed skip payload work next :1700000003000 pending 1 skipped :1]]");
     send("Q.GET q");
     send("Q.DONE q 1");
     pass(10_200);
     assertThat(send("Q.LEN q")).isEqualTo(":1");
-    assertThat(send("Q.REPEATS q")).contains("next :1700000013000 pending 2");
+    assertThat(send("Q.REPEATS q")).contains("next :1700000013000 pending 2 skipped :10");
+    assertThat(send("Q.INFO q")).contains("total-skipped :10 ");
+  }
+
+  @Test
+  void aFailedRunIsRetriedAtTheNextTimeWhateverItsBackoff() {
+    send("Q.CREATE q BACKOFF 3600000");
+    client.send("Q.REPEAT", "q", "tick", "CRON", "* * * * * *", "work");
+    for (int run = 1; run <= 3; run++) {
+      pass(1000);
+      assertThat(jobs(send("Q.GET q COUNT 9 NOWAIT"))).isEqualTo("[[q 1 work :" + run + "]]");
+      send(run < 3 ? "Q.FAIL q 1" : "Q.DONE q 1");
+    }
+    pass(1000);
+    assertThat(send("Q.REPEATS q")).contains("pending 2 skipped :0");
+    pass(5000);
+    assertThat(send("Q.REPEATS q")).contains("pending 2 skipped :5");
+  }
+
+  @Test
+  void nxRestoresWhatIsLostButNeitherChangesNorRevivesASchedule() {
+    String old = "Q.REPEAT q tick EVERY 1000 MISSED RUN NX old";
+    assertThat(send(old)).isEqualTo("+OK");
+    send("Q.CREATE q");
+    send("Q.REPEAT q tick EVERY 2000 new");
+    assertThat(send(old)).isEqualTo("nil");
+    assertThat(send("Q.REPEATS q")).contains("payload new");
+    send("Q.UNREPEAT q tick");
+    assertThat(send(old)).isEqualTo("nil");
+    assertThat(send("Q.REPEATS q")).isEqualTo("[]");
+    send("FLUSHDB");
+    assertThat(send(old)).isEqualTo("+OK");
+    assertThat(send("Q.REPEAT q other EVERY 1000 NX")).as("a payload").isEqualTo("+OK");
   }
 
   @Test
@@ -48,7 +80,7 @@ class QueueRepeatTest extends QueueTestBase {
     assertThat(send("Q.REPEATS q"))
         .isEqualTo(
             "[[name quarter every nil cron '*/15 * * * *' zone UTC missed skip payload p next"
-                + " :1700000100000 pending nil]]");
+                + " :1700000100000 pending nil skipped :0]]");
     pass(99_999);
     assertThat(send("Q.LEN q")).isEqualTo(":0");
     pass(1);

@@ -132,4 +132,14 @@ class InfoQueuesTest {
     assertThat(client.send("INFO")).doesNotContain("# Queues");
     assertThat(client.send("INFO", "everything")).contains("# Queues");
   }
+
+  @Test
+  void deadLettersDoNotCountAsWaitingTooLong() {
+    client.send("Q.CREATE", "q", "DEADLETTER", "d");
+    client.send("Q.PUT", "q", "job");
+    client.send("Q.GET", "q");
+    client.send("Q.FAIL", "q", "1", "DEAD");
+    server.advance(Duration.ofHours(1));
+    assertThat(info()).contains("waiting=1,oldest_waiting_ms=0,");
+  }
 }

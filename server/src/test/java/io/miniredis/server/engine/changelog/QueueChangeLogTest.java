@@ -228,11 +228,27 @@ class QueueChangeLogTest extends ChangeLogTestBase {
             "EXEC");
     int idle = commands().size();
     local.advance(Duration.ofMillis(100));
-    assertThat(later(idle)).containsExactly("Q.APPLY q NEXT n 1700000000300 1");
+    assertThat(later(idle))
+        .containsExactly("MULTI", "Q.APPLY q SKIP n 1", "Q.APPLY q NEXT n 1700000000300 1", "EXEC");
     assertThat(logged("Q.UNREPEAT q n")).containsExactly("Q.UNREPEAT q n");
   }
 
   private List<String> later(int from) throws Exception {
     return commands().subList(from, commands().size());
+  }
+
+  @Test
+  void repeatedCommandsLogNothing() throws Exception {
+    String[] commands = {"Q.CREATE q NX", "Q.REPEAT q n EVERY 9000 NX p", "Q.PUT q a TOKEN t"};
+    assertThat(logged(commands)).isNotEmpty();
+    assertThat(logged(commands)).isEmpty();
+  }
+
+  @Test
+  void theExpiryOfTokensIsLoggedSinceReplicasHaveNoTimers() throws Exception {
+    logged("Q.PUT q a TOKEN t");
+    int before = commands().size();
+    local.advance(Duration.ofMinutes(3));
+    assertThat(later(before)).containsExactly("Q.APPLY q SWEEP 1700000180000");
   }
 }

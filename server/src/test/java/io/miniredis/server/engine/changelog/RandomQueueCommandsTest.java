@@ -21,13 +21,15 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
   @RepeatedTest(50)
   void everyJobThatIsLeftCanBeTaken() {
     send(
-        "Q.CREATE q LEASE 20 BACKOFF 5 MAXDELIVERIES 2 ORDER PRIORITY"
+        "Q.CREATE q LEASE 20 BACKOFF 5 ORDER PRIORITY"
+            + oneOf(" MAXDELIVERIES 2", " MAXDELIVERIES 4")
+            + perhaps("ISOLATE 30")
             + perhaps("DEADLETTER d")
             + perhaps("MAXLEASED 2")
             + perhaps("MAXDEAD 2")
             + perhaps("RATE 3 RATEWINDOW 25")
             + perhaps("GROUPRATE 2 GROUPWINDOW 40")
-            + perhaps("RESULTBYTES 900"));
+            + perhaps("HISTORYBYTES 900"));
     send("Q.CREATE d");
     for (int i = 0; i < 300; i++) {
       step();
@@ -53,6 +55,7 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
                   + oneOf("", " GROUP a", " GROUP b")
                   + perhaps("TTL 30")
                   + perhaps("HEADER from " + id)
+                  + perhaps("TOKEN t" + random.nextInt())
                   + change);
       case 4, 5, 6 -> JOB.matcher(send("Q.GET q COUNT 2 NOWAIT")).results().forEach(held::add);
       case 7, 8, 9, 10 -> endADelivery();
@@ -68,7 +71,7 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
     if (!held.isEmpty()) {
       MatchResult job = held.remove(Math.max(0, held.size() - 1 - random.nextInt(4)));
       String of = " q " + job.group(1);
-      String fail = "Q.FAIL" + of + oneOf("", " DEAD", " RELEASE", " DELAY 0");
+      String fail = "Q.FAIL" + of + oneOf("", " DEAD", " RELEASE", " RELEASE DELAY 7", " DELAY 0");
       send(
           oneOf("Q.DONE" + of, "Q.EXTEND" + of + " 20", "Q.PROGRESS" + of + " 7", fail, fail)
               + " DELIVERY "

@@ -26,6 +26,8 @@ public final class QueueSamples {
       repeat =
           queue.repeats().put(Slice.of("c"), Slice.of("q"), new RepeatSchedule(0, "@daily", true));
       queue.repeats().next(repeat, now + 7000, now + 70, now);
+      queue.skip(repeat, 3);
+      queue.repeats().end(queue.repeats().put(Slice.of("gone"), Slice.of("p"), EVERY));
     }
     return queue;
   }
@@ -39,6 +41,7 @@ public final class QueueSamples {
               case ORDER -> options;
               case DEADLETTER -> options.with(option, Slice.of("letters"));
               case FACTOR -> options.with(option, Double.doubleToRawLongBits(1.5));
+              case JITTER -> options.with(option, random.nextInt(101));
               default -> options.with(option, 1 + random.nextInt(50_000));
             };
       }
@@ -59,6 +62,9 @@ public final class QueueSamples {
     if (random.nextInt(4) == 0) {
       queue.attribute(job, JobAttribute.GROUP, Slice.of("group" + random.nextInt(3)));
     }
+    if (name.endsWith("7")) {
+      queue.history().token(Slice.of("token" + name), Slice.of("receipt"), now + 500);
+    }
     if (name.endsWith("3")) {
       queue.attribute(job, JobAttribute.HEADERS, Slice.of("\0\1a\0\1b"));
     }
@@ -72,7 +78,7 @@ public final class QueueSamples {
     Slice id = Slice.of(job.id(new Slice()).toBytes());
     queue.deliver(job, queue.consumer(Slice.of("c" + random.nextInt(3)), now), now);
     queue.lease(job, now + 1 + random.nextInt(9999), now);
-    switch (random.nextInt(9)) {
+    switch (random.nextInt(11)) {
       case 0 -> {
         queue.finish(job, JobOutcome.DONE, now);
         queue.done(job);
@@ -88,6 +94,10 @@ public final class QueueSamples {
       case 6 -> {
         QueueJob next = queue.put(id, Slice.of("successor"), 0, now + 50, now, now);
         queue.attribute(next, JobAttribute.EXPIRY, Slice.of("" + (now + 900)));
+      }
+      case 9 -> {
+        queue.fail(job, true);
+        queue.requeue(job, now, now);
       }
       default -> {}
     }

@@ -88,7 +88,11 @@ const facts = (job) => ({
     progress({ value: job.progress, max: 100, 'aria-label': 'Progress' }),
     ` ${job.progress} % ${show(job['progress-message'] ?? '')}`,
   ],
-  Error: !job.attempts && job.error && errorText(job.error),
+  // An attempt has only the beginning of a long stack trace.
+  Error:
+    job.error &&
+    !job.attempts?.some(({ error }) => error && startOf(error) === startOf(job.error ?? '')) &&
+    errorText(job.error),
 });
 
 /**
