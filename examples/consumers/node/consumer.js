@@ -31,7 +31,7 @@ async function run(job, payload, delivery) {
       if (refused.message.startsWith("NOTLEASED")) cancelled.abort(refused);
     }
   }, lease / 3);
-  let outcome = ["Q.DONE", queue, job, "DELIVERY", delivery];
+  let outcome = ["Q.DONE", queue, job, "DELIVERY", delivery, "REPEATABLE"];
   try {
     await handle(payload, cancelled.signal);
   } catch (failure) {
@@ -39,11 +39,21 @@ async function run(job, payload, delivery) {
   } finally {
     clearInterval(renewal);
   }
-  try {
-    await client.sendCommand(outcome);
-    console.log(`${outcome[0]} ${job}`);
-  } catch (refused) {
-    console.log(`job ${job}: ${refused.message}`); // cancelled, or delivered to another consumer
+  await report(job, outcome);
+}
+
+// Repeats the outcome until the server has answered; otherwise the job would run again.
+async function report(job, outcome) {
+  for (;;) {
+    try {
+      await client.sendCommand(outcome);
+      return console.log(`${outcome[0]} ${job}`);
+    } catch (problem) {
+      // The job was cancelled, or delivered to another consumer.
+      if (/^(NOTLEASED|NOQUEUE)/.test(problem.message)) return console.log(`job ${job}: ${problem.message}`);
+      console.log(`retrying: ${problem.message}`);
+      await sleep(1000);
+    }
   }
 }
 
@@ -57,7 +67,7 @@ async function consume() {
       const jobs = await connection.sendCommand(["Q.GET", queue, "LEASE", lease, "TIMEOUT", "1000"]);
       for (const [, job, payload, , delivery] of jobs ?? []) await run(job, payload, String(delivery));
     } catch (lost) {
-      console.log(`retrying: ${lost.message}`); // a job without an outcome returns when its lease ends
+      console.log(`retrying: ${lost.message}`);
       await sleep(1000);
     }
   }

@@ -16,7 +16,7 @@ import redis
 URL, QUEUE = sys.argv[1:3]
 LEASE = int(sys.argv[3]) if len(sys.argv) > 3 else 30_000  # milliseconds
 
-client = redis.Redis.from_url(URL)
+client = redis.Redis.from_url(URL, socket_timeout=5, socket_connect_timeout=5)
 stopping = threading.Event()
 
 
@@ -26,17 +26,28 @@ def handle(payload: bytes, cancelled: threading.Event) -> None:
         raise RuntimeError("cancelled")
 
 
+def is_lost(problem: redis.RedisError) -> bool:
+    """Whether an error means that the job was cancelled, or delivered to another consumer."""
+    return str(problem).startswith(("NOTLEASED", "NOQUEUE"))
+
+
+def pause(problem: redis.RedisError) -> None:
+    print(f"retrying: {problem}", flush=True)
+    client.connection_pool.disconnect(inuse_connections=False)  # the master may be another
+    time.sleep(1)
+
+
 def renew(job: bytes, delivery: int, ended: threading.Event, cancelled: threading.Event) -> None:
-    """Extends the lease until the job has ended. A refusal means that the job is not ours any more."""
+    """Extends the lease until the job has ended."""
     while not ended.wait(LEASE / 3000):
         try:
             client.execute_command("Q.EXTEND", QUEUE, job, LEASE, "DELIVERY", delivery)
-        except redis.ResponseError as refused:
-            print(f"job {job.decode()}: {refused}", flush=True)
-            cancelled.set()
-            return
-        except redis.RedisError as lost:  # the next renewal may succeed
-            print(f"cannot renew the lease: {lost}", flush=True)
+        except redis.RedisError as problem:
+            if is_lost(problem):
+                print(f"job {job.decode()}: {problem}", flush=True)
+                cancelled.set()
+                return
+            print(f"cannot renew the lease: {problem}", flush=True)  # the next renewal may succeed
 
 
 def run(job: bytes, payload: bytes, delivery: int) -> None:
@@ -45,16 +56,26 @@ def run(job: bytes, payload: bytes, delivery: int) -> None:
     threading.Thread(target=renew, args=(job, delivery, ended, cancelled), daemon=True).start()
     try:
         handle(payload, cancelled)
-        outcome = ["Q.DONE", QUEUE, job, "DELIVERY", delivery]
+        outcome = ["Q.DONE", QUEUE, job, "DELIVERY", delivery, "REPEATABLE"]
     except Exception as failure:
         outcome = ["Q.FAIL", QUEUE, job, "DELIVERY", delivery, "ERROR", repr(failure)]
     finally:
         ended.set()
-    try:
-        client.execute_command(*outcome)
-        print(f"{outcome[0]} {job.decode()}", flush=True)
-    except redis.ResponseError as refused:  # cancelled, or delivered to another consumer
-        print(f"job {job.decode()}: {refused}", flush=True)
+    report(job, outcome)
+
+
+def report(job: bytes, outcome: list) -> None:
+    """Repeats the outcome until the server has answered; otherwise the job would run again."""
+    while True:
+        try:
+            client.execute_command(*outcome)
+            print(f"{outcome[0]} {job.decode()}", flush=True)
+            return
+        except redis.RedisError as problem:
+            if is_lost(problem):
+                print(f"job {job.decode()}: {problem}", flush=True)
+                return
+            pause(problem)
 
 
 def consume() -> None:
@@ -64,9 +85,8 @@ def consume() -> None:
             jobs = client.execute_command("Q.GET", QUEUE, "LEASE", LEASE, "TIMEOUT", 1000)
             for _queue, job, payload, _deliveries, delivery in jobs or []:
                 run(job, payload, delivery)
-        except redis.RedisError as lost:  # a job without an outcome returns when its lease ends
-            print(f"retrying: {lost}", flush=True)
-            time.sleep(1)
+        except redis.RedisError as problem:
+            pause(problem)
 
 
 for name in (signal.SIGTERM, signal.SIGINT):

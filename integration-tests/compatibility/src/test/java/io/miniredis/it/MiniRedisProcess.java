@@ -38,14 +38,25 @@ public final class MiniRedisProcess implements AutoCloseable {
           .findFirst()
           .orElse(List.of());
 
-  private final ChildProcess process;
+  private final Launcher launcher;
+  private ChildProcess process;
   private final int port;
   private final Path directory;
 
   private MiniRedisProcess(Launcher launcher, Path directory, String... arguments) {
     this.directory = directory;
     port = FreePorts.next();
-    process = launcher.arguments("--port", port, "--dir", directory, arguments).start();
+    this.launcher = launcher.arguments("--port", port, "--dir", directory, arguments);
+    process = this.launcher.start();
+  }
+
+  /**
+   * Starts the server again after its end, with the same port and files; returns when it answers.
+   */
+  public void restart() {
+    process.close();
+    process = launcher.start();
+    answering();
   }
 
   /**

@@ -7,12 +7,14 @@ import io.miniredis.it.NodeProject;
 import io.miniredis.it.PythonProject;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.ChildProcess;
+import io.miniredis.testkit.TestClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -31,6 +33,12 @@ class QueueConsumersTest {
       @Override
       ChildProcess start(String... arguments) {
         return PythonProject.of(EXAMPLES.resolve("python")).start("consumer.py", arguments);
+      }
+    },
+    ASYNCIO {
+      @Override
+      ChildProcess start(String... arguments) {
+        return PythonProject.of(EXAMPLES.resolve("python")).start("async_consumer.py", arguments);
       }
     },
     NODE {
@@ -112,5 +120,39 @@ class QueueConsumersTest {
     awaitDelivery();
     call("Q.DONE", "jobs", "unwanted");
     assertThat(consumer.nextLine()).startsWith("job unwanted: NOTLEASED");
+  }
+
+  @Test
+  void asyncioReturnsAJobThatOutlastsTheGracePeriod() {
+    call("Q.PUT", "jobs", "100", "ID", "endless");
+    consumer = Consumer.ASYNCIO.start("redis://127.0.0.1:" + server.port(), "jobs", "30000", "0.1");
+    awaitDelivery();
+    consumer.terminate().awaitExit(0);
+    assertThat(call("Q.LEN", "jobs")).isEqualTo(1L);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void itDoesEachJobOnceThroughAKillOfTheServer(Consumer example) {
+    try (MiniRedisProcess durable =
+            MiniRedisProcess.start("--appendonly", "yes", "--appendfsync", "always");
+        ChildProcess worker =
+            example.start("redis://127.0.0.1:" + durable.port(), "jobs", "30000")) {
+      try (TestClient before = new TestClient(durable.port())) {
+        before.send("Q.PUT", "jobs", "0.3", "ID", "running"); // it ends while the server is down
+        Await.until("the job is delivered", () -> before.send("Q.LEN", "jobs").equals(":0"));
+        before.send("Q.PAUSE", "jobs");
+        before.send("Q.MPUT", "jobs", "VALUES", "3", "0", "0", "0");
+      }
+      durable.process().kill();
+      durable.restart();
+
+      try (TestClient after = new TestClient(durable.port())) {
+        after.send("Q.RESUME", "jobs");
+        Await.until("all are done", () -> after.send("Q.INFO", "jobs").contains("unfinished :0 "));
+        assertThat(after.send("Q.INFO", "jobs")).contains("total-delivered :4 total-done :4 ");
+      }
+      worker.terminate().awaitExit(0);
+    }
   }
 }
