@@ -20,7 +20,7 @@ public final class WorkerBuilder {
   private @Nullable Duration timeLimit;
   private RetryPolicy retry = RetryPolicy.ofQueue();
   private Duration grace = Duration.ofSeconds(30);
-  private ThreadFactory threads = LightThreads.named("mini-redis-worker-");
+  private ThreadFactory threads = Threads.named("mini-redis-worker-");
   private WorkerListener listener = WorkerOptions.NO_LISTENER;
 
   <T> WorkerBuilder(List<Queue<T>> queues, JobRunner.Body body) {

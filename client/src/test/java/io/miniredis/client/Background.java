@@ -4,7 +4,7 @@ import java.util.concurrent.ThreadFactory;
 
 /** The threads of tests, which are of the same kind as those of a worker. */
 final class Background {
-  static final ThreadFactory THREADS = LightThreads.named("test-");
+  static final ThreadFactory THREADS = Threads.named("test-");
 
   private Background() {}
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class LightThreadsTest {
+class ThreadsTest {
   @Test
   void threadsAreVirtualWhereTheJvmHasThem() {
-    Thread thread = LightThreads.named("worker-").newThread(() -> {});
+    Thread thread = Threads.named("worker-").newThread(() -> {});
 
     assertThat(thread.getClass().getSimpleName())
         .isEqualTo(Runtime.version().feature() >= 21 ? "VirtualThread" : "Thread");

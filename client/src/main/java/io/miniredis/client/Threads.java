@@ -4,15 +4,15 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Virtual threads where the JVM has them, else daemon threads of the platform. */
-final class LightThreads {
+final class Threads {
   private static final int FIRST_JAVA_WITH_VIRTUAL_THREADS = 21;
 
   private static final ThreadFactory UNNAMED =
       Runtime.version().feature() >= FIRST_JAVA_WITH_VIRTUAL_THREADS
           ? virtual()
-          : LightThreads::daemon;
+          : Threads::daemon;
 
-  private LightThreads() {}
+  private Threads() {}
 
   /** Makes threads whose names are the prefix with a number, from 0. */
   static ThreadFactory named(String prefix) {
