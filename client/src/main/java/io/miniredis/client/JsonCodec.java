@@ -11,25 +11,32 @@ import java.io.IOException;
  * Encodes payloads as JSON with Jackson. Needs {@code jackson-databind} 2, an optional dependency
  * that the program must add.
  *
+ * <p>A job may be older or newer than the program that reads it. So unknown fields are ignored, and
+ * missing ones are null, 0 or false, whatever the mapper says.
+ *
  * @param <T> the type of the payloads
  */
 public final class JsonCodec<T> implements Codec<T> {
   private static final ObjectMapper DEFAULT =
-      new ObjectMapper()
-          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .registerModule(JavaTimeAsText.module());
+      new ObjectMapper().registerModule(JavaTimeAsText.module());
 
   private final ObjectWriter writer;
   private final ObjectReader reader;
 
   private JsonCodec(ObjectWriter writer, ObjectReader reader) {
     this.writer = writer;
-    this.reader = reader;
+    this.reader =
+        reader.withoutFeatures(
+            DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+            DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES,
+            DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
+            DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
+            DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
   }
 
   /**
-   * Returns a codec for a class or record. It ignores unknown fields, so that old workers read the
-   * jobs of a newer producer, and writes the values of {@code java.time} as text of ISO 8601.
+   * Returns a codec for a class or record. It writes the values of {@code java.time} as text of ISO
+   * 8601.
    */
   public static <T> JsonCodec<T> of(Class<T> type) {
     return of(DEFAULT, type);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -59,6 +60,17 @@ class CodecTest {
   void aRollingDeploymentMayAddAndRemoveFields() throws Exception {
     byte[] newer = "{\"to\":\"you\",\"copy\":{\"to\":[1]}}".getBytes(StandardCharsets.UTF_8);
     assertThat(JsonCodec.of(Email.class).decode(newer)).isEqualTo(new Email("you", 0));
+  }
+
+  @Test
+  void alsoWithAStrictMapper() throws Exception {
+    ObjectMapper strict =
+        new ObjectMapper()
+            .enable(
+                DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
+                DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
+    byte[] other = "{\"to\":\"you\",\"copy\":1}".getBytes(StandardCharsets.UTF_8);
+    assertThat(JsonCodec.of(strict, Email.class).decode(other)).isEqualTo(new Email("you", 0));
   }
 
   record Event(Instant at, ZonedDateTime local, ZoneId zone, Map<LocalDate, Duration> spent) {}

@@ -1,7 +1,6 @@
 package io.miniredis.spring.queue;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.miniredis.client.Codec;
 import io.miniredis.client.JsonCodec;
@@ -11,13 +10,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.util.ClassUtils;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Chooses the codec for a type. JSON follows the application's mapper of Jackson 3 or 2, except
- * that unknown fields are ignored, as a rolling deployment needs it.
+ * that unknown fields are ignored and missing ones are null, 0 or false, as a rolling deployment
+ * needs it.
  */
 final class Payloads {
   private final BeanFactory beans;
@@ -54,10 +55,7 @@ final class Payloads {
           }
         };
     ObjectMapper mapper = beans.getBeanProvider(ObjectMapper.class).getIfUnique();
-    return mapper == null
-        ? JsonCodec.of(reference)
-        : JsonCodec.of(
-            mapper.copy().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES), reference);
+    return mapper == null ? JsonCodec.of(reference) : JsonCodec.of(mapper, reference);
   }
 
   /** A class of its own, which is loaded only if Jackson 3 is there. */
@@ -70,8 +68,12 @@ final class Payloads {
               mapper.writerFor(mapper.constructType(type)),
               mapper
                   .readerFor(mapper.constructType(type))
-                  .without(
-                      tools.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES));
+                  .withoutFeatures(
+                      DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+                      DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES,
+                      DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
+                      DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
+                      DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES));
     }
 
     @Override
