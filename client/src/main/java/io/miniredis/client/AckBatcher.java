@@ -72,7 +72,7 @@ final class AckBatcher {
   }
 
   private void send(List<LeasedJob> batch) {
-    link.send(new Request<>(Keyword.DONE, new AckArguments(batch), true, Replies::number))
+    link.send(Acknowledgements.done(new AckArguments(batch)))
         .whenComplete((count, problem) -> answered(batch, problem));
   }
 

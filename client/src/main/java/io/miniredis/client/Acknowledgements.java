@@ -6,7 +6,8 @@ import java.util.List;
 
 /**
  * Creates the commands that end or extend a delivery. Each contains the delivery number, so that a
- * late one cannot affect a later delivery of the same job.
+ * late one cannot affect a later delivery of the same job. Those that end one are repeated until
+ * they are answered.
  */
 final class Acknowledgements {
   private Acknowledgements() {}
@@ -20,7 +21,7 @@ final class Acknowledgements {
     for (Job<?> job : jobs) {
       arguments.add(job.delivery());
     }
-    return new Request<>(Keyword.DONE, arguments, true, Replies::number);
+    return done(arguments);
   }
 
   static Request<Long> done(byte[] key, String id, long delivery, byte[] result) {
@@ -28,7 +29,15 @@ final class Acknowledgements {
         delivery(Request.arguments().addKey(key).add(PendingCalls.key(id)), delivery)
             .add("RESULT")
             .add(result);
-    return new Request<>(Keyword.DONE, arguments, true, Replies::number);
+    return done(arguments);
+  }
+
+  static Request<Long> done(CommandArgs<byte[], byte[]> arguments) {
+    return untilAnswered(QueueCommands.number(Keyword.DONE, arguments));
+  }
+
+  private static <R> Request<R> untilAnswered(Request<R> request) {
+    return request.persistent().within(Request.FOR_EVER);
   }
 
   static Request<String> fail(byte[] key, String id, long delivery, FailOptions options) {
@@ -45,14 +54,21 @@ final class Acknowledgements {
     if (options.dead()) {
       arguments.add("DEAD");
     }
-    return new Request<>(Keyword.FAIL, arguments, true, Replies::text);
+    return untilAnswered(QueueCommands.text(Keyword.FAIL, arguments));
   }
 
   static Request<String> release(byte[] key, String id, long delivery) {
     CommandArgs<byte[], byte[]> arguments =
         delivery(Request.arguments().addKey(key).add(PendingCalls.key(id)), delivery)
             .add("RELEASE");
-    return new Request<>(Keyword.FAIL, arguments, true, Replies::text);
+    return untilAnswered(QueueCommands.text(Keyword.FAIL, arguments));
+  }
+
+  /** Returns a job to its queue after a delay; the delivery does not count. */
+  static Request<String> postpone(RawJob job, Duration delay) {
+    Request<String> request = release(job.key(), job.id(), job.delivery());
+    request.arguments.add("DELAY").add(delay.toMillis());
+    return request;
   }
 
   static Request<Long> extend(byte[] key, String id, long delivery, long millis) {

@@ -26,6 +26,9 @@ public final class AsyncQueue<T> {
   /** The lease that was set when the queue was created. */
   static final long LEASE_OF_QUEUE = -1;
 
+  private static final Duration LAST_ASK = Duration.ofSeconds(10);
+  private static final Duration MIN_ACK_WAIT = Duration.ofSeconds(30);
+
   private final PendingCalls pendingCalls;
   private final SharedConnection link;
   private final String name;
@@ -49,6 +52,10 @@ public final class AsyncQueue<T> {
 
   PendingCalls pendingCalls() {
     return pendingCalls;
+  }
+
+  byte[] key() {
+    return key;
   }
 
   Codec<T> codec() {
@@ -100,12 +107,12 @@ public final class AsyncQueue<T> {
 
   /** See {@link Queue#putNowait(Object)}. */
   public CompletableFuture<String> putNowait(T payload) {
-    return warned(link.send(QueueCommands.put(key, encode(payload)).request(true)));
+    return put(payload, PutOptions.defaults(), Put.NOWAIT, AsyncQueue::onlyId);
   }
 
   /** See {@link Queue#putNowait(Object, PutOptions)}. */
   public CompletableFuture<Optional<String>> putNowait(T payload, PutOptions options) {
-    return warned(link.send(QueueCommands.put(key, encode(payload), options).request(true)));
+    return put(payload, options, Put.NOWAIT, AsyncQueue::idIfPut);
   }
 
   /** See {@link Queue#putAll(Collection)}. */
@@ -122,35 +129,55 @@ public final class AsyncQueue<T> {
   /** See {@link Queue#putAllNowait}. */
   public CompletableFuture<List<String>> putAllNowait(
       Collection<? extends T> payloads, PutOptions options) {
-    return payloads.isEmpty()
-        ? CompletableFuture.completedFuture(List.of())
-        : warned(link.send(QueueCommands.putAll(key, encodeAll(payloads), options).request(true)));
+    return putAll(payloads, options, Put.NOWAIT);
   }
 
-  PendingPuts.Putter<String> start(T payload) {
-    return warned(pendingCalls.put(name).put(QueueCommands.put(key, encode(payload))));
+  PutFuture<String> start(T payload) {
+    return put(payload, PutOptions.defaults(), null, AsyncQueue::onlyId);
   }
 
-  PendingPuts.Putter<Optional<String>> start(T payload, PutOptions options) {
-    return warned(pendingCalls.put(name).put(QueueCommands.put(key, encode(payload), options)));
+  PutFuture<Optional<String>> start(T payload, PutOptions options) {
+    return put(payload, options, null, AsyncQueue::idIfPut);
   }
 
-  PendingPuts.Putter<List<String>> startAll(Collection<? extends T> payloads, PutOptions options) {
-    PendingPuts pendingPuts = pendingCalls.put(name);
-    return payloads.isEmpty()
-        ? pendingPuts.completed(List.of())
-        : warned(pendingPuts.put(QueueCommands.putAll(key, encodeAll(payloads), options)));
+  PutFuture<List<String>> startAll(Collection<? extends T> payloads, PutOptions options) {
+    return putAll(payloads, options, null);
   }
 
-  PendingPuts.Putter<Optional<String>> start(T payload, PutOptions options, Duration timeout) {
-    PendingPuts.Putter<Optional<String>> putter = start(payload, options);
-    Runnable stop = pendingCalls.context().timer().after(timeout.toNanos(), putter::giveUp);
-    putter.whenComplete((answer, problem) -> stop.run());
-    return putter;
+  PutFuture<Optional<String>> start(T payload, PutOptions options, Duration timeout) {
+    return put(payload, options, timeout, AsyncQueue::idIfPut);
   }
 
-  private <F> F warned(F put) {
-    return pendingCalls.durabilityWarning().after(put, link, key);
+  private <R> PutFuture<R> put(
+      T payload, PutOptions options, @Nullable Duration wait, Function<List<String>, R> result) {
+    PutFuture<R> outcome = new PutFuture<>();
+    Put put = new Put(this, List.of(encode(payload)), options, false, wait, outcome);
+    outcome.follow(pendingCalls.intercept(put), result);
+    return outcome;
+  }
+
+  private PutFuture<List<String>> putAll(
+      Collection<? extends T> payloads, PutOptions options, @Nullable Duration wait) {
+    PutFuture<List<String>> outcome = new PutFuture<>();
+    if (payloads.isEmpty()) {
+      outcome.complete(List.of());
+    } else {
+      Put put = new Put(this, encodeAll(payloads), options, true, wait, outcome);
+      outcome.follow(pendingCalls.intercept(put), ids -> ids);
+    }
+    return outcome;
+  }
+
+  private static String onlyId(List<String> ids) {
+    if (ids.isEmpty()) {
+      throw new QueueException(
+          "nothing was put: the id that the interceptor gave the job is taken");
+    }
+    return ids.get(0);
+  }
+
+  private static Optional<String> idIfPut(List<String> ids) {
+    return ids.isEmpty() ? Optional.empty() : Optional.of(ids.get(0));
   }
 
   private List<byte[]> encodeAll(Collection<? extends T> payloads) {
@@ -335,7 +362,8 @@ public final class AsyncQueue<T> {
 
   /** See {@link Queue#taskDone(Job, byte[])}. */
   public CompletableFuture<Void> taskDone(Job<?> job, byte[] result) {
-    return toVoid(link.send(Acknowledgements.done(key(job), job.id(), job.delivery(), result)));
+    return toVoid(
+        link.send(awaited(Acknowledgements.done(keyOf(job), job.id(), job.delivery(), result))));
   }
 
   /** See {@link Queue#taskDone(Collection)}. */
@@ -346,7 +374,8 @@ public final class AsyncQueue<T> {
     }
     List<Request<Long>> requests = new ArrayList<>(byQueue.size());
     byQueue.forEach(
-        (queue, done) -> requests.add(Acknowledgements.done(PendingCalls.key(queue), done)));
+        (queue, done) ->
+            requests.add(awaited(Acknowledgements.done(PendingCalls.key(queue), done))));
     if (!requests.isEmpty()) {
       link.sendAll(requests);
     }
@@ -361,19 +390,20 @@ public final class AsyncQueue<T> {
 
   /** See {@link Queue#fail(Job, FailOptions)}. */
   public CompletableFuture<JobState> fail(Job<?> job, FailOptions options) {
-    return link.send(Acknowledgements.fail(key(job), job.id(), job.delivery(), options))
+    return link.send(awaited(Acknowledgements.fail(keyOf(job), job.id(), job.delivery(), options)))
         .thenApply(QueueCommands::state);
   }
 
   /** See {@link Queue#release}. */
   public CompletableFuture<Void> release(Job<?> job) {
-    return toVoid(link.send(Acknowledgements.release(key(job), job.id(), job.delivery())));
+    return toVoid(
+        link.send(awaited(Acknowledgements.release(keyOf(job), job.id(), job.delivery()))));
   }
 
   /** See {@link Queue#extend}. */
   public CompletableFuture<Void> extend(Job<?> job, Duration lease) {
     return toVoid(
-        link.send(Acknowledgements.extend(key(job), job.id(), job.delivery(), lease.toMillis())));
+        link.send(Acknowledgements.extend(keyOf(job), job.id(), job.delivery(), lease.toMillis())));
   }
 
   /** See {@link Queue#progress}. */
@@ -383,7 +413,8 @@ public final class AsyncQueue<T> {
           "the progress of job " + job.id() + " must be from 0 to 100, was " + percent);
     }
     return toVoid(
-        link.send(Acknowledgements.progress(key(job), job.id(), job.delivery(), percent, message)));
+        link.send(
+            Acknowledgements.progress(keyOf(job), job.id(), job.delivery(), percent, message)));
   }
 
   /**
@@ -394,7 +425,11 @@ public final class AsyncQueue<T> {
    */
   public CompletableFuture<JobInfo<T>> follow(String id, long reports) {
     return waiting(
-        new Request<>(Keyword.FOLLOW, job(id).add(reports), true, reply -> followed(id, reply)));
+        new Request<>(
+            Keyword.FOLLOW,
+            new WaitArguments(job(id).add(reports)),
+            true,
+            reply -> followed(id, reply)));
   }
 
   private JobInfo<T> followed(String id, @Nullable Object reply) {
@@ -404,7 +439,12 @@ public final class AsyncQueue<T> {
     return JobInfo.read(reply, codec);
   }
 
-  private static byte[] key(Job<?> job) {
+  /** Limits the wait of a caller for an acknowledgement, which is repeated even after that. */
+  private <R> Request<R> awaited(Request<R> acknowledgement) {
+    return acknowledgement.within(Math.max(link.replyTimeoutNanos(), MIN_ACK_WAIT.toNanos()));
+  }
+
+  private static byte[] keyOf(Job<?> job) {
     return PendingCalls.key(job.queue());
   }
 
@@ -456,7 +496,17 @@ public final class AsyncQueue<T> {
 
   /** See {@link Queue#result(String, Duration)}. */
   public CompletableFuture<Optional<byte[]>> result(String id, Duration timeout) {
-    return waiting(QueueCommands.result(key, id), timeout, Optional.empty());
+    CompletableFuture<Optional<byte[]>> wait =
+        waiting(QueueCommands.result(key, id, false), timeout, Optional.empty());
+    // The wait may not have reached a server, and only a server can say "not finished".
+    CompletableFuture<Optional<byte[]>> result =
+        wait.thenCompose(
+            found ->
+                found.isPresent()
+                    ? CompletableFuture.completedFuture(found)
+                    : link.send(QueueCommands.result(key, id, true).within(LAST_ASK.toNanos())));
+    result.whenComplete((found, problem) -> wait.cancel(false));
+    return result;
   }
 
   private <R> CompletableFuture<R> waiting(Request<R> request) {
@@ -474,6 +524,11 @@ public final class AsyncQueue<T> {
   /** See {@link Queue#size}. */
   public CompletableFuture<Long> size() {
     return link.send(QueueCommands.number(Keyword.LEN, Request.arguments().addKey(key)));
+  }
+
+  /** See {@link QueueAdmin#info}. */
+  public CompletableFuture<QueueInfo> info() {
+    return link.send(QueueCommands.info(key));
   }
 
   /** See {@link Queue#shutdown}. */

@@ -7,8 +7,10 @@ import io.lettuce.core.api.StatefulRedisConnection;
  * A connection for one blocking command at a time.
  *
  * @param id the client ID for CLIENT UNBLOCK
+ * @param session the {@linkplain NodeConnection#session session} of the node when it was opened
  */
-record BlockingConnection(StatefulRedisConnection<byte[], byte[]> connection, Node node, long id) {
+record BlockingConnection(
+    StatefulRedisConnection<byte[], byte[]> connection, Node node, long id, int session) {
   void send(Request<?> request, Request.Sender sender) {
     send(connection, request, sender);
   }

@@ -4,6 +4,7 @@ import io.lettuce.core.ClientOptions;
 import io.lettuce.core.MaintNotificationsConfig;
 import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.RedisURI;
@@ -23,6 +24,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -39,11 +41,16 @@ import java.util.function.Consumer;
 final class Connector implements AutoCloseable {
   private static final int FLUSHES_TOGETHER = 256;
 
+  /** Attempts of a lookup beyond one for each address. Lookups are repeated anyway. */
+  private static final int SPARE_ATTEMPTS = 2;
+
   private final Seeds seeds;
+  private final Addresses addresses = new Addresses();
   private final ClientResources resources;
   private final RedisClient client;
   private final DelayedExecutor delayedExecutor;
   private volatile boolean closing;
+  private volatile boolean reached;
   private final Set<Handshake> opening = ConcurrentHashMap.newKeySet();
 
   private record Handshake(Node node, Consumer<Throwable> fail) {}
@@ -52,7 +59,11 @@ final class Connector implements AutoCloseable {
 
   Connector(Seeds seeds, SslOptions tls) {
     this.seeds = seeds;
-    resources = ClientResources.builder().nettyCustomizer(new ChannelTuning()).build();
+    resources =
+        ClientResources.builder()
+            .nettyCustomizer(new ChannelTuning())
+            .socketAddressResolver(addresses)
+            .build();
     client = RedisClient.create(resources);
     client.setOptions(
         options()
@@ -91,37 +102,102 @@ final class Connector implements AutoCloseable {
 
   /** The time limit for a reply, in nanoseconds. */
   long replyTimeoutNanos() {
-    return seeds.timeout().isZero() ? Long.MAX_VALUE / 4 : seeds.timeout().toNanos();
+    return seeds.timeout().isZero() ? Request.FOR_EVER : seeds.timeout().toNanos();
   }
 
+  /** Whether a node that has data has ever accepted a connection. */
+  boolean hasConnected() {
+    return reached;
+  }
+
+  /** Opens a connection for commands. Cancelling the future ends the attempts. */
   CompletableFuture<StatefulRedisConnection<byte[], byte[]>> connect(Node node) {
-    return connect(seeds.dataUri(node));
+    return node.equals(Node.UNKNOWN)
+        ? CompletableFuture.failedFuture(
+            new RedisConnectionException(
+                "none of the Sentinels " + seeds.nodes() + " has named it"))
+        : connect(seeds.dataUri(node), false);
   }
 
-  CompletableFuture<StatefulRedisConnection<byte[], byte[]>> connect(RedisURI uri) {
+  /** Opens a connection for one of several lookups that run at the same time. */
+  CompletableFuture<StatefulRedisConnection<byte[], byte[]>> connectForLookup(RedisURI uri) {
+    return connect(uri, true);
+  }
+
+  private CompletableFuture<StatefulRedisConnection<byte[], byte[]>> connect(
+      RedisURI uri, boolean forLookup) {
     Node node = Node.of(uri);
     CompletableFuture<StatefulRedisConnection<byte[], byte[]>> result = new CompletableFuture<>();
     Handshake handshake = new Handshake(node, result::completeExceptionally);
     opening.add(handshake);
-    result.whenComplete((connection, problem) -> opening.remove(handshake));
+    Runnable stopTimer =
+        delayedExecutor.after(
+            replyTimeoutNanos(),
+            () -> handshake.fail.accept(new RedisConnectionException(node + " does not answer")));
+    result.whenComplete(
+        (connection, problem) -> {
+          opening.remove(handshake);
+          stopTimer.run();
+        });
     try {
-      client
-          .connectAsync(ByteArrayCodec.INSTANCE, uri)
-          .whenComplete(
-              (connection, problem) -> {
-                if (problem != null) {
-                  result.completeExceptionally(problem);
-                  return;
+      addresses
+          .of(uri)
+          .thenAccept(
+              all ->
+                  new ConnectionRace<>(
+                          result,
+                          delayedExecutor,
+                          all.size(),
+                          forLookup ? all.size() + SPARE_ATTEMPTS : Integer.MAX_VALUE,
+                          number -> attempt(all.get(number % all.size()), forLookup),
+                          this::close)
+                      .next())
+          .exceptionally(
+              problem -> {
+                result.completeExceptionally(
+                    new RedisConnectionException("cannot resolve " + node, cause(problem)));
+                return null;
+              });
+    } catch (RuntimeException closed) {
+      result.completeExceptionally(closed);
+    }
+    return result;
+  }
+
+  private CompletableFuture<StatefulRedisConnection<byte[], byte[]>> attempt(
+      RedisURI address, boolean forLookup) {
+    try {
+      return client
+          .connectAsync(ByteArrayCodec.INSTANCE, address)
+          .toCompletableFuture()
+          .thenApply(
+              connection -> {
+                open.put(connection, Node.of(address));
+                addresses.reached(address);
+                if (!forLookup) {
+                  reached = true;
                 }
-                open.put(connection, node);
-                if (!result.complete(connection)) {
-                  close(connection); // closeAll has given it up
-                }
+                return connection;
               });
     } catch (RuntimeException e) {
-      result.completeExceptionally(e);
+      return CompletableFuture.failedFuture(e);
     }
-    return result.copy();
+  }
+
+  /** Makes the next connection to a node prefer another of its addresses. */
+  void avoidAddress(Node node) {
+    addresses.avoid(node);
+  }
+
+  /** Whether a server has rejected a connection for a lasting reason, such as a wrong password. */
+  static boolean isRejection(Throwable problem) {
+    Throwable reply = rootOf(problem);
+    if (!(reply instanceof QueueCommandException
+        || reply instanceof RedisCommandExecutionException)) {
+      return false;
+    }
+    String error = String.valueOf(reply.getMessage());
+    return Refusal.of(error, true) == null && !error.contains("max number of clients");
   }
 
   /** Closes a connection; its running commands fail as lost. A second call does nothing. */
@@ -159,6 +235,17 @@ final class Connector implements AutoCloseable {
     return cause;
   }
 
+  /** Describes a failure to connect, whose reason Lettuce leaves to the cause. */
+  static String describe(Throwable problem) {
+    Throwable root = rootOf(problem);
+    return problem.getMessage() + (root == problem ? "" : ": " + root.getMessage());
+  }
+
+  private static Throwable rootOf(Throwable problem) {
+    List<Throwable> chain = ErrorText.chain(problem);
+    return chain.get(chain.size() - 1);
+  }
+
   /** Marks the client as closing: {@link #close} will close all connections together. */
   void closing() {
     closing = true;
@@ -166,6 +253,8 @@ final class Connector implements AutoCloseable {
 
   @Override
   public void close() {
+    opening.forEach(each -> each.fail.accept(new RedisConnectionException("the client is closed")));
+    addresses.close();
     client.shutdown(0, 2, TimeUnit.SECONDS);
     resources.shutdown(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
   }

@@ -31,6 +31,22 @@ final class DelayedExecutor {
     return () -> scheduled.cancel(false);
   }
 
+  /** Runs {@code action} after {@code nanos} nanoseconds, or {@code ifClosed} instead. */
+  void after(long nanos, Runnable action, Runnable ifClosed) {
+    try {
+      executors
+          .schedule(action, nanos, TimeUnit.NANOSECONDS)
+          .addListener(
+              scheduled -> {
+                if (scheduled.isCancelled()) {
+                  ifClosed.run();
+                }
+              });
+    } catch (RejectedExecutionException closed) {
+      ifClosed.run();
+    }
+  }
+
   /** The delay before a retry, in nanoseconds: 1 ms, doubled with each failure, at most 500 ms. */
   static long backoff(int failures) {
     return Math.min(MIN_NANOS << Math.min(failures, 20), MAX_NANOS);

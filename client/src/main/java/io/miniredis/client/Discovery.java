@@ -152,7 +152,7 @@ final class Discovery {
       RedisURI uri,
       Function<StatefulRedisConnection<byte[], byte[]>, CompletableFuture<R>> questions) {
     return connector
-        .connect(uri)
+        .connectForLookup(uri)
         .thenCompose(
             connection -> {
               Runnable close = () -> connector.close(connection);

@@ -17,22 +17,17 @@ final class DurabilityWarning {
   }
 
   /** To be called after a put was sent. Sends Q.INFO after it, unless that was done before. */
-  <F> F after(F put, SharedConnection link, byte[] key) {
+  void afterPut(SharedConnection link, byte[] key) {
     if (!asked.get() && asked.compareAndSet(false, true)) {
       answer =
-          link.send(
-                  new Request<>(
-                      Keyword.INFO, Request.arguments().addKey(key), true, QueueInfo::read))
+          link.send(QueueCommands.info(key))
               .whenComplete((info, problem) -> answered(key, info, problem));
     }
-    return put;
   }
 
   private void answered(byte[] key, @Nullable QueueInfo info, @Nullable Throwable problem) {
     if (problem != null) {
-      boolean forbidden =
-          Connector.cause(problem) instanceof QueueCommandException refused
-              && refused.code().equals("NOPERM");
+      boolean forbidden = Replies.hasCode(problem, "NOPERM");
       asked.set(forbidden); // else the put has failed too, and the next one asks again
     } else if (info != null && !info.crashLoses().survivesAKill()) {
       log.warn(

@@ -17,6 +17,7 @@ final class Fetcher {
 
   private final DelayedExecutor delayedExecutor;
   private final BlockingConnectionPool pool;
+  private final SharedConnection link;
   private final List<String> names;
   private final Consumer<List<RawJob>> arrived;
   private final BooleanSupplier idle;
@@ -26,6 +27,7 @@ final class Fetcher {
   private volatile boolean asked;
   private boolean stopped;
   private int failures;
+  private volatile @Nullable QueueException refusal; // of the last Q.GET
   private @Nullable CompletableFuture<List<RawJob>> underWay;
 
   /**
@@ -43,6 +45,7 @@ final class Fetcher {
       Runnable drained) {
     this.delayedExecutor = pendingCalls.context().timer();
     this.pool = pendingCalls.context().pool();
+    this.link = pendingCalls.context().link();
     this.names = names;
     this.arrived = arrived;
     this.idle = idle;
@@ -101,6 +104,7 @@ final class Fetcher {
       asked = false;
       underWay = null;
       failures = 0;
+      refusal = null;
     } finally {
       lock.unlock();
     }
@@ -114,8 +118,15 @@ final class Fetcher {
         return;
       }
       pause = DelayedExecutor.backoff(failures + 4);
-      if (failures++ == 0 && !(problem instanceof QueueShutDownException)) {
-        LOG.warn("cannot fetch jobs from {}, retrying: {}", names, problem.toString());
+      failures++;
+      if (problem instanceof NoSuchQueueException) {
+        LOG.warn("a queue of {} was deleted or replaced; the worker goes on", names);
+        failures = 0;
+      } else if (!(problem instanceof QueueShutDownException)) {
+        if (refusal == null) {
+          LOG.warn("cannot fetch jobs from {}, retrying: {}", names, problem.toString());
+        }
+        refusal = Replies.asQueueException(problem);
       }
     } finally {
       lock.unlock();
@@ -126,6 +137,17 @@ final class Fetcher {
       return;
     }
     delayedExecutor.after(pause, () -> take(most));
+  }
+
+  /** Returns why no job can be fetched at present; null if nothing is known. */
+  @Nullable QueueException failure() {
+    BlockingCommand<?> get = pendingGets.command();
+    if (get != null && get.isAccepted()) {
+      refusal = null;
+    }
+    QueueException failure = get == null ? null : get.failure();
+    failure = failure == null ? refusal : failure;
+    return failure == null ? link.failure(PendingCalls.key(names.get(0))) : failure;
   }
 
   /** Stops fetching. */

@@ -37,6 +37,16 @@ record GuardedListener(WorkerListener listener) implements WorkerListener {
   }
 
   @Override
+  public void postponed(String queue, String id, long nanos) {
+    callListener(l -> l.postponed(queue, id, nanos));
+  }
+
+  @Override
+  public void died(String queue, String id) {
+    callListener(l -> l.died(queue, id));
+  }
+
+  @Override
   public void released(String queue, String id) {
     callListener(l -> l.released(queue, id));
   }

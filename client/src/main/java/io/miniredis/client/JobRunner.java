@@ -17,7 +17,11 @@ import org.slf4j.LoggerFactory;
 final class JobRunner {
   private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
 
+  /** The delay of a job that cannot run for a reason that is not its own. */
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
   private final SharedConnection link;
+  private final BlockingConnectionPool pool;
   private final DelayedExecutor timer;
   private final LeasedJobs held;
   private final WorkerOptions options;
@@ -34,11 +38,28 @@ final class JobRunner {
 
   JobRunner(ClientContext context, LeasedJobs held, WorkerOptions options, Body body) {
     this.link = context.link();
+    this.pool = context.pool();
     this.timer = context.timer();
     this.held = held;
     this.options = options;
     this.body = body;
     this.newBatcher = queue -> new AckBatcher(context.link(), this::lost);
+  }
+
+  /** Returns whether a job that has lost a lease may run now; otherwise it returns to its queue. */
+  boolean admitSuspect(LeasedJob job) {
+    if (Quarantine.admit(job, pool::isClosed)) {
+      options
+          .warnings()
+          .alwaysWarn(
+              job + " runs again after a lost lease, in delivery " + job.raw.deliveries(), null);
+      return true;
+    }
+    if (job.end()) {
+      send(job, Acknowledgements.postpone(job.raw, PAUSE));
+    }
+    held.remove(job);
+    return false;
   }
 
   /**
@@ -95,6 +116,8 @@ final class JobRunner {
   private void notifyListener(LeasedJob job, @Nullable Throwable failure, long nanos) {
     if (failure == null) {
       options.listener().succeeded(job.queue, job.raw.id(), nanos);
+    } else if (postponement(failure) != null && !job.raw.isAtMostOnce()) {
+      options.listener().postponed(job.queue, job.raw.id(), nanos);
     } else {
       options.listener().failed(job.queue, job.raw.id(), nanos, failure);
     }
@@ -121,36 +144,94 @@ final class JobRunner {
       LOG.debug("{} failed after its lease was lost", job, failure);
       return;
     }
+    String summary = ErrorText.summary(failure);
     if (job.raw.isAtMostOnce()) {
-      options.warnings().warn(job + " failed, and is not retried: its queue has no lease", failure);
+      warn(job + " failed, and is not retried, as its queue has no lease: " + summary, failure);
       return;
     }
-    if (job.raw.deliveries() == 1) {
-      options.warnings().warn(job + " failed for the first time", failure);
-    } else {
-      LOG.debug("{} failed, delivery {}", job, job.raw.deliveries(), failure);
+    Duration delay = postponement(failure);
+    if (delay != null) {
+      String message = job + " is postponed by " + delay.toMillis() + " ms: " + summary;
+      if (verdict(failure) instanceof RetryLaterException) {
+        LOG.debug(message);
+      } else {
+        options.warnings().warn(message, null);
+      }
+      send(job, Acknowledgements.postpone(job.raw, delay));
+      return;
     }
+    warn(job + " failed in delivery " + job.raw.deliveries() + ": " + summary, failure);
+    Request<String> request =
+        Acknowledgements.fail(job.raw.key(), job.raw.id(), job.raw.delivery(), how(job, failure));
+    request
+        .result
+        .exceptionallyCompose(
+            problem ->
+                wasRepeated(problem) ? stateOf(job) : CompletableFuture.failedFuture(problem))
+        .thenAccept(
+            state -> {
+              if (state.equals("dead") || state.equals("moved")) {
+                warn(
+                    job + " is dead after delivery " + job.raw.deliveries() + ": " + summary, null);
+                options.listener().died(job.queue, job.raw.id());
+              }
+            });
+    send(job, request);
+  }
+
+  private void warn(String message, @Nullable Throwable failure) {
+    options.warnings().alwaysWarn(message, failure);
+  }
+
+  /** Returns the outermost exception that decides about the job itself, or null. */
+  private static @Nullable Throwable verdict(Throwable failure) {
+    for (Throwable each : ErrorText.chain(failure)) {
+      if (each instanceof DoNotRetryException
+          || each instanceof RetryLaterException
+          || Replies.hasCode(each, "OOM")) {
+        return each;
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Returns the delay if the delivery is not to count, else null. A full server is no job's fault.
+   */
+  private static @Nullable Duration postponement(Throwable failure) {
+    Throwable verdict = verdict(failure);
+    if (verdict instanceof RetryLaterException later) {
+      return later.delay();
+    }
+    return verdict == null || verdict instanceof DoNotRetryException ? null : PAUSE;
+  }
+
+  private FailOptions how(LeasedJob job, Throwable failure) {
     FailOptions how;
     try {
-      how = options.retry().afterFailure(job.raw.deliveries(), failure);
+      how =
+          verdict(failure) instanceof DoNotRetryException
+              ? FailOptions.defaults().deadNow()
+              : options.retry().afterFailure(job.raw.deliveries(), failure);
     } catch (RuntimeException e) {
       LOG.warn("the retry policy threw an exception, using the queue's settings", e);
       how = FailOptions.defaults();
     }
-    if (how.error() == null) {
-      how = how.error(ErrorText.of(failure));
-    }
-    Request<String> request =
-        Acknowledgements.fail(job.raw.key(), job.raw.id(), job.raw.delivery(), how);
-    request.result.thenAccept(
-        state -> {
-          if (QueueCommands.state(state) == JobState.DEAD) {
-            options
-                .warnings()
-                .warn(job + " is dead after delivery " + job.raw.deliveries(), failure);
-          }
-        });
-    send(job, request);
+    return how.error() == null ? how.error(ErrorText.of(failure)) : how;
+  }
+
+  /** Whether the lease was gone when a command was repeated, most likely by its first attempt. */
+  private static boolean wasRepeated(Throwable problem) {
+    return Connector.cause(problem).getCause() instanceof NotLeasedException;
+  }
+
+  private CompletableFuture<String> stateOf(LeasedJob job) {
+    return link.send(
+        new Request<>(
+            Keyword.JOB,
+            Request.arguments().addKey(job.raw.key()).add(PendingCalls.key(job.raw.id())),
+            true,
+            reply -> reply == null ? "" : new QueueInfo.Facts(reply).text("state")));
   }
 
   /**
@@ -182,7 +263,7 @@ final class JobRunner {
     request.result.whenComplete(
         (answer, problem) -> {
           unacknowledged.remove(request);
-          if (problem != null) {
+          if (problem != null && !(request.keyword == Keyword.FAIL && wasRepeated(problem))) {
             lost(job, problem);
           }
         });

@@ -20,10 +20,14 @@ final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
   private static final int PAYLOAD = 2;
   private static final int DELIVERIES = 3;
   private static final int DELIVERY = 4;
+  private static final int LEASE = 5;
 
   private final List<RawJob> jobs = new ArrayList<>();
   private final Map<String, String> headers = new HashMap<>();
   private int field;
+  private int
+      fields; // of a worker: also the lease before the headers, and the isolation after them
+  private Map<String, String> itsHeaders = Map.of();
   private ByteBuffer key = ByteBuffer.allocate(0);
   private String queue = "";
   private String id = "";
@@ -38,13 +42,14 @@ final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
     super(ByteArrayCodec.INSTANCE, null);
   }
 
-  /** Begins the array of jobs, a job, or its headers, which are its last field. */
+  /** Begins the array of jobs, a job, or its headers. */
   @Override
   public void multi(int count) {
     if (field == KEY) {
       output = count < 0 ? null : jobs;
+      fields = count;
     } else if (count == 0) {
-      endJob(Map.of());
+      endHeaders(Map.of());
     } else {
       headerTexts = count;
     }
@@ -81,7 +86,7 @@ final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
       headers.put(headerName, text);
     }
     if (headerTexts == 0) {
-      endJob(Map.copyOf(headers));
+      endHeaders(Map.copyOf(headers));
       headers.clear();
     }
   }
@@ -91,13 +96,30 @@ final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
     switch (field++) {
       case DELIVERIES -> deliveries = (int) number;
       case DELIVERY -> delivery = number;
-      default -> leaseMillis = number;
+      case LEASE -> leaseMillis = number;
+      default -> endJob((int) number);
     }
   }
 
-  private void endJob(Map<String, String> itsHeaders) {
+  private void endHeaders(Map<String, String> all) {
+    itsHeaders = all;
+    if (++field == fields) {
+      endJob(0);
+    }
+  }
+
+  private void endJob(int isolation) {
     jobs.add(
-        new RawJob(key.array(), queue, id, payload, deliveries, delivery, leaseMillis, itsHeaders));
+        new RawJob(
+            key.array(),
+            queue,
+            id,
+            payload,
+            deliveries,
+            delivery,
+            leaseMillis,
+            itsHeaders,
+            isolation));
     field = KEY;
   }
 

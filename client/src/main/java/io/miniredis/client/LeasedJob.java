@@ -78,6 +78,6 @@ final class LeasedJob {
 
   @Override
   public String toString() {
-    return "job " + raw.id() + " of queue " + queue;
+    return JobName.of(raw.id(), queue, raw.headers());
   }
 }

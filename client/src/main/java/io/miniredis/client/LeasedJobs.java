@@ -27,9 +27,10 @@ final class LeasedJobs {
   private final List<LeasedJob> jobs = new ArrayList<>();
   private final AtomicInteger size = new AtomicInteger();
   private final RateLimitedLog warnings;
-  private volatile boolean stopped;
   private volatile boolean checking;
-  private volatile long periodNanos = CHECK_NANOS; // only shrinks, for a short lease
+  private long periodNanos = CHECK_NANOS; // only shrinks, for a short lease
+  private int heartbeats; // the number of the current series
+  private boolean beating; // only while there are jobs, so that an idle worker costs nothing
 
   /**
    * @param overtime called with a job that has reached the time limit of its queue
@@ -61,8 +62,12 @@ final class LeasedJobs {
         jobs.add(job);
         if (!job.raw.isAtMostOnce() && job.leaseNanos() / BEATS < periodNanos) {
           periodNanos = job.leaseNanos() / BEATS;
-          start();
+          beating = false;
         }
+      }
+      if (!beating) {
+        beating = true;
+        scheduleHeartbeat(++heartbeats);
       }
       size.setRelease(jobs.size());
     }
@@ -81,24 +86,32 @@ final class LeasedJobs {
       last.index = job.index;
       jobs.remove(jobs.size() - 1);
       job.index = -1;
+      if (job.raw.isolation() > 0) {
+        Quarantine.leave(job);
+      }
       size.setRelease(jobs.size());
     }
   }
 
-  void start() {
-    long period = periodNanos;
-    context.timer().after(period, () -> heartbeat(period));
+  private void scheduleHeartbeat(int series) {
+    context.timer().after(periodNanos, () -> heartbeat(series));
   }
 
-  void stop() {
-    stopped = true;
-  }
-
-  private void heartbeat(long period) {
-    if (stopped || period != periodNanos) {
-      return; // a quicker heartbeat has taken over
+  private synchronized boolean goesOn(int series) {
+    if (series != heartbeats) {
+      return false; // a quicker heartbeat has taken over
     }
-    context.timer().after(period, () -> heartbeat(period));
+    beating = !jobs.isEmpty();
+    if (beating) {
+      scheduleHeartbeat(series);
+    }
+    return beating;
+  }
+
+  private void heartbeat(int series) {
+    if (!goesOn(series)) {
+      return;
+    }
     long now = System.nanoTime();
     List<Request<Long>> beats = new ArrayList<>();
     Map<String, List<LeasedJob>> toCheck = new HashMap<>();
@@ -173,7 +186,8 @@ final class LeasedJobs {
                 Request.arguments().addKey(job.raw.key()).add(PendingCalls.key(job.raw.id())),
                 true,
                 LeasedJobs::reason))
-        .thenAccept(reason -> warnings.warn(job + " was interrupted: " + reason, null));
+        .exceptionally(problem -> "its lease is lost")
+        .thenAccept(reason -> warnings.alwaysWarn(job + " was interrupted: " + reason, null));
   }
 
   private static String reason(@Nullable Object reply) {
@@ -182,6 +196,8 @@ final class LeasedJobs {
     }
     QueueInfo.Facts job = new QueueInfo.Facts(reply);
     return (job.get("finished") == null ? "its lease has expired" : "it is " + job.text("state"))
-        + job.optional("error").map(error -> ", " + error).orElse("");
+        + job.optional("error")
+            .map(error -> ", " + error.lines().findFirst().orElse(""))
+            .orElse("");
   }
 }

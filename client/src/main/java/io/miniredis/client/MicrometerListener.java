@@ -19,7 +19,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <ul>
  *   <li>{@code miniredis.worker.jobs}: timer of the handlers, by {@code queue} and {@code outcome}
- *       ({@code succeeded}, {@code failed})
+ *       ({@code succeeded}, {@code failed}, {@code postponed})
+ *   <li>{@code miniredis.worker.dead}: jobs that are dead after a failure in this worker, by {@code
+ *       queue}
  *   <li>{@code miniredis.worker.running}: number of running handlers
  *   <li>{@code miniredis.worker.fetched}: number of jobs for each fetch
  *   <li>{@code miniredis.worker.released}: jobs that were released unfinished, by {@code queue}
@@ -80,6 +82,16 @@ public final class MicrometerListener implements WorkerListener {
   @Override
   public void failed(String queue, String id, long nanos, Throwable failure) {
     ended(queue, "failed", nanos);
+  }
+
+  @Override
+  public void postponed(String queue, String id, long nanos) {
+    ended(queue, "postponed", nanos);
+  }
+
+  @Override
+  public void died(String queue, String id) {
+    count("miniredis.worker.dead", queue);
   }
 
   private void ended(String queue, String outcome, long nanos) {

@@ -4,6 +4,12 @@ import io.lettuce.core.RedisURI;
 import io.lettuce.core.SslOptions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A client for the queues of a server, a replication group or a cluster. It is thread-safe; a
@@ -24,6 +30,9 @@ import java.util.concurrent.CompletableFuture;
  * slots.
  */
 public final class MiniRedisQueues implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MiniRedisQueues.class);
+  private static final int OPEN_SECONDS = 5;
+
   private final Connector connector;
   private final Topology topology;
   private final SharedConnection link;
@@ -33,10 +42,14 @@ public final class MiniRedisQueues implements AutoCloseable {
   private MiniRedisQueues(Seeds seeds, SslOptions tls) {
     connector = new Connector(seeds, tls);
     topology = new Topology(connector, seeds);
-    link = new SharedConnection(connector, topology);
-    pool = new BlockingConnectionPool(connector);
+    link = new SharedConnection(connector, topology, this::closeSilent);
+    pool = new BlockingConnectionPool(connector, link::to);
     pendingCalls =
         new PendingCalls(new ClientContext(link, pool, connector.delayedExecutor(), topology));
+  }
+
+  private void closeSilent(Node node) {
+    pool.closeSilent(node);
   }
 
   /**
@@ -81,10 +94,57 @@ public final class MiniRedisQueues implements AutoCloseable {
       queues.topology.open().join();
       return queues;
     } catch (RuntimeException e) {
-      queues.close();
-      Throwable cause = Connector.cause(e);
-      throw new QueueConnectionException("cannot connect: " + cause.getMessage(), cause);
+      throw queues.closeAfter(Connector.cause(e));
     }
+  }
+
+  /**
+   * Like {@link #connect(String)}, for a program that may start before its server. If none answers
+   * within five seconds, the client logs a warning and connects later. Until then, workers and
+   * other blocking calls wait, and the rest fails after its timeout.
+   *
+   * @throws QueueConnectionException if a server rejects the client, as for a wrong password
+   */
+  public static MiniRedisQueues open(String uri) {
+    return open(Seeds.parse(uri), SslOptions.create());
+  }
+
+  /** Like {@link #open(String)}, with the arguments of {@link #connect(List, SslOptions)}. */
+  public static MiniRedisQueues open(List<RedisURI> nodes, SslOptions tls) {
+    Seeds seeds = new Seeds(nodes);
+    MiniRedisQueues queues = new MiniRedisQueues(seeds, tls);
+    try {
+      queues.topology.open().copy().orTimeout(OPEN_SECONDS, TimeUnit.SECONDS).join();
+    } catch (CompletionException e) {
+      Throwable cause = Connector.cause(e);
+      if (Connector.isRejection(cause)) {
+        throw queues.closeAfter(cause);
+      }
+      LOG.warn(
+          "cannot connect to {} yet, retrying: {}",
+          seeds.nodes(),
+          cause instanceof TimeoutException ? "no answer" : Connector.describe(cause));
+    }
+    return queues;
+  }
+
+  private QueueConnectionException closeAfter(Throwable problem) {
+    close();
+    return new QueueConnectionException("cannot connect: " + Connector.describe(problem), problem);
+  }
+
+  /** Whether a server has answered this client so far; always true after {@code connect}. */
+  public boolean hasConnected() {
+    return topology.isKnown() || connector.hasConnected();
+  }
+
+  /**
+   * Sets the interceptor for all puts of this client, in place of an earlier one.
+   *
+   * @param interceptor null for none
+   */
+  public void interceptPuts(@Nullable PutInterceptor interceptor) {
+    pendingCalls.interceptor(interceptor);
   }
 
   /**
@@ -130,6 +190,7 @@ public final class MiniRedisQueues implements AutoCloseable {
     connector.closing();
     pool.close();
     link.close();
+    pendingCalls.workers().close();
     connector.close();
   }
 }

@@ -1,6 +1,6 @@
 package io.miniredis.client;
 
-/** The awaited job was done without a result, its result is not kept any more, or it is unknown. */
+/** The awaited job is done, and has no result. */
 public final class NoResultException extends QueueException {
   private static final long serialVersionUID = 1;
 

@@ -8,6 +8,9 @@ import io.lettuce.core.RedisURI;
  * @param host a name or an IP address; with port 0, the path of a Unix socket
  */
 record Node(String host, int port) {
+  /** Stands for the master until a Sentinel has named it. */
+  static final Node UNKNOWN = new Node("the master", 0);
+
   static Node of(RedisURI uri) {
     return uri.getSocket() == null
         ? new Node(uri.getHost(), uri.getPort())

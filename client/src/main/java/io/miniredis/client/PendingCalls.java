@@ -1,10 +1,13 @@
 package io.miniredis.client;
 
 import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -18,7 +21,14 @@ import org.slf4j.LoggerFactory;
 final class PendingCalls {
   private static final Logger LOG = LoggerFactory.getLogger(PendingCalls.class);
 
+  private static final int TOKEN_PREFIX_BYTES = 9;
+
   private final ClientContext context;
+  private final Declarations declarations;
+  private final Workers workers;
+  private final String tokenPrefix = randomText();
+  private final AtomicLong tokens = new AtomicLong();
+  private volatile @Nullable PutInterceptor interceptor;
   private final ConcurrentHashMap<String, PendingPuts> puts = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<GetKey, PendingGets> gets = new ConcurrentHashMap<>();
 
@@ -27,6 +37,37 @@ final class PendingCalls {
 
   PendingCalls(ClientContext clientContext) {
     this.context = clientContext;
+    this.declarations = new Declarations(clientContext.timer());
+    this.workers = new Workers(clientContext.timer());
+  }
+
+  private static String randomText() {
+    byte[] random = new byte[TOKEN_PREFIX_BYTES];
+    new SecureRandom().nextBytes(random);
+    return Base64.getEncoder().encodeToString(random);
+  }
+
+  /** Returns a text that no other put of any client has. */
+  String nextToken() {
+    return tokenPrefix + Long.toString(tokens.incrementAndGet(), Character.MAX_RADIX);
+  }
+
+  void interceptor(@Nullable PutInterceptor interceptor) {
+    this.interceptor = interceptor;
+  }
+
+  /** Hands a put to the interceptor, or else sends it. */
+  CompletableFuture<List<String>> intercept(Put put) {
+    PutInterceptor current = interceptor;
+    return current == null ? put.send() : current.intercept(put);
+  }
+
+  Declarations declarations() {
+    return declarations;
+  }
+
+  Workers workers() {
+    return workers;
   }
 
   ClientContext context() {
@@ -55,7 +96,14 @@ final class PendingCalls {
 
   private PendingGets newGet(
       List<String> queues, long leaseMillis, @Nullable String worker, Consumer<PendingGets> empty) {
-    return new PendingGets(context, keys(queues), leaseMillis, worker, this::release, empty);
+    return new PendingGets(
+        context,
+        keys(queues),
+        leaseMillis,
+        worker,
+        this::release,
+        () -> queues.forEach(declarations::restore),
+        empty);
   }
 
   static List<byte[]> keys(List<String> queues) {

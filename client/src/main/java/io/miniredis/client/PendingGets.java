@@ -22,6 +22,7 @@ final class PendingGets {
   private final ClientContext context;
   private final CommandArgs<byte[], byte[]> sharedArguments;
   private final Function<List<RawJob>, CompletableFuture<Void>> release;
+  private final Runnable mayBeLost;
   private final Consumer<PendingGets> onIdle;
   private final ReentrantLock lock = new ReentrantLock();
   private final LinkedHashSet<Getter> getters = new LinkedHashSet<>();
@@ -32,6 +33,7 @@ final class PendingGets {
    * @param leaseMillis negative for the queue's own lease
    * @param worker the name of the worker that asks, which needs the length of each lease; or null
    * @param release returns jobs without a caller to their queues, in the original order
+   * @param mayBeLost called when the server may have lost the queues
    * @param onIdle called when there are no callers and no running command
    */
   PendingGets(
@@ -40,13 +42,19 @@ final class PendingGets {
       long leaseMillis,
       @Nullable String worker,
       Function<List<RawJob>, CompletableFuture<Void>> release,
+      Runnable mayBeLost,
       Consumer<PendingGets> onIdle) {
     this.context = clientContext;
     this.sharedArguments = GetArguments.shared(keys, leaseMillis);
     if (worker != null) {
-      sharedArguments.add("CONSUMER").add(PendingCalls.key(worker)).add("WITHLEASE");
+      sharedArguments
+          .add("CONSUMER")
+          .add(PendingCalls.key(worker))
+          .add("WITHLEASE")
+          .add("WITHISOLATION");
     }
     this.release = release;
+    this.mayBeLost = mayBeLost;
     this.onIdle = onIdle;
   }
 
@@ -76,6 +84,16 @@ final class PendingGets {
     }
   }
 
+  /** The Q.GET that is running, if any. */
+  @Nullable BlockingCommand<?> command() {
+    lock.lock();
+    try {
+      return wait;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Sends a Q.GET, unless one is running or there are no callers. */
   private void ask() {
     BlockingCommand<List<RawJob>> started;
@@ -85,10 +103,10 @@ final class PendingGets {
       if (wait != null || getters.isEmpty()) {
         return;
       }
-      GetArguments arguments = new GetArguments(sharedArguments, wanted());
+      WaitArguments arguments = new WaitArguments(new GetArguments(sharedArguments, wanted()));
       started =
           BlockingCommand.start(
-              context, new Request<>(Keyword.GET, arguments, true, Replies::jobs));
+              context, new Request<>(Keyword.GET, arguments, true, Replies::jobs), mayBeLost);
       wait = started;
       idle = over;
     } finally {
@@ -115,6 +133,9 @@ final class PendingGets {
   /** Completes when the jobs without a caller were returned. */
   private CompletableFuture<Void> answered(
       @Nullable List<RawJob> jobs, @Nullable Throwable problem) {
+    if (problem instanceof NoSuchQueueException) {
+      mayBeLost.run();
+    }
     if (jobs == null) {
       failAll(Connector.cause(problem == null ? new NullPointerException() : problem));
       return CompletableFuture.completedFuture(null);

@@ -1,11 +1,11 @@
 package io.miniredis.client;
 
-import io.lettuce.core.protocol.CommandArgs;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,9 +16,9 @@ final class PendingPuts {
   private final ClientContext context;
   private final Consumer<PendingPuts> onIdle;
   private final ReentrantLock lock = new ReentrantLock();
-  private final LinkedHashSet<Putter<?>> putters = new LinkedHashSet<>();
+  private final LinkedHashSet<Putter> putters = new LinkedHashSet<>();
   private int trying; // puts on the shared connection
-  private @Nullable Putter<?> first;
+  private @Nullable Putter first;
   private @Nullable BlockingCommand<?> wait;
 
   /**
@@ -29,23 +29,12 @@ final class PendingPuts {
     this.onIdle = onIdle;
   }
 
-  /** A put in both forms: one that fails if the queue is full, and one that waits. */
-  record PutCommand<R>(
-      Keyword keyword,
-      Function<Boolean, CommandArgs<byte[], byte[]>> arguments,
-      boolean repeatable,
-      Request.Reader<R> reader) {
-    Request<R> request(boolean nowait) {
-      return new Request<>(keyword, arguments.apply(nowait), repeatable, reader);
-    }
-  }
-
   /**
    * Puts as soon as the queue has room. {@link Putter#giveUp} ends the wait and reports whether the
-   * put succeeded at the last moment; cancelling the future does not report it.
+   * put succeeded at the last moment.
    */
-  <R> Putter<R> put(PutCommand<R> put) {
-    Putter<R> putter = new Putter<>(this, put);
+  Putter put(Put put) {
+    Putter putter = new Putter(this, put);
     lock.lock();
     try {
       if (!putters.isEmpty()) {
@@ -63,18 +52,7 @@ final class PendingPuts {
     return putter;
   }
 
-  /** Returns a completed put, for an empty batch. */
-  <R> Putter<R> completed(R answer) {
-    Putter<R> putter =
-        new Putter<>(
-            this,
-            new PutCommand<>(
-                Keyword.PUT, nowait -> Request.arguments(), true, (reply, repeated) -> answer));
-    end(putter, answer, null);
-    return putter;
-  }
-
-  private <R> void end(Putter<R> putter, @Nullable R answer, @Nullable Throwable problem) {
+  private void end(Putter putter, @Nullable List<String> answer, @Nullable Throwable problem) {
     putter.finish(answer, problem);
     dropIfUnused();
   }
@@ -96,7 +74,7 @@ final class PendingPuts {
     }
   }
 
-  private <R> void tried(Putter<R> putter, @Nullable R answer, @Nullable Throwable problem) {
+  private void tried(Putter putter, @Nullable List<String> answer, @Nullable Throwable problem) {
     boolean isFull = problem != null && Connector.cause(problem) instanceof QueueFullException;
     boolean waits;
     lock.lock();
@@ -120,7 +98,7 @@ final class PendingPuts {
 
   /** Lets the first put wait at the server, unless one does already. */
   private void next() {
-    Putter<?> putter;
+    Putter putter;
     lock.lock();
     try {
       if (wait != null || putters.isEmpty()) {
@@ -135,16 +113,27 @@ final class PendingPuts {
     putter.listen();
   }
 
-  private <R> void answered(Putter<R> putter, @Nullable R answer, @Nullable Throwable problem) {
+  private void answered(Putter putter, @Nullable List<String> answer, @Nullable Throwable problem) {
+    List<Putter> unsent = new ArrayList<>();
     lock.lock();
     try {
       putters.remove(putter);
       wait = null;
       first = null;
+      if (problem instanceof QueueTimeoutException) { // or each would wait as long again
+        unsent.addAll(putters);
+        putters.clear();
+      }
     } finally {
       lock.unlock();
     }
     end(putter, answer, problem);
+    for (Putter later : unsent) {
+      end(
+          later,
+          null,
+          new QueueTimeoutException("no node accepted the put before this one in time"));
+    }
     next();
   }
 
@@ -152,7 +141,7 @@ final class PendingPuts {
    * Removes a waiting put. For the one that blocks at the server, the server's reply decides the
    * outcome.
    */
-  private void leave(Putter<?> putter) {
+  private void leave(Putter putter) {
     BlockingCommand<?> atServer = null;
     boolean removed = false;
     lock.lock();
@@ -176,25 +165,25 @@ final class PendingPuts {
    * A running put. Completes with the reply, or with {@link QueueFullException} after {@link
    * #giveUp}.
    */
-  static final class Putter<R> extends CompletableFuture<R> {
+  static final class Putter extends CompletableFuture<List<String>> {
     private final PendingPuts owner;
-    private final PutCommand<R> put;
-    private @Nullable Request<R> waiting;
+    private final Put put;
+    private @Nullable Request<List<String>> waiting;
     private volatile boolean givenUp;
 
-    private Putter(PendingPuts owner, PutCommand<R> put) {
+    private Putter(PendingPuts owner, Put put) {
       this.owner = owner;
       this.put = put;
     }
 
-    private Request<R> waiting() {
-      Request<R> request = put.request(false);
+    private Request<List<String>> waiting() {
+      Request<List<String>> request = put.request(false);
       waiting = request;
       return request;
     }
 
     private void listen() {
-      Request<R> request = waiting;
+      Request<List<String>> request = waiting;
       if (request != null) {
         request.result.whenComplete((answer, problem) -> owner.answered(this, answer, problem));
       }
@@ -207,7 +196,7 @@ final class PendingPuts {
       return isDone();
     }
 
-    private void finish(@Nullable R answer, @Nullable Throwable problem) {
+    private void finish(@Nullable List<String> answer, @Nullable Throwable problem) {
       if (problem != null) {
         completeExceptionally(Connector.cause(problem));
       } else {
@@ -219,13 +208,6 @@ final class PendingPuts {
     void giveUp() {
       givenUp = true;
       owner.leave(this);
-    }
-
-    @Override
-    public boolean cancel(boolean mayInterruptIfRunning) {
-      boolean cancelled = super.cancel(mayInterruptIfRunning);
-      giveUp();
-      return cancelled;
     }
   }
 }

@@ -19,10 +19,11 @@ import java.util.function.Consumer;
  * lease expires, it is delivered again.
  *
  * <p>An interrupt removes a call that declares {@link InterruptedException} from the server. Other
- * calls end with the server's reply. Each call throws a {@link QueueConnectionException} if the
- * connection was lost and the command must not be repeated, a {@link QueueTimeoutException} if
- * there was no reply in time, and a {@link QueueCommandException} for any other error of the
- * server.
+ * calls end with the server's reply. After a lost connection a call is repeated; a put never makes
+ * a second job that way. A call throws a {@link QueueTimeoutException} if no server replied in
+ * time, a {@link QueueConnectionException} if the client is closed or the outcome is unknown, and a
+ * {@link QueueCommandException} for any other error of the server. An acknowledgement is repeated
+ * until it is answered, even after its caller has got a timeout.
  *
  * @param <T> the type of the payloads
  */
@@ -82,6 +83,17 @@ public final class Queue<T> {
    */
   public void createOrAlter(QueueOptions options) {
     await(async.createOrAlter(options));
+  }
+
+  /**
+   * Gives the queue its options and schedules, now or as soon as a server answers, and again
+   * whenever the server has lost them. Returns at once. Call it before starting a worker, which
+   * then takes no job before the options are set.
+   *
+   * @throws QueueCodecException if the payload of a schedule cannot be encoded
+   */
+  public Declaration declare(QueueDefinition<T> definition) {
+    return async.pendingCalls().declarations().add(async, definition);
   }
 
   /**
@@ -288,7 +300,7 @@ public final class Queue<T> {
    * thread. Of reports in quick succession the listener may get only the last.
    *
    * @return the final state of the job
-   * @throws NoResultException if the job is unknown, or has ended and is not kept
+   * @throws NoSuchJobException if the job is unknown, or has ended and is not kept
    * @throws InterruptedException if interrupted before that
    */
   public JobInfo<T> follow(String id, Consumer<Progress> listener) throws InterruptedException {
@@ -355,8 +367,11 @@ public final class Queue<T> {
    * Waits for the result with which a job is acknowledged.
    *
    * @return the result; empty if the job is not done after the timeout
-   * @throws JobDeadException if the job is dead
-   * @throws NoResultException if the job was done without a result, or is unknown
+   * @throws JobDeadException if the job is dead, also in the dead-letter queue
+   * @throws NoResultException if the job was done without a result
+   * @throws JobCancelledException if the job was cancelled, or dropped at its time to live
+   * @throws NoSuchJobException if the ID is unknown, or the queue has forgotten the job
+   * @throws QueueTimeoutException if no server answers within ten seconds after the timeout
    */
   public Optional<byte[]> result(String id, Duration timeout) throws InterruptedException {
     return awaitInterruptibly(async.result(id, timeout));
@@ -413,7 +428,7 @@ public final class Queue<T> {
    * Waits for a put. If it succeeds in spite of an interrupt, its ID is returned, and the thread
    * stays interrupted.
    */
-  private static <R> R awaitPut(PendingPuts.Putter<R> putter) throws InterruptedException {
+  private static <R> R awaitPut(PutFuture<R> putter) throws InterruptedException {
     try {
       return putter.get();
     } catch (ExecutionException e) {

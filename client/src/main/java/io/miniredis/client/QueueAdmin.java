@@ -2,7 +2,6 @@ package io.miniredis.client;
 
 import io.lettuce.core.protocol.CommandArgs;
 import java.time.Duration;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +34,7 @@ public final class QueueAdmin<T> {
    * @throws NoSuchQueueException if the queue does not exist
    */
   public QueueInfo info() {
-    return Queue.await(link.send(new Request<>(Keyword.INFO, arguments(), true, QueueInfo::read)));
+    return Queue.await(link.send(QueueCommands.info(key)));
   }
 
   /**
@@ -151,18 +150,15 @@ public final class QueueAdmin<T> {
 
   /**
    * Puts a job periodically, for the first time after {@code every}. Replaces an earlier schedule
-   * of the same name. A run is skipped while the previous job is neither done nor dead.
+   * of the same name. A time is skipped while the previous job is ready or runs; one that has
+   * failed is retried then.
    *
    * @param every the interval, in whole milliseconds
    * @throws QueueShutDownException if the queue is shut down
    * @throws IllegalArgumentException if {@code options} have a time zone
    */
   public void repeat(String name, Duration every, T payload, RepeatOptions options) {
-    if (!options.zone().equals(ZoneOffset.UTC)) {
-      throw new IllegalArgumentException(
-          "a time zone needs a cron expression, but " + name + " has an interval");
-    }
-    repeat(schedule(name).add("EVERY").add(every.toMillis()), name, payload, options);
+    store(Schedule.every(name, every, payload, options));
   }
 
   /** Like {@link #repeatByCron(String, String, Object, RepeatOptions)}, in UTC. */
@@ -178,42 +174,16 @@ public final class QueueAdmin<T> {
    * @throws QueueCommandException if the expression is invalid
    */
   public void repeatByCron(String name, String cron, T payload, RepeatOptions options) {
-    CommandArgs<byte[], byte[]> schedule = schedule(name).add("CRON").add(cron);
-    if (!options.zone().equals(ZoneOffset.UTC)) {
-      schedule.add("ZONE").add(options.zone().getId());
-    }
-    repeat(schedule, name, payload, options);
+    store(Schedule.byCron(name, cron, payload, options));
   }
 
-  private CommandArgs<byte[], byte[]> schedule(String name) {
-    return arguments().add(PendingCalls.key(name));
-  }
-
-  private void repeat(
-      CommandArgs<byte[], byte[]> schedule, String name, T payload, RepeatOptions options) {
-    byte[] bytes;
-    try {
-      bytes = codec.encode(payload);
-    } catch (Exception e) {
-      throw new QueueCodecException("cannot encode the payload of " + name, e);
-    }
-    if (options.runMissed()) {
-      schedule.add("MISSED").add("RUN");
-    }
-    Queue.await(link.send(QueueCommands.text(Keyword.REPEAT, schedule.add(bytes))));
+  private void store(Schedule<T> schedule) {
+    Queue.await(link.send(schedule.request(key, schedule.encodePayload(codec), false)));
   }
 
   /** The periodic jobs, in no particular order. */
   public List<RepeatInfo<T>> repeats() {
-    return Queue.await(link.send(new Request<>(Keyword.REPEATS, arguments(), true, this::repeats)));
-  }
-
-  private List<RepeatInfo<T>> repeats(@Nullable Object reply) {
-    List<RepeatInfo<T>> repeats = new ArrayList<>();
-    for (Object repeat : Replies.list(reply)) {
-      repeats.add(RepeatInfo.read(repeat, codec));
-    }
-    return repeats;
+    return Queue.await(link.send(QueueCommands.repeats(key, codec)));
   }
 
   /**
@@ -222,9 +192,6 @@ public final class QueueAdmin<T> {
    * @return whether there was a schedule of this name
    */
   public boolean unrepeat(String name) {
-    return Queue.await(
-            link.send(
-                QueueCommands.number(Keyword.UNREPEAT, arguments().add(PendingCalls.key(name)))))
-        > 0;
+    return Queue.await(link.send(QueueCommands.unrepeat(key, name))) > 0;
   }
 }

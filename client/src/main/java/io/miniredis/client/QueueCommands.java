@@ -1,13 +1,11 @@
 package io.miniredis.client;
 
 import io.lettuce.core.protocol.CommandArgs;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
-/** Creates the commands for puts and for the queue as a whole. */
+/** Creates the commands for the queue as a whole. */
 final class QueueCommands {
   private QueueCommands() {}
 
@@ -25,103 +23,42 @@ final class QueueCommands {
     return arguments;
   }
 
-  /** A put with an ID that the server generates. */
-  static PendingPuts.PutCommand<String> put(byte[] key, byte[] payload) {
-    return new PendingPuts.PutCommand<>(
-        Keyword.PUT,
-        nowait -> {
-          CommandArgs<byte[], byte[]> arguments = Request.arguments().addKey(key).add(payload);
-          return nowait ? arguments.add("NOWAIT") : arguments;
-        },
-        false,
-        (reply, repeated) -> Replies.text(placed(reply)));
+  /** Creates the queue unless it was created before; the result says whether it was missing. */
+  static Request<Boolean> createIfMissing(byte[] key, QueueOptions options) {
+    return new Request<>(
+        Keyword.CREATE, options(key, options).add("NX"), true, reply -> reply != null);
   }
 
-  /** A put with options, whose result is empty if the ID is taken. */
-  static PendingPuts.PutCommand<Optional<String>> put(
-      byte[] key, byte[] payload, PutOptions options) {
-    Optional<String> id = Optional.ofNullable(options.id());
-    return new PendingPuts.PutCommand<>(
-        Keyword.PUT,
-        nowait -> {
-          CommandArgs<byte[], byte[]> arguments =
-              addOptions(Request.arguments().addKey(key).add(payload), options);
-          id.ifPresent(text -> arguments.add("ID").add(PendingCalls.key(text)));
-          if (options.replace()) {
-            arguments.add("REPLACE");
-          }
-          return nowait ? arguments.add("NOWAIT") : arguments;
-        },
-        id.isPresent(),
-        (reply, repeated) -> id(placed(reply), repeated ? id : Optional.empty()));
+  static Request<QueueInfo> info(byte[] key) {
+    return new Request<>(Keyword.INFO, Request.arguments().addKey(key), true, QueueInfo::read);
   }
 
-  static PendingPuts.PutCommand<List<String>> putAll(
-      byte[] key, List<byte[]> payloads, PutOptions options) {
-    if (options.id() != null) {
-      throw new IllegalArgumentException("several jobs cannot share an id, was " + options.id());
-    }
-    return new PendingPuts.PutCommand<>(
-        Keyword.MPUT,
-        nowait -> {
-          CommandArgs<byte[], byte[]> arguments =
-              addOptions(Request.arguments().addKey(key), options);
-          if (nowait) {
-            arguments.add("NOWAIT");
-          }
-          arguments.add("VALUES").add(payloads.size());
-          payloads.forEach(arguments::add);
-          return arguments;
-        },
-        false,
-        (reply, repeated) -> Replies.texts(placed(reply)));
+  static <T> Request<List<RepeatInfo<T>>> repeats(byte[] key, Codec<T> codec) {
+    return new Request<>(
+        Keyword.REPEATS,
+        Request.arguments().addKey(key),
+        true,
+        reply -> Replies.list(reply).stream().map(each -> RepeatInfo.read(each, codec)).toList());
   }
 
-  /**
-   * Returns the ID of a put job, or {@code taken} for the reply 0: another job has the ID. After a
-   * lost connection that is most likely the job of the first attempt.
-   */
-  private static Optional<String> id(Object reply, Optional<String> taken) {
-    return reply instanceof Long ? taken : Optional.of(Replies.text(reply));
+  static Request<Long> unrepeat(byte[] key, String name) {
+    return number(Keyword.UNREPEAT, Request.arguments().addKey(key).add(PendingCalls.key(name)));
   }
 
-  private static Object placed(@Nullable Object reply) {
-    if (reply == null) {
-      throw PendingPuts.noRoom();
-    }
-    return reply;
-  }
-
-  private static CommandArgs<byte[], byte[]> addOptions(
-      CommandArgs<byte[], byte[]> arguments, PutOptions options) {
-    Long priority = options.priority();
-    if (priority != null) {
-      arguments.add("PRIORITY").add(priority);
-    }
-    millis(arguments, "DELAY", options.delay());
-    millis(arguments, "TTL", options.ttl());
-    String group = options.group();
-    if (group != null) {
-      arguments.add("GROUP").add(PendingCalls.key(group));
-    }
-    options
-        .headers()
-        .forEach(
-            (name, value) ->
-                arguments.add("HEADER").add(PendingCalls.key(name)).add(PendingCalls.key(value)));
-    return arguments;
-  }
-
-  /** Returns false if the wait timed out, which the server replies with nil. */
+  /** Returns false if the wait was cancelled. */
   static Request<Boolean> join(byte[] key) {
     return new Request<>(
-        Keyword.JOIN, Request.arguments().addKey(key), true, reply -> reply != null);
+        Keyword.JOIN,
+        new WaitArguments(Request.arguments().addKey(key)),
+        true,
+        reply -> reply != null);
   }
 
-  static Request<Optional<byte[]>> result(byte[] key, String id) {
+  static Request<Optional<byte[]>> result(byte[] key, String id, boolean nowait) {
+    CommandArgs<byte[], byte[]> job = Request.arguments().addKey(key).add(PendingCalls.key(id));
     return new Request<>(
         Keyword.RESULT,
-        Request.arguments().addKey(key).add(PendingCalls.key(id)).add("TIMEOUT").add(0),
+        nowait ? job.add("NOWAIT") : new WaitArguments(job),
         true,
         reply -> reply == null ? Optional.empty() : Optional.of(Replies.bytes(reply)));
   }
@@ -141,12 +78,5 @@ final class QueueCommands {
 
   static JobState state(String word) {
     return JobState.valueOf(word.toUpperCase(Locale.ROOT));
-  }
-
-  private static void millis(
-      CommandArgs<byte[], byte[]> arguments, String option, @Nullable Duration time) {
-    if (time != null) {
-      arguments.add(option).add(time.toMillis());
-    }
   }
 }

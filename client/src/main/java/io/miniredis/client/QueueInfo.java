@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param died number of jobs that became dead
  * @param stale number of jobs that were dropped because nobody began them in time
  * @param discarded number of dead jobs that were dropped because of their age or number
+ * @param skipped number of times at which a schedule put no job
  * @param waitingGets number of clients that wait in Q.GET
  * @param waitingPuts number of clients that wait in a put
  * @param waitingJoins number of clients that wait in Q.JOIN
@@ -51,6 +52,7 @@ public record QueueInfo(
     long died,
     long stale,
     long discarded,
+    long skipped,
     long waitingGets,
     long waitingPuts,
     long waitingJoins,
@@ -79,6 +81,7 @@ public record QueueInfo(
         facts.number("total-dead"),
         facts.number("total-stale"),
         facts.number("total-discarded"),
+        facts.number("total-skipped"),
         facts.number("waiting-gets"),
         facts.number("waiting-puts"),
         facts.number("waiting-joins"),

@@ -1,6 +1,6 @@
 package io.miniredis.client;
 
-/** The server did not reply in time. It may or may not have run the command. */
+/** No server replied in time. The message says so if the command may have run. */
 public final class QueueTimeoutException extends QueueException {
   private static final long serialVersionUID = 1;
 

@@ -25,7 +25,7 @@ final class RateLimitedLog {
 
   /** Logs a warning, with the stack trace of {@code thrown} if there is one. */
   void warn(String message, @Nullable Throwable thrown) {
-    long before = admit();
+    long before = admit(true);
     if (before < 0) {
       log.debug(message, thrown);
     } else if (before == 0) {
@@ -35,8 +35,14 @@ final class RateLimitedLog {
     }
   }
 
+  /** Logs a warning in any case. Only the stack trace of {@code thrown} is subject to the limit. */
+  void alwaysWarn(String message, @Nullable Throwable thrown) {
+    boolean withTrace = thrown != null && admit(false) >= 0;
+    log.warn(message, withTrace ? thrown : null);
+  }
+
   /** Returns how many warnings were omitted before this one, or -1 to omit it as well. */
-  private long admit() {
+  private long admit(boolean counted) {
     lock.lock();
     try {
       long now = System.nanoTime();
@@ -45,12 +51,12 @@ final class RateLimitedLog {
         logged = 0;
       }
       if (logged == MAX_LINES) {
-        omitted++;
+        omitted += counted ? 1 : 0;
         return -1;
       }
       logged++;
       long before = omitted;
-      omitted = 0;
+      omitted = counted ? 0 : omitted;
       return before;
     } finally {
       lock.unlock();

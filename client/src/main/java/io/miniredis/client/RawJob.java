@@ -10,6 +10,8 @@ import java.util.Map;
  * @param deliveries number of deliveries, including this one
  * @param delivery the unique number of this delivery, for acknowledgements
  * @param leaseMillis the length of the lease, if a worker has asked for it
+ * @param isolation for a worker: 0, or after lost leases {@link Quarantine#SUSPECT} or {@link
+ *     Quarantine#ALONE}
  */
 record RawJob(
     byte[] key,
@@ -19,7 +21,8 @@ record RawJob(
     int deliveries,
     long delivery,
     long leaseMillis,
-    Map<String, String> headers) {
+    Map<String, String> headers,
+    int isolation) {
   /** Whether the job was done at its delivery, so that it can be neither failed nor released. */
   boolean isAtMostOnce() {
     return delivery == 0;

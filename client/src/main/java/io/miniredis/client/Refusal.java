@@ -8,10 +8,28 @@ record Refusal(String code, String message) {
   private static final Set<String> CODES =
       Set.of("MOVED", "ASK", "TRYAGAIN", "CLUSTERDOWN", "READONLY", "MASTERDOWN", "LOADING");
 
-  /** Returns null for any other error. */
-  static @Nullable Refusal of(String error) {
+  /** The server is the right one, but cannot write for a while. */
+  private static final Set<String> HINDRANCES = Set.of("BUSY", "MISCONF", "NOREPLICAS");
+
+  /**
+   * Returns null for any other error.
+   *
+   * @param persistent whether the command also outlasts a server that cannot write
+   */
+  static @Nullable Refusal of(String error, boolean persistent) {
     String code = error.split(" ", 2)[0];
-    return CODES.contains(code) ? new Refusal(code, error) : null;
+    return CODES.contains(code) || (persistent && HINDRANCES.contains(code))
+        ? new Refusal(code, error)
+        : null;
+  }
+
+  boolean isRedirection() {
+    return code.equals("MOVED") || code.equals("ASK");
+  }
+
+  /** Whether a new connection to the same name may lead to a server that accepts the command. */
+  boolean suggestsAnotherServer() {
+    return code.equals("READONLY") || code.equals("MASTERDOWN") || code.equals("CLUSTERDOWN");
   }
 
   /** A leader that is deposed before its commit cannot know whether the command counts. */

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param codec the codec for {@link #payload}
  * @param next time of the next put, in whole milliseconds
  * @param pending ID of the previous job while it is neither done nor dead; until then none is put
+ * @param skipped number of times at which no job was put
  * @param <T> the type of the payload
  */
 public record RepeatInfo<T>(
@@ -28,7 +29,8 @@ public record RepeatInfo<T>(
     byte[] bytes,
     Codec<T> codec,
     Instant next,
-    Optional<String> pending) {
+    Optional<String> pending,
+    long skipped) {
 
   /**
    * Returns the decoded payload.
@@ -55,7 +57,8 @@ public record RepeatInfo<T>(
         Replies.bytes(facts.get("payload")),
         codec,
         Instant.ofEpochMilli(facts.number("next")),
-        facts.optional("pending"));
+        facts.optional("pending"),
+        facts.number("skipped"));
   }
 
   /** Compares the encoded payloads by their content, and leaves out the codecs. */
@@ -70,7 +73,7 @@ public record RepeatInfo<T>(
   }
 
   private Object[] parts() {
-    return new Object[] {name, every, cron, options, bytes, next, pending};
+    return new Object[] {name, every, cron, options, bytes, next, pending, skipped};
   }
 
   @Override
@@ -89,6 +92,8 @@ public record RepeatInfo<T>(
         + next
         + ", pending="
         + pending
+        + ", skipped="
+        + skipped
         + "]";
   }
 }

@@ -62,11 +62,27 @@ final class Replies {
       case "QUEUEFULL" -> new QueueFullException(message);
       case "QUEUESHUTDOWN" -> new QueueShutDownException(message);
       case "JOBDEAD" -> new JobDeadException(message);
-      case "NORESULT", "JOBDONE", "JOBCANCELLED" -> new NoResultException(message);
+      case "JOBDONE" -> new NoResultException(message);
+      case "JOBCANCELLED" -> new JobCancelledException(message);
+      case "NORESULT" -> new NoSuchJobException(message);
       case "NOQUEUE" -> new NoSuchQueueException(message);
       case "NOTLEASED" -> new NotLeasedException(message, named(message));
       default -> new QueueCommandException(message);
     };
+  }
+
+  /** Whether a command has failed with this error code. */
+  static boolean hasCode(Throwable problem, String code) {
+    return Connector.cause(problem) instanceof QueueCommandException refused
+        && refused.code().equals(code);
+  }
+
+  /** Returns the exception of a failed future as a {@link QueueException}. */
+  static QueueException asQueueException(Throwable problem) {
+    Throwable cause = Connector.cause(problem);
+    return cause instanceof QueueException known
+        ? known
+        : new QueueException(cause.toString(), cause);
   }
 
   /**
@@ -88,6 +104,10 @@ final class Replies {
       copy = new JobDeadException(message);
     } else if (problem instanceof NoResultException) {
       copy = new NoResultException(message);
+    } else if (problem instanceof JobCancelledException) {
+      copy = new JobCancelledException(message);
+    } else if (problem instanceof NoSuchJobException) {
+      copy = new NoSuchJobException(message);
     } else if (problem instanceof QueueTimeoutException) {
       copy = new QueueTimeoutException(message);
     } else if (problem instanceof QueueCommandException) {

@@ -1,8 +1,10 @@
 package io.miniredis.client;
 
 import io.lettuce.core.codec.ByteArrayCodec;
+import io.lettuce.core.output.CommandOutput;
 import io.lettuce.core.protocol.Command;
 import io.lettuce.core.protocol.CommandArgs;
+import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +16,12 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the type of the converted reply
  */
 final class Request<R> {
+  /** A time limit that never ends, and can be added to {@link System#nanoTime}. */
+  static final long FOR_EVER = Long.MAX_VALUE / 4;
+
+  /** From this size on, the upload of a command may take noticeable time. */
+  private static final int LARGE_BYTES = 64 * 1024;
+
   final Keyword keyword;
   final CommandArgs<byte[], byte[]> arguments;
   final CompletableFuture<R> result = new CompletableFuture<>();
@@ -29,6 +37,15 @@ final class Request<R> {
   /** Time limit for the reply by {@link System#nanoTime}; set when the request is first sent. */
   long deadline;
 
+  /** The time limit for the reply in nanoseconds; 0 for the timeout of the URI. */
+  long patienceNanos;
+
+  /**
+   * Whether the command is repeated until it is answered or the client is closed, even if its
+   * future has failed at the deadline.
+   */
+  boolean persistent;
+
   /** The node for the next attempt; null for the master of the key. */
   volatile @Nullable Node node;
 
@@ -39,6 +56,9 @@ final class Request<R> {
 
   /** The number of refused attempts, which lengthens the pause before the next one. */
   int refusals;
+
+  /** The number of attempts that were refused or lost on the shared connection. */
+  int losses;
 
   Request(
       Keyword keyword,
@@ -63,6 +83,40 @@ final class Request<R> {
   Request<R> at(Node target) {
     node = target;
     return this;
+  }
+
+  /** Makes the request {@link #persistent}. */
+  Request<R> persistent() {
+    persistent = true;
+    return this;
+  }
+
+  /** Sets the time limit for the reply. */
+  Request<R> within(long nanos) {
+    patienceNanos = nanos;
+    return this;
+  }
+
+  /** Whether no further attempt is wanted. */
+  boolean isAbandoned() {
+    return result.isDone() && !persistent;
+  }
+
+  /**
+   * Fails the future at its deadline.
+   *
+   * @param connecting why no connection could be opened, if that is known
+   */
+  void expire(@Nullable String connecting) {
+    Refusal last = lastRefusal;
+    String why = connecting == null && last != null ? last.message() : connecting;
+    String reason =
+        why == null
+            ? "timed out waiting for the reply"
+            : "no node accepted " + keyword + " in time: " + why;
+    result.completeExceptionally(
+        new QueueTimeoutException(
+            uncertain ? reason + "; " + keyword + " may or may not have run" : reason));
   }
 
   /** Sends the next attempt to the node that imports the slot of the key. */
@@ -131,15 +185,51 @@ final class Request<R> {
 
     /** The node does not serve the command now; the future is not complete. */
     void refused(Request<?> request, Refusal refusal);
+
+    /** The server replied nil. Returns true if the sender has sent the command again. */
+    default boolean renew() {
+      return false;
+    }
+
+    /** A part of a reply has arrived. */
+    default void receiving() {}
+
+    /** A large command is being written, or with a negative number: it has ended. */
+    default void uploading(int bytes) {}
   }
 
   /** One attempt, as a Lettuce command. */
   final class Attempt extends Command<byte[], byte[], @Nullable Object> {
     private final Sender sender;
+    private int largeBytes; // like written, used by the event loop only
+    private boolean written;
 
     private Attempt(Sender sender) {
-      super(keyword, keyword == Keyword.GET ? new JobsOutput() : new ReplyOutput(), arguments);
+      super(
+          keyword,
+          keyword == Keyword.GET ? new JobsOutput() : new ReplyOutput(),
+          keyword == Keyword.DONE && uncertain ? new RepeatedDoneArguments(arguments) : arguments);
       this.sender = sender;
+    }
+
+    @Override
+    public void encode(ByteBuf out) {
+      int start = out.writerIndex();
+      super.encode(out);
+      written = true;
+      if (out.writerIndex() - start >= LARGE_BYTES) {
+        largeBytes = out.writerIndex() - start;
+        sender.uploading(largeBytes);
+      }
+    }
+
+    /** Lettuce asks for the output whenever it has read a part of the reply. */
+    @Override
+    public CommandOutput<byte[], byte[], @Nullable Object> getOutput() {
+      if (written) {
+        sender.receiving();
+      }
+      return super.getOutput();
     }
 
     @Override
@@ -148,12 +238,18 @@ final class Request<R> {
         return;
       }
       super.complete();
+      if (largeBytes > 0) {
+        sender.uploading(-largeBytes);
+      }
       String error = getError();
-      Refusal refusal = error == null ? null : Refusal.of(error);
+      Refusal refusal = error == null ? null : Refusal.of(error, persistent);
       if (refusal != null) {
         lastRefusal = refusal;
         refusals++;
         sender.refused(Request.this, refusal);
+        return;
+      }
+      if (error == null && get() == null && sender.renew()) {
         return;
       }
       sender.answered(Request.this);

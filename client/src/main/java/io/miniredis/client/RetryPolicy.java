@@ -15,12 +15,12 @@ public interface RetryPolicy {
    */
   FailOptions afterFailure(int deliveries, Throwable failure);
 
-  /** Uses the backoff and the maximum number of deliveries of the queue. */
+  /** Uses the backoff, the jitter and the maximum number of deliveries of the queue. */
   static RetryPolicy ofQueue() {
     return (deliveries, failure) -> FailOptions.defaults();
   }
 
-  /** Retries after a constant delay, as often as the queue allows. */
+  /** Retries after exactly this delay, without jitter, as often as the queue allows. */
   static RetryPolicy after(Duration delay) {
     return (deliveries, failure) -> FailOptions.defaults().delay(delay);
   }

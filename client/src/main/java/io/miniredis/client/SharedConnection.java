@@ -4,14 +4,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Sends the non-blocking commands of a client, on one {@link NodeConnection} for each master. */
 final class SharedConnection {
-  private static final long TICK = TimeUnit.MILLISECONDS.toNanos(250);
+  /** Lets the connection report first: it knows whether a command was ever sent. */
+  private static final long DEADLINE_SLACK_NANOS = 2 * Ticks.NANOS;
 
   private final Connector connector;
   private final Topology topology;
+  private final Consumer<Node> onSilence;
   private final long replyTimeoutNanos;
   private final Map<Node, NodeConnection> connections = new ConcurrentHashMap<>();
 
@@ -20,11 +23,15 @@ final class SharedConnection {
 
   private volatile boolean closed;
 
-  SharedConnection(Connector connector, Topology topology) {
+  /**
+   * @param onSilence called with a node whose connection was replaced for its silence
+   */
+  SharedConnection(Connector connector, Topology topology, Consumer<Node> onSilence) {
+    this.onSilence = onSilence;
     this.connector = connector;
     this.topology = topology;
     this.replyTimeoutNanos = connector.replyTimeoutNanos();
-    connector.delayedExecutor().after(TICK, this::tick);
+    connector.delayedExecutor().after(Ticks.NANOS, this::tick);
   }
 
   <R> CompletableFuture<R> send(Request<R> request) {
@@ -34,11 +41,44 @@ final class SharedConnection {
 
   /** Sends several commands in this order; those that follow each other to a node in one write. */
   void sendAll(List<? extends Request<?>> requests) {
-    long deadline = System.nanoTime() + replyTimeoutNanos;
+    long now = System.nanoTime();
     for (Request<?> request : requests) {
-      request.deadline = deadline;
+      long patience = request.patienceNanos == 0 ? replyTimeoutNanos : request.patienceNanos;
+      request.deadline = now + patience;
+      if (patience < replyTimeoutNanos) {
+        expireAfter(patience + DEADLINE_SLACK_NANOS, request);
+      }
     }
     route(requests);
+  }
+
+  /** For a deadline before that of a silent connection. */
+  private void expireAfter(long nanos, Request<?> request) {
+    Runnable stop =
+        connector
+            .delayedExecutor()
+            .after(
+                nanos,
+                () -> {
+                  request.uncertain = true;
+                  request.expire(null);
+                });
+    request.result.whenComplete((answer, problem) -> stop.run());
+  }
+
+  /** The time limit for a reply, in nanoseconds. */
+  long replyTimeoutNanos() {
+    return replyTimeoutNanos;
+  }
+
+  /** Returns the connection to a node; it connects on demand. */
+  NodeConnection to(Node node) {
+    return connectionOf(connections, node);
+  }
+
+  /** Returns why commands for a key get no answer at present; null if nothing is known. */
+  @Nullable QueueException failure(byte[] key) {
+    return to(topology.nodeOf(Request.arguments().addKey(key))).failure();
   }
 
   private void route(List<? extends Request<?>> requests) {
@@ -55,13 +95,15 @@ final class SharedConnection {
   }
 
   private NodeConnection connectionOf(Request<?> request) {
-    Map<Node, NodeConnection> kind = request.asking ? askingConnections : connections;
-    Node node = topology.nodeOf(request);
+    return connectionOf(request.asking ? askingConnections : connections, topology.nodeOf(request));
+  }
+
+  private NodeConnection connectionOf(Map<Node, NodeConnection> kind, Node node) {
     NodeConnection connection = kind.get(node);
     if (connection == null) {
       connection =
           kind.computeIfAbsent(
-              node, to -> new NodeConnection(connector, topology, to, this::route));
+              node, to -> new NodeConnection(connector, topology, to, this::route, onSilence));
       if (closed) {
         connection.close();
       }
@@ -71,7 +113,7 @@ final class SharedConnection {
 
   private void tick() {
     if (!closed) {
-      connector.delayedExecutor().after(TICK, this::tick);
+      connector.delayedExecutor().after(Ticks.NANOS, this::tick);
       connections.values().forEach(NodeConnection::tick);
       askingConnections.values().forEach(NodeConnection::tick);
     }

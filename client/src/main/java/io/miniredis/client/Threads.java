@@ -3,29 +3,45 @@ package io.miniredis.client;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Virtual threads where the JVM has them, else daemon threads of the platform. */
+/** Makes daemon threads whose names are a prefix with a number, from 0. */
 final class Threads {
   private static final int FIRST_JAVA_WITH_VIRTUAL_THREADS = 21;
 
-  private static final ThreadFactory UNNAMED =
-      Runtime.version().feature() >= FIRST_JAVA_WITH_VIRTUAL_THREADS
-          ? virtual()
-          : Threads::daemon;
-
   private Threads() {}
 
-  /** Makes threads whose names are the prefix with a number, from 0. */
-  static ThreadFactory named(String prefix) {
+  /** Platform threads, with the context class loader of the calling thread. */
+  static ThreadFactory platform(String prefix) {
+    ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    return named(
+        prefix,
+        task -> {
+          Thread thread = new Thread(null, task, prefix, 0, false);
+          thread.setDaemon(true);
+          thread.setContextClassLoader(loader);
+          return thread;
+        });
+  }
+
+  static boolean hasVirtual() {
+    return Runtime.version().feature() >= FIRST_JAVA_WITH_VIRTUAL_THREADS;
+  }
+
+  /** Virtual threads where the JVM has them, else platform threads. */
+  static ThreadFactory virtual(String prefix) {
+    return hasVirtual() ? named(prefix, ofVirtual()) : platform(prefix);
+  }
+
+  private static ThreadFactory named(String prefix, ThreadFactory unnamed) {
     AtomicLong made = new AtomicLong();
     return task -> {
-      Thread thread = UNNAMED.newThread(task);
+      Thread thread = unnamed.newThread(task);
       thread.setName(prefix + made.getAndIncrement());
       return thread;
     };
   }
 
   /** {@code Thread.ofVirtual().factory()}, which code for Java 17 cannot name. */
-  private static ThreadFactory virtual() {
+  private static ThreadFactory ofVirtual() {
     try {
       Object builder = Thread.class.getMethod("ofVirtual").invoke(null);
       return (ThreadFactory)
@@ -33,11 +49,5 @@ final class Threads {
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("no virtual threads on Java " + Runtime.version(), e);
     }
-  }
-
-  private static Thread daemon(Runnable task) {
-    Thread thread = new Thread(task);
-    thread.setDaemon(true);
-    return thread;
   }
 }

@@ -1,6 +1,7 @@
 package io.miniredis.client;
 
 import io.lettuce.core.cluster.SlotHash;
+import io.lettuce.core.protocol.CommandArgs;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,6 +38,7 @@ final class Topology {
   private final AtomicBoolean lookingUp = new AtomicBoolean();
   private final Set<Node> members = new HashSet<>();
   private volatile Node master;
+  private volatile boolean answered;
 
   /** The master of each slot; null outside a cluster. The array is replaced, never changed. */
   private volatile @Nullable Node @Nullable [] owners;
@@ -45,12 +47,18 @@ final class Topology {
     this.connector = connector;
     this.seeds = seeds;
     this.discovery = new Discovery(connector, seeds);
-    this.master = seeds.nodes().iterator().next();
+    this.master = seeds.masterName() == null ? seeds.nodes().iterator().next() : Node.UNKNOWN;
   }
 
   /** Completes when a seed has answered, or fails with the reason. */
   CompletableFuture<Void> open() {
-    return discovery.ask(seeds.nodes()).thenAccept(this::adopt).thenRun(this::schedule);
+    schedule();
+    return discovery.ask(seeds.nodes()).thenAccept(this::adopt);
+  }
+
+  /** Whether a lookup has ever been answered. */
+  boolean isKnown() {
+    return answered;
   }
 
   private void schedule() {
@@ -66,11 +74,13 @@ final class Topology {
 
   Node nodeOf(Request<?> request) {
     Node chosen = request.node;
-    if (chosen != null) {
-      return chosen;
-    }
+    return chosen == null ? nodeOf(request.arguments) : chosen;
+  }
+
+  /** Returns the master of the first key. */
+  Node nodeOf(CommandArgs<byte[], byte[]> arguments) {
     @Nullable Node[] slots = owners;
-    ByteBuffer key = slots == null ? null : request.arguments.getFirstEncodedKey();
+    ByteBuffer key = slots == null ? null : arguments.getFirstEncodedKey();
     Node owner = slots == null || key == null ? null : slots[SlotHash.getSlot(key)];
     return owner == null ? master : owner;
   }
@@ -79,6 +89,9 @@ final class Topology {
   void refused(Node node, Request<?> request, Refusal refusal) {
     if (request.refusals == REFUSALS_BEFORE_WARNING && request.keyword == Keyword.GET) {
       LOG.warn("{} refuses {}, retrying: {}", node, request.keyword, refusal.message());
+    }
+    if (refusal.suggestsAnotherServer()) {
+      connector.avoidAddress(node);
     }
     switch (refusal.code()) {
       case "ASK" -> request.ask(refusal.target(node));
@@ -165,6 +178,7 @@ final class Topology {
   private synchronized void adopt(Discovery.Answer answer) {
     Set<Node> former = masters();
     master = answer.master();
+    answered = true;
     if (answer.owners() != null && answer.confirmed()) {
       owners = answer.owners();
       members.clear();

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -34,17 +35,24 @@ public final class Worker implements AutoCloseable {
   /** How long a fetched job may wait for a handler before it returns to the queue. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** How long a worker that gives up its handlers waits for the server to take their jobs back. */
+  private static final long RELEASE_SECONDS = 1;
+
+  private static final ThreadLocal<Boolean> IS_HANDLER = new ThreadLocal<>();
+
   private final WorkerOptions options;
   private final DelayedExecutor timer;
-  private final ClientContext context;
+  private final PendingCalls client;
+  private final List<String> names;
   private final ReentrantLock lock = new ReentrantLock();
   private final ArrayDeque<LeasedJob> fetched = new ArrayDeque<>();
-  private final List<Thread> threads = new ArrayList<>();
   private final CompletableFuture<Void> terminated = new CompletableFuture<>();
   private final LeasedJobs held;
   private final Fetcher fetcher;
   private final JobRunner runner;
-  private @Nullable Thread starting; // has not asked for its first job yet
+  private volatile boolean declared;
+  private int threads;
+  private boolean starting; // a thread has not asked for its first job yet
   private boolean stalled; // jobs were released, and no handler has ended since
   private boolean releaseScheduled;
   private boolean stopping;
@@ -52,7 +60,9 @@ public final class Worker implements AutoCloseable {
 
   Worker(AsyncQueue<?> queue, List<String> names, WorkerOptions options, JobRunner.Body body) {
     this.options = options;
-    context = queue.pendingCalls().context();
+    this.names = names;
+    client = queue.pendingCalls();
+    ClientContext context = client.context();
     timer = context.timer();
     held = new LeasedJobs(context, options, this::overtime);
     runner = new JobRunner(context, held, options, body);
@@ -98,18 +108,28 @@ public final class Worker implements AutoCloseable {
   }
 
   void start() {
-    Thread keeper = new Thread(this::keepJvmAlive, "mini-redis-worker " + options.name());
-    keeper.setDaemon(false);
-    keeper.start();
-    held.start();
-    fetchMore();
+    client.workers().keepJvmAlive(terminated);
+    for (String name : names) {
+      Runnable stopWatching =
+          client
+              .workers()
+              .deathWatches()
+              .add(new DeathWatch(client.context().link(), name, options.warnings()));
+      terminated.thenRun(stopWatching);
+    }
+    client
+        .declarations()
+        .whenAnswered(names)
+        .thenRun(
+            () -> {
+              declared = true;
+              fetchMore();
+            });
   }
 
-  /** All other threads of a worker are daemons, so a program would end with its main method. */
-  private void keepJvmAlive() {
-    while (!terminated.isDone() && !context.pool().isClosed()) {
-      terminated.copy().completeOnTimeout(null, 200, TimeUnit.MILLISECONDS).join();
-    }
+  /** Whether the calling thread runs the handlers of a worker. */
+  static boolean isHandlerThread() {
+    return IS_HANDLER.get() != null;
   }
 
   private void overtime(LeasedJob job) {
@@ -130,7 +150,7 @@ public final class Worker implements AutoCloseable {
   /** The number of jobs to fetch: 0 unless threads are idle, or half of the maximum is free. */
   private int wanted() {
     int room = options.most() - held.size();
-    boolean hasIdleThreads = fetched.isEmpty() && threads.size() < options.concurrency();
+    boolean hasIdleThreads = fetched.isEmpty() && threads < options.concurrency();
     boolean prefetches = !stalled && room >= options.most() / 2;
     return !stopping && !drained && (hasIdleThreads || prefetches) ? room : 0;
   }
@@ -138,22 +158,33 @@ public final class Worker implements AutoCloseable {
   private void arrived(List<RawJob> jobs) {
     options.listener().fetched(jobs.size());
     List<LeasedJob> taken = held.add(jobs);
+    List<LeasedJob> suspects = new ArrayList<>(0);
+    taken.removeIf(job -> isSuspect(job) && (!runner.admitSuspect(job) || suspects.add(job)));
     boolean tooLate;
+    boolean needsThread = false;
     lock.lock();
     try {
       tooLate = stopping && taken.stream().allMatch(Worker::canReturn);
       if (!tooLate) {
+        suspects.forEach(fetched::addFirst); // the others of their queues wait for them
         fetched.addAll(taken);
-        startThread();
+        needsThread = claimThread();
         scheduleRelease();
       }
     } finally {
       lock.unlock();
     }
-    if (tooLate) {
+    if (needsThread) {
+      startThread();
+    } else if (tooLate) {
+      taken.addAll(0, suspects);
       runner.release(taken);
     }
     fetchMore();
+  }
+
+  private static boolean isSuspect(LeasedJob job) {
+    return job.raw.isolation() >= Quarantine.SUSPECT && canReturn(job);
   }
 
   /** Keeps one timer for the oldest job that waits for a handler. */
@@ -206,46 +237,66 @@ public final class Worker implements AutoCloseable {
     endIfNothingLeft();
   }
 
-  /** Starts a thread if a job waits for one. That starts the next, so quick handlers need few. */
+  /**
+   * Counts a new thread if a job waits for one. That starts the next, so quick handlers need few.
+   */
+  private boolean claimThread() {
+    if (starting || fetched.isEmpty() || threads >= options.concurrency()) {
+      return false;
+    }
+    threads++;
+    starting = true;
+    return true;
+  }
+
+  /** Called without the lock, for which the thread would have to wait as soon as it runs. */
   private void startThread() {
-    if (starting == null && !fetched.isEmpty() && threads.size() < options.concurrency()) {
+    try {
+      options.threads().execute(this::runJobs);
+    } catch (RuntimeException | OutOfMemoryError e) {
+      // the jobs wait for a running thread, or are released
+      options.warnings().warn("cannot start a handler thread", e);
+      lock.lock();
       try {
-        Thread thread = options.threads().newThread(this::runJobs);
-        thread.start();
-        threads.add(thread);
-        starting = thread;
-      } catch (RuntimeException | OutOfMemoryError e) {
-        // the jobs wait for a running thread, or are released
-        options.warnings().warn("cannot start a handler thread", e);
+        threads--;
+        starting = false;
+      } finally {
+        lock.unlock();
       }
+      endIfNothingLeft();
     }
   }
 
   private void runJobs() {
-    for (LeasedJob job = next(); job != null; job = next()) {
+    IS_HANDLER.set(true);
+    for (LeasedJob job = next(true); job != null; job = next(false)) {
       runner.run(job);
     }
     endIfNothingLeft();
   }
 
   /** Returns the next job, or null if this thread should end. Fetches more in time. */
-  private @Nullable LeasedJob next() {
+  private @Nullable LeasedJob next(boolean first) {
     LeasedJob job;
     int wanted;
+    boolean needsThread;
     lock.lock();
     try {
-      if (starting == Thread.currentThread()) {
-        starting = null;
+      if (first) {
+        starting = false;
       }
       stalled = false;
       job = fetched.poll();
       if (job == null) {
-        threads.remove(Thread.currentThread());
+        threads--;
       }
-      startThread();
+      needsThread = claimThread();
       wanted = wanted();
     } finally {
       lock.unlock();
+    }
+    if (needsThread) {
+      startThread();
     }
     fetcher.fetch(wanted);
     return job;
@@ -254,18 +305,31 @@ public final class Worker implements AutoCloseable {
   private void endIfNothingLeft() {
     lock.lock();
     try {
-      if (!(stopping || drained) || !threads.isEmpty() || !fetched.isEmpty()) {
+      if (!(stopping || drained) || threads > 0 || !fetched.isEmpty()) {
         return;
       }
     } finally {
       lock.unlock();
     }
     CompletableFuture.allOf(fetcher.whenIdle(), runner.whenIdle())
-        .whenComplete(
-            (nothing, problem) -> {
-              held.stop();
-              terminated.complete(null);
-            });
+        .whenComplete((nothing, problem) -> terminated.complete(null));
+  }
+
+  /**
+   * Returns why the worker cannot fetch jobs at present, for a health check: it has no connection,
+   * the server is silent or has no leader, or it refuses the command. The worker keeps trying. This
+   * method sends nothing; a silent server shows within about five seconds.
+   *
+   * @return empty if the worker can fetch, or has {@linkplain #terminated ended}
+   */
+  public Optional<QueueException> fetchFailure() {
+    if (terminated.isDone()) {
+      return Optional.empty();
+    }
+    QueueException failure = fetcher.failure();
+    return failure == null && !declared
+        ? Optional.of(new QueueException("no server has answered the declaration of " + names))
+        : Optional.ofNullable(failure);
   }
 
   /**
@@ -310,9 +374,25 @@ public final class Worker implements AutoCloseable {
       throw new IllegalStateException(impossible);
     } finally {
       if (!terminated.isDone()) {
-        giveUp();
+        giveUp().join();
       }
     }
+  }
+
+  /**
+   * Like {@link #stop} with the builder's grace period, without blocking: for many workers that are
+   * to stop at the same time.
+   */
+  public CompletableFuture<Boolean> stopAsync() {
+    stopFetching();
+    return terminated
+        .thenApply(ended -> true)
+        .completeOnTimeout(false, options.grace().toNanos(), TimeUnit.NANOSECONDS)
+        .thenCompose(
+            inTime ->
+                inTime
+                    ? CompletableFuture.completedFuture(true)
+                    : giveUp().thenApply(ended -> false));
   }
 
   /**
@@ -342,10 +422,9 @@ public final class Worker implements AutoCloseable {
     endIfNothingLeft();
   }
 
-  private void giveUp() {
+  private CompletableFuture<Void> giveUp() {
     lock.lock();
     try {
-      threads.clear();
       fetched.clear();
     } finally {
       lock.unlock();
@@ -353,8 +432,9 @@ public final class Worker implements AutoCloseable {
     List<LeasedJob> late = held.all();
     runner.release(late);
     late.forEach(LeasedJob::interrupt);
-    runner.whenIdle().completeOnTimeout(null, 1, TimeUnit.SECONDS).join();
-    endIfNothingLeft();
+    return CompletableFuture.allOf(fetcher.whenIdle(), runner.whenIdle())
+        .completeOnTimeout(null, RELEASE_SECONDS, TimeUnit.SECONDS)
+        .thenRun(() -> terminated.complete(null));
   }
 
   @Override

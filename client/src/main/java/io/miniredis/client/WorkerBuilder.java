@@ -2,6 +2,7 @@ package io.miniredis.client;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -20,13 +21,14 @@ public final class WorkerBuilder {
   private @Nullable Duration timeLimit;
   private RetryPolicy retry = RetryPolicy.ofQueue();
   private Duration grace = Duration.ofSeconds(30);
-  private ThreadFactory threads = Threads.named("mini-redis-worker-");
+  private Executor threads;
   private WorkerListener listener = WorkerOptions.NO_LISTENER;
 
   <T> WorkerBuilder(List<Queue<T>> queues, JobRunner.Body body) {
     this.queue = first(queues);
     this.names = first(queues).namesOf(queues);
     this.body = body;
+    this.threads = queue.pendingCalls().workers().threads(false);
     if (queue.leaseMillis() == 0) {
       throw new IllegalArgumentException(
           "a worker acknowledges its jobs, so it cannot use a queue with atMostOnce():"
@@ -114,9 +116,19 @@ public final class WorkerBuilder {
     return this;
   }
 
-  /** Sets the factory of the handlers' threads; by default they are virtual from Java 21 on. */
+  /**
+   * Sets whether handlers run on virtual threads, from Java 21 on; by default they run on a pool of
+   * platform threads. Virtual threads suit a concurrency of thousands. But they are not preempted:
+   * handlers that calculate hold up all other virtual threads of the JVM.
+   */
+  public WorkerBuilder virtualThreads(boolean virtual) {
+    this.threads = queue.pendingCalls().workers().threads(virtual);
+    return this;
+  }
+
+  /** Sets a factory for the handlers' threads, each of which ends when it finds no further job. */
   public WorkerBuilder threads(ThreadFactory factory) {
-    this.threads = factory;
+    this.threads = Workers.threads(factory);
     return this;
   }
 

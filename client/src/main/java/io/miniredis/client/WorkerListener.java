@@ -22,7 +22,16 @@ public interface WorkerListener {
    */
   default void failed(String queue, String id, long nanos, Throwable failure) {}
 
-  /** A job was returned to the queue unfinished, because the worker stops. */
+  /**
+   * A handler ended with a {@link RetryLaterException}, or because the server was too full for its
+   * put. It is called instead of {@link #failed}.
+   */
+  default void postponed(String queue, String id, long nanos) {}
+
+  /** A job is dead after its failure in this worker. Only the server sees a lease end a job. */
+  default void died(String queue, String id) {}
+
+  /** A job was returned to the queue unfinished, for example because the worker stops. */
   default void released(String queue, String id) {}
 
   /**

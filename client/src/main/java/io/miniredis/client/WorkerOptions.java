@@ -1,7 +1,7 @@
 package io.miniredis.client;
 
 import java.time.Duration;
-import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +19,7 @@ record WorkerOptions(
     @Nullable Duration timeLimit,
     RetryPolicy retry,
     Duration grace,
-    ThreadFactory threads,
+    Executor threads,
     WorkerListener listener,
     RateLimitedLog warnings) {
   static final WorkerListener NO_LISTENER = new WorkerListener() {};

@@ -2,9 +2,9 @@ package io.miniredis.client;
 
 import java.util.concurrent.ThreadFactory;
 
-/** The threads of tests, which are of the same kind as those of a worker. */
+/** The threads of tests, which are virtual where the JVM has them. */
 final class Background {
-  static final ThreadFactory THREADS = Threads.named("test-");
+  static final ThreadFactory THREADS = Threads.virtual("test-");
 
   private Background() {}
 

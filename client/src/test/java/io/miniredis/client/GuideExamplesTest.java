@@ -2,6 +2,7 @@ package io.miniredis.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.testkit.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -56,7 +57,7 @@ class GuideExamplesTest {
       emails.put("to: you");
       Worker worker =
           Worker.builder(emails, job -> send(job.payload()))
-              .concurrency(50) // handlers at once, on virtual threads
+              .concurrency(50) // handlers at once
               .timeLimit(Duration.ofMinutes(5)) // then the handler is interrupted
               .retry(RetryPolicy.after(Duration.ofSeconds(10)).atMost(8))
               .start();
@@ -64,6 +65,20 @@ class GuideExamplesTest {
       worker.close();
     }
     assertThat(sent).containsExactly("to: you");
+  }
+
+  @Test
+  void aQueueIsDeclared() {
+    try (TestServer server = new TestServer();
+        MiniRedisQueues queues = server.connect()) {
+      Queue<String> emails = queues.queue("emails", Codec.string());
+
+      emails.declare(
+          QueueDefinition.<String>of(QueueOptions.defaults().maxDeliveries(8))
+              .repeatByCron("digest", "0 0 7 * * MON-FRI", "to: all", RepeatOptions.defaults()));
+
+      Await.until("the schedule", () -> emails.admin().repeats().size() == 1);
+    }
   }
 
   @Test

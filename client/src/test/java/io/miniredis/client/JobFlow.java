@@ -24,7 +24,7 @@ final class JobFlow implements AutoCloseable {
     this.queue = queue;
     // A job whose delivery is lost with its connection returns after the lease.
     Duration lease = Duration.ofSeconds(1);
-    queue.create(QueueOptions.defaults().dedup(Duration.ofHours(1)).lease(lease));
+    queue.create(QueueOptions.defaults().lease(lease));
     worker = Worker.builder(queue, this::handle).lease(lease).start();
     producer = CompletableFuture.runAsync(this::produce, task -> new Thread(task).start());
     continuesAfter(() -> {});
@@ -34,17 +34,13 @@ final class JobFlow implements AutoCloseable {
     idsByPayload.computeIfAbsent(job.payload(), key -> ConcurrentHashMap.newKeySet()).add(job.id());
   }
 
-  /** A put with an id must succeed. A put without one may be in doubt, and is not repeated. */
+  /** Every put must succeed, with or without an id. */
   private void produce() {
     for (int i = 0; !stopped; i++) {
       queue.putNowait("named-" + i, PutOptions.defaults().id("id-" + i));
       acknowledged.add("named-" + i);
-      try {
-        queue.putNowait("plain-" + i);
-        acknowledged.add("plain-" + i);
-      } catch (QueueConnectionException inDoubt) {
-        assertThat(inDoubt).hasMessageContaining("may or may not have run");
-      }
+      queue.putNowait("plain-" + i);
+      acknowledged.add("plain-" + i);
     }
   }
 

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -130,10 +131,12 @@ class JobLifeTest {
 
   @Test
   void aWorkerKeepsTheJvmAliveUntilItIsClosed() throws Exception {
-    Worker worker = hanging().name("keeper").start();
+    Set<Thread> before = Thread.getAllStackTraces().keySet();
+    Worker worker = hanging().start();
     Thread keeper =
         Thread.getAllStackTraces().keySet().stream()
-            .filter(thread -> thread.getName().endsWith(" keeper"))
+            .filter(
+                thread -> thread.getName().equals("mini-redis-workers") && !before.contains(thread))
             .findFirst()
             .orElseThrow();
     assertThat(keeper.isDaemon()).isFalse();
@@ -179,8 +182,8 @@ class JobLifeTest {
     BlockingQueue<SubstituteLoggingEvent> log = new LinkedBlockingQueue<>();
     DurabilityWarning warning = new DurabilityWarning(new SubstituteLogger("log", log, false));
     for (int i = 0; i < 2; i++) {
-      warning.after(
-          queue.put("a"), queue.async().pendingCalls().context().link(), PendingCalls.key("q"));
+      queue.put("a");
+      warning.afterPut(queue.async().pendingCalls().context().link(), PendingCalls.key("q"));
       assertThat(queue.admin().info().crashLoses()).isEqualTo(loss);
     }
     assertThat(log).hasSize(warnings);

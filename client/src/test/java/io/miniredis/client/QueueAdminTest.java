@@ -50,6 +50,9 @@ class QueueAdminTest {
             .backoff(Duration.ofMillis(100), 1.5, Duration.ofSeconds(9))
             .results(Duration.ofMinutes(2))
             .resultBytes(1000)
+            .historyBytes(2000)
+            .jitter(7)
+            .isolate(Duration.ofSeconds(8))
             .timeLimit(Duration.ofMinutes(3))
             .maxLeased(4)
             .deadAge(Duration.ofMinutes(4))
@@ -78,6 +81,9 @@ class QueueAdminTest {
         .returns(expected.backoffMax(), QueueOptions::backoffMax)
         .returns(expected.results(), QueueOptions::results)
         .returns(expected.resultBytes(), QueueOptions::resultBytes)
+        .returns(expected.historyBytes(), QueueOptions::historyBytes)
+        .returns(expected.jitter(), QueueOptions::jitter)
+        .returns(expected.isolate(), QueueOptions::isolate)
         .returns(expected.timeLimit(), QueueOptions::timeLimit)
         .returns(expected.maxLeased(), QueueOptions::maxLeased)
         .returns(expected.deadAge(), QueueOptions::deadAge)
@@ -245,10 +251,10 @@ class QueueAdminTest {
     String id = queue.put("a");
     assertThat(queue.result(id, Duration.ofMillis(1))).isEmpty();
     queue.taskDone(queue.get());
-    for (String unknown : List.of(id, "unknown")) {
-      assertThatThrownBy(() -> queue.result(unknown, Duration.ofSeconds(20)))
-          .isInstanceOf(NoResultException.class);
-    }
+    assertThatThrownBy(() -> queue.result(id, Duration.ofSeconds(20)))
+        .isInstanceOf(NoResultException.class);
+    assertThatThrownBy(() -> queue.result("unknown", Duration.ofSeconds(20)))
+        .isInstanceOf(NoSuchJobException.class);
   }
 
   @Test

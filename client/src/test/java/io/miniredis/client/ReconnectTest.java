@@ -86,14 +86,15 @@ class ReconnectTest {
   }
 
   @Test
-  void aWaitingPutWithoutAnIdReportsAnUnknownOutcomeAfterACut() throws Exception {
+  void aWaitingPutWithoutAnIdIsResentAfterAReconnect() throws Exception {
     queue.create(QueueOptions.defaults().maxSize(1));
     queue.put("a");
     CompletableFuture<String> put = queue.async().put("b");
     server.awaitWaiting(1);
-    network.cut();
-    assertThatThrownBy(() -> put.get(20, TimeUnit.SECONDS))
-        .hasCauseInstanceOf(QueueConnectionException.class);
+    cutUntilTheServerKnows();
+    server.awaitWaiting(1);
+    queue.taskDone(queue.getNowait());
+    assertThat(put.get(20, TimeUnit.SECONDS)).isEqualTo("2");
   }
 
   @Test

@@ -4,9 +4,11 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lettuce.core.RedisURI;
 import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.TcpProxy;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +52,18 @@ class ReplicationGroupTest {
     assertThatThrownBy(() -> MiniRedisQueues.connect(group.sentinelUri() + "-typo"))
         .isInstanceOf(QueueConnectionException.class)
         .hasMessageEndingWith("does not know the master mymaster-typo");
+  }
+
+  @Test
+  void aClientMayStartBeforeItsSentinels() throws Exception {
+    RedisURI uri = RedisURI.create(group.sentinelUri());
+    try (TcpProxy sentinel = new TcpProxy(1);
+        MiniRedisQueues queues =
+            MiniRedisQueues.open("redis-sentinel://127.0.0.1:" + sentinel.port() + "#mymaster")) {
+      CompletableFuture<String> put = queues.queue("emails", Codec.string()).async().put("x");
+      sentinel.target(uri.getSentinels().get(0).getPort());
+      assertThat(put.get()).isEqualTo("1");
+    }
   }
 
   @Test

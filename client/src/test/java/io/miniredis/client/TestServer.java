@@ -3,6 +3,7 @@ package io.miniredis.client;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.miniredis.server.MiniRedis;
+import io.miniredis.server.faults.Faults;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.ManualTime;
 import io.miniredis.testkit.TestClient;
@@ -70,6 +71,10 @@ final class TestServer implements AutoCloseable {
   long waiting() {
     Matcher matcher = BLOCKED.matcher((String) call("INFO", "clients"));
     return matcher.find() ? Long.parseLong(matcher.group(1)) : fail("INFO without blocked_clients");
+  }
+
+  Faults faults() {
+    return server.faults();
   }
 
   void empty() {

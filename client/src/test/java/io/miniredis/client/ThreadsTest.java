@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class ThreadsTest {
   @Test
   void threadsAreVirtualWhereTheJvmHasThem() {
-    Thread thread = Threads.named("worker-").newThread(() -> {});
+    Thread thread = Threads.virtual("worker-").newThread(() -> {});
 
     assertThat(thread.getClass().getSimpleName())
         .isEqualTo(Runtime.version().feature() >= 21 ? "VirtualThread" : "Thread");

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.testkit.Await;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.event.Level;
 import org.slf4j.event.SubstituteLoggingEvent;
 import org.slf4j.helpers.SubstituteLogger;
@@ -16,23 +20,27 @@ import org.slf4j.helpers.SubstituteLogger;
 /** Tests the log of a {@link Worker}: an operator learns of a failing job, and is not flooded. */
 @Timeout(30)
 class WorkerLogTest {
+  private static final PutOptions TRACED =
+      PutOptions.defaults().header("traceparent", "00-abc-def-01");
+  private static final String JOB = "job 1 of queue q (trace abc)";
+
   private final Queue<SubstituteLoggingEvent> events = new ConcurrentLinkedQueue<>();
   private final RateLimitedLog log = new RateLimitedLog(new SubstituteLogger("log", events, false));
 
   private List<String> warnings() {
     return events.stream()
         .filter(event -> event.getLevel() == Level.WARN)
-        .map(event -> event.getMessage() + " " + event.getThrowable())
+        .map(event -> event.getMessage() + (event.getThrowable() == null ? "" : " [stack trace]"))
         .toList();
   }
 
   @Test
-  void theFirstFailureOfAJobAndItsDeathAreWarnings() throws Exception {
+  void eachFailureOfAJobAndItsDeathAreWarningsWithItsTrace() throws Exception {
     try (TestServer server = new TestServer();
         MiniRedisQueues queues = server.connect()) {
       io.miniredis.client.Queue<String> queue = queues.queue("q", Codec.string());
       queue.create(QueueOptions.defaults().maxDeliveries(3));
-      queue.put("a");
+      queue.put("a", TRACED);
       WorkerOptions options =
           new WorkerOptions(
               "worker",
@@ -42,7 +50,7 @@ class WorkerLogTest {
               null,
               RetryPolicy.after(Duration.ZERO),
               Duration.ofSeconds(30),
-              Background.THREADS,
+              Workers.threads(Background.THREADS),
               new WorkerListener() {},
               log);
       try (Worker worker =
@@ -54,13 +62,57 @@ class WorkerLogTest {
                 throw new IllegalStateException("no " + job.deliveries());
               })) {
         worker.start();
-        Await.until("both warnings", () -> warnings().size() == 2);
+        Await.until("all warnings", () -> warnings().size() == 4);
       }
     }
     assertThat(warnings())
         .containsExactly(
-            "job 1 of queue q failed for the first time java.lang.IllegalStateException: no 1",
-            "job 1 of queue q is dead after delivery 3 java.lang.IllegalStateException: no 3");
+            JOB + " failed in delivery 1: java.lang.IllegalStateException: no 1 [stack trace]",
+            JOB + " failed in delivery 2: java.lang.IllegalStateException: no 2 [stack trace]",
+            JOB + " failed in delivery 3: java.lang.IllegalStateException: no 3 [stack trace]",
+            JOB + " is dead after delivery 3: java.lang.IllegalStateException: no 3");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDeathByALostLeaseIsLoggedOnce(boolean withDeadLetters) throws Exception {
+    try (TestServer server = new TestServer();
+        MiniRedisQueues queues = server.connect()) {
+      io.miniredis.client.Queue<String> queue = queues.queue("q", Codec.string());
+      QueueOptions options = QueueOptions.defaults().maxDeliveries(1);
+      queue.create(withDeadLetters ? options.deadLetter("dead") : options);
+      queue.put("poison", TRACED);
+      queue.put("failed in a worker, which has logged it");
+      queue.get();
+      queue.fail(queue.get());
+      server.clock.advance(Duration.ofMinutes(1));
+      queue.join();
+
+      DeathWatch watch = new DeathWatch(queue.async().pendingCalls().context().link(), "q", log);
+      for (int i = 0; i < 12; i++) {
+        watch.run();
+        queue.size(); // is answered after the watch's command
+      }
+    }
+
+    assertThat(warnings())
+        .containsExactly(
+            JOB + " is dead after delivery 1: lease expired. Its worker may have crashed or hung");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"traceparent, 00-abc-def-01", "b3, abc-def-1", "X-B3-TraceId, abc"})
+  void theTraceIsFoundInEachFormat(String header, String value) {
+    assertThat(JobName.of("1", "q", Map.of(header, value))).isEqualTo(JOB);
+  }
+
+  @Test
+  void everyFailureIsLoggedButOnlyTenWithTheirStackTraces() {
+    for (int i = 0; i < 100; i++) {
+      log.alwaysWarn("job " + i, new IllegalStateException());
+    }
+
+    assertThat(warnings()).hasSize(100).filteredOn(line -> line.endsWith("trace]")).hasSize(10);
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.miniredis.examples.mail;
 
 import io.miniredis.client.JobDeadException;
-import io.miniredis.client.NoResultException;
+import io.miniredis.client.NoSuchJobException;
 import io.miniredis.spring.queue.QueueTemplate;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +40,7 @@ class EmailController {
           .orElseGet(() -> ResponseEntity.accepted().body("not done yet"));
     } catch (JobDeadException e) {
       return ResponseEntity.status(HttpStatus.BAD_GATEWAY).body(e.getMessage());
-    } catch (NoResultException e) {
+    } catch (NoSuchJobException e) {
       return ResponseEntity.notFound().build();
     }
   }

@@ -1,0 +1,11 @@
+package io.miniredis.client;
+
+/** The awaited job was cancelled, or dropped because nobody began it within its time to live. */
+public final class JobCancelledException extends QueueException {
+  private static final long serialVersionUID = 1;
+
+  /** Creates the exception with a message. */
+  public JobCancelledException(String message) {
+    super(message);
+  }
+}

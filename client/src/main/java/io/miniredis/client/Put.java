@@ -1,0 +1,237 @@
+package io.miniredis.client;
+
+import io.lettuce.core.protocol.CommandArgs;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A put of one or more encoded jobs, as a {@link PutInterceptor} sees it. It is immutable.
+ *
+ * <p>It carries a token, by which the server recognizes it for two minutes. So it can be sent again
+ * after a lost reply, even if its job has finished meanwhile.
+ */
+public final class Put {
+  /** The wait for room of a put that fails if the queue is full. */
+  static final Duration NOWAIT = Duration.ZERO;
+
+  private final Call call;
+  private final PutOptions options;
+  private final @Nullable String generatedId;
+
+  /**
+   * What the caller has asked for; the copies of a put share it.
+   *
+   * @param batch whether it is a putAll, also of one payload
+   * @param maxWait the limit of the wait for room; null for none
+   * @param followUp whether a handler puts, so that a full server may use its reserve
+   * @param outcome for the caller, who may give up while the queue is full
+   */
+  private record Call(
+      AsyncQueue<?> queue,
+      List<byte[]> payloads,
+      boolean batch,
+      @Nullable Duration maxWait,
+      boolean followUp,
+      String token,
+      PutFuture<?> outcome) {}
+
+  Put(
+      AsyncQueue<?> queue,
+      List<byte[]> payloads,
+      PutOptions options,
+      boolean batch,
+      @Nullable Duration maxWait,
+      PutFuture<?> outcome) {
+    this(
+        new Call(
+            queue,
+            payloads,
+            batch,
+            maxWait,
+            Worker.isHandlerThread(),
+            queue.pendingCalls().nextToken(),
+            outcome),
+        options,
+        null);
+  }
+
+  private Put(Call call, PutOptions options, @Nullable String generatedId) {
+    if (call.batch && options.id() != null) {
+      throw new IllegalArgumentException("several jobs cannot share an id, was " + options.id());
+    }
+    this.call = call;
+    this.options = options;
+    this.generatedId = generatedId;
+  }
+
+  /** The name of the queue. */
+  public String queue() {
+    return call.queue.name();
+  }
+
+  /** The encoded payloads, which must not be changed. */
+  public List<byte[]> payloads() {
+    return Collections.unmodifiableList(call.payloads);
+  }
+
+  /** The options of all its jobs. */
+  public PutOptions options() {
+    return options;
+  }
+
+  /** Returns the same put with other options. */
+  public Put withOptions(PutOptions options) {
+    return new Put(call, options, generatedId);
+  }
+
+  /** Returns the same put with {@link #ids}: that of its options, or else generated ones. */
+  public Put withIds() {
+    return ids().isEmpty() ? new Put(call, options, UUID.randomUUID().toString()) : this;
+  }
+
+  /** The IDs that the jobs will have; empty if the server is to number them. */
+  public List<String> ids() {
+    String id = id();
+    if (id == null) {
+      return List.of();
+    }
+    return call.batch
+        ? IntStream.range(0, call.payloads.size()).mapToObj(i -> id + "-" + i).toList()
+        : List.of(id);
+  }
+
+  private @Nullable String id() {
+    return options.id() == null ? generatedId : options.id();
+  }
+
+  /**
+   * Sends the put, and repeats it {@linkplain PutOptions#retryFor for a while} if no server accepts
+   * it. The future completes on a network thread.
+   *
+   * @return the IDs of the jobs; empty if the ID of the options is taken
+   */
+  public CompletableFuture<List<String>> send() {
+    CompletableFuture<List<String>> sent = sendOnce();
+    PendingCalls client = call.queue.pendingCalls();
+    client.durabilityWarning().afterPut(client.context().link(), call.queue.key());
+    if (options.priority() == null) {
+      return sent;
+    }
+    // A queue that the server has lost takes no priority until it is declared again.
+    return sent.exceptionallyCompose(
+        problem ->
+            Replies.hasCode(problem, "ERR") && client.declarations().has(queue())
+                ? client
+                    .declarations()
+                    .restore(queue())
+                    .completeOnTimeout(null, 1, TimeUnit.SECONDS)
+                    .thenCompose(restored -> sendOnce())
+                : CompletableFuture.failedFuture(problem));
+  }
+
+  private CompletableFuture<List<String>> sendOnce() {
+    PendingCalls client = call.queue.pendingCalls();
+    Duration maxWait = call.maxWait;
+    if (NOWAIT.equals(maxWait)) {
+      return client.context().link().send(request(true));
+    }
+    PendingPuts.Putter putter = client.put(queue()).put(this);
+    call.outcome.onGiveUp(putter::giveUp);
+    if (maxWait != null) {
+      Runnable stop = client.context().timer().after(maxWait.toNanos(), putter::giveUp);
+      putter.whenComplete((ids, problem) -> stop.run());
+    }
+    return putter;
+  }
+
+  /** Returns the command in one of its forms: it fails if the queue is full, or it waits. */
+  Request<List<String>> request(boolean nowait) {
+    CommandArgs<byte[], byte[]> first = Request.arguments().addKey(call.queue.key());
+    if (!call.batch) {
+      first.add(call.payloads.get(0));
+    }
+    addOptions(first);
+    CommandArgs<byte[], byte[]> last = nowait ? first.add("NOWAIT") : Request.arguments();
+    if (call.batch) {
+      last.add("VALUES").add(call.payloads.size());
+      call.payloads.forEach(last::add);
+    }
+    Request<List<String>> request =
+        new Request<>(
+            call.batch ? Keyword.MPUT : Keyword.PUT,
+            nowait ? first : new WaitArguments(first, last),
+            true,
+            this::read);
+    return request.within(retryNanos());
+  }
+
+  private long retryNanos() {
+    Duration time = options.retryFor();
+    return time == null
+        ? Math.min(
+            call.queue.pendingCalls().context().link().replyTimeoutNanos(),
+            PutOptions.MAX_RETRY_TIME.toNanos())
+        : time.toNanos();
+  }
+
+  private void addOptions(CommandArgs<byte[], byte[]> arguments) {
+    Long priority = options.priority();
+    if (priority != null) {
+      arguments.add("PRIORITY").add(priority);
+    }
+    addMillis(arguments, "DELAY", options.delay());
+    addMillis(arguments, "TTL", options.ttl());
+    String group = options.group();
+    if (group != null) {
+      arguments.add("GROUP").add(PendingCalls.key(group));
+    }
+    options
+        .headers()
+        .forEach(
+            (name, value) ->
+                arguments.add("HEADER").add(PendingCalls.key(name)).add(PendingCalls.key(value)));
+    String id = id();
+    if (id != null) {
+      arguments
+          .add(call.batch ? "IDPREFIX" : "ID")
+          .add(PendingCalls.key(call.batch ? id + "-" : id));
+    }
+    if (options.replace()) {
+      arguments.add("REPLACE");
+    }
+    if (call.followUp) {
+      arguments.add("FOLLOWUP");
+    }
+    arguments.add("TOKEN").add(call.token);
+  }
+
+  private static void addMillis(
+      CommandArgs<byte[], byte[]> arguments, String option, @Nullable Duration time) {
+    if (time != null) {
+      arguments.add(option).add(time.toMillis());
+    }
+  }
+
+  private List<String> read(@Nullable Object reply, boolean mayHaveRun) {
+    if (reply == null) {
+      throw mayHaveRun
+          ? new QueueConnectionException("connection lost; the put may or may not have run", null)
+          : PendingPuts.noRoom();
+    }
+    if (reply instanceof Long) {
+      return List.of();
+    }
+    return call.batch ? Replies.texts(reply) : List.of(Replies.text(reply));
+  }
+
+  @Override
+  public String toString() {
+    return "put into " + call.queue + (id() == null ? "" : " with the id " + id());
+  }
+}

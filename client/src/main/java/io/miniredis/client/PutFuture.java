@@ -1,0 +1,49 @@
+package io.miniredis.client;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** The outcome of a put for its caller, who can end the wait for room. */
+final class PutFuture<R> extends CompletableFuture<R> {
+  private volatile boolean givenUp;
+  private volatile Runnable endWait = () -> {};
+
+  /** Completes with the outcome of {@code put}. */
+  void follow(CompletableFuture<List<String>> put, Function<List<String>, R> result) {
+    put.thenApply(result)
+        .whenComplete(
+            (answer, problem) -> {
+              if (problem == null) {
+                complete(answer);
+              } else {
+                completeExceptionally(Connector.cause(problem));
+              }
+            });
+  }
+
+  void onGiveUp(Runnable action) {
+    endWait = action;
+    if (givenUp) {
+      action.run();
+    }
+  }
+
+  /**
+   * Ends the wait. The future completes soon: with the reply if the put succeeded after all, else
+   * with a {@link QueueFullException}.
+   */
+  void giveUp() {
+    givenUp = true;
+    endWait.run();
+  }
+
+  @Override
+  public boolean cancel(boolean mayInterruptIfRunning) {
+    boolean cancelled = super.cancel(mayInterruptIfRunning);
+    if (cancelled) {
+      giveUp();
+    }
+    return cancelled;
+  }
+}

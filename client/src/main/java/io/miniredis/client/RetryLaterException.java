@@ -1,0 +1,37 @@
+package io.miniredis.client;
+
+import java.time.Duration;
+
+/**
+ * Thrown by a handler to postpone its job. That is no failure and uses no attempt, so a job can be
+ * postponed any number of times. It also counts as the cause of another exception.
+ */
+public class RetryLaterException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  /** The time until the next delivery. */
+  private final Duration delay;
+
+  /**
+   * Creates the exception.
+   *
+   * @param delay the time until the next delivery, in whole milliseconds; not negative
+   */
+  public RetryLaterException(Duration delay) {
+    this(delay, "retry in " + delay.toMillis() + " ms");
+  }
+
+  /** Like {@link #RetryLaterException(Duration)}, with the reason for the log. */
+  public RetryLaterException(Duration delay, String message) {
+    super(message);
+    if (delay.isNegative()) {
+      throw new IllegalArgumentException("a delay must not be negative, was " + delay);
+    }
+    this.delay = delay;
+  }
+
+  /** The time until the next delivery. */
+  public Duration delay() {
+    return delay;
+  }
+}

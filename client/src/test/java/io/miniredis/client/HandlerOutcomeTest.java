@@ -1,0 +1,223 @@
+package io.miniredis.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.miniredis.testkit.Await;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** What a handler can say about its job, and how one bad job is kept from harming others. */
+@Timeout(60)
+class HandlerOutcomeTest {
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  private final TestServer server = new TestServer();
+  private final MiniRedisQueues queues = server.connect();
+  private final Queue<String> queue = queues.queue("q", Codec.string());
+
+  @AfterEach
+  void stop() {
+    queues.close();
+    server.close();
+  }
+
+  private static Handler<String> throwing(RuntimeException failure) {
+    return job -> {
+      throw new IllegalStateException("wrapped by a framework", failure);
+    };
+  }
+
+  @Test
+  void doNotRetryEndsAJobAtOnce() throws Exception {
+    CompletableFuture<String> died = new CompletableFuture<>();
+    WorkerListener listener =
+        new WorkerListener() {
+          @Override
+          public void died(String name, String id) {
+            died.complete(id);
+          }
+        };
+    String id = queue.put("a");
+    try (Worker worker =
+        Worker.builder(queue, throwing(new DoNotRetryException("no such user")))
+            .retry(RetryPolicy.after(HOUR))
+            .listener(listener)
+            .start()) {
+      assertThat(died.get()).isEqualTo(id);
+    }
+    assertThat(queue.admin().job(id).orElseThrow().error().orElseThrow())
+        .contains("no such user", "\n\tat io.miniredis.client.HandlerOutcomeTest", "\nCaused by");
+  }
+
+  static Stream<RuntimeException> postponements() {
+    return Stream.of(new RetryLaterException(HOUR), new QueueCommandException("OOM no room"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("postponements")
+  void laterAndAFullServerUseNoAttempt(RuntimeException reason) throws Exception {
+    queue.create(QueueOptions.defaults().maxDeliveries(1));
+    queue.put("a");
+    try (Worker worker = Worker.builder(queue, throwing(reason)).start()) {
+      Await.until("the job to be delayed", () -> queue.admin().info().delayed() == 1);
+    }
+    server.clock.advance(HOUR);
+    assertThat(queue.get().deliveries()).isOne();
+    assertThat(queue.admin().info().failed()).isZero();
+  }
+
+  @Test
+  void onlyThePutsOfAHandlerMayUseTheReserveOfAFullServer() throws Exception {
+    List<Boolean> followUps = new CopyOnWriteArrayList<>();
+    queues.interceptPuts(
+        put -> {
+          followUps.add(put.request(true).arguments.toCommandString().contains("FOLLOWUP"));
+          return put.send();
+        });
+    queue.put("a");
+    Queue<String> next = queues.queue("next", Codec.string());
+    try (Worker worker = Worker.builder(queue, job -> next.put("b")).start()) {
+      queue.join();
+    }
+    assertThat(followUps).containsExactly(false, true);
+  }
+
+  @Test
+  void theStackTraceIsBoundedAndKeepsTheRootCause() {
+    Throwable failure = new ArithmeticException("root\nof it");
+    for (int i = 0; i < 50; i++) {
+      failure = new IllegalStateException("x".repeat(10_000), failure);
+    }
+    String error = ErrorText.of(failure);
+    assertThat(error)
+        .hasSizeLessThan(4500)
+        .contains("Caused by: java.lang.ArithmeticException\n\tat");
+    assertThat(error.lines().findFirst().orElseThrow()).endsWith("root of it");
+  }
+
+  @Test
+  void resultTellsEveryEndOfAJobFromAnUnknownId() throws Exception {
+    queue.create(QueueOptions.defaults().deadLetter("dead"));
+    List<String> ids = queue.putAll(List.of("done", "dead", "cancelled"));
+    queue.taskDone(queue.get());
+    queue.fail(queue.get(), FailOptions.defaults().deadNow());
+    queue.cancel(ids.get(2));
+
+    Map.of(
+            ids.get(0),
+            NoResultException.class,
+            ids.get(1),
+            JobDeadException.class,
+            ids.get(2),
+            JobCancelledException.class,
+            "unknown",
+            NoSuchJobException.class)
+        .forEach(
+            (id, type) -> {
+              assertThatThrownBy(() -> queue.result(id, HOUR)).isInstanceOf(type);
+              assertThatThrownBy(() -> queue.result(id, Duration.ZERO)).isInstanceOf(type);
+            });
+  }
+
+  @Test
+  void calculatingHandlersDoNotStopAnotherQueue() throws Exception {
+    int concurrency = Runtime.getRuntime().availableProcessors() + 1;
+    CountDownLatch calculating = new CountDownLatch(concurrency);
+    AtomicBoolean enough = new AtomicBoolean();
+    Handler<String> calculate =
+        job -> {
+          calculating.countDown();
+          while (!enough.get()) {
+            Thread.onSpinWait();
+          }
+        };
+    Queue<String> other = queues.queue("other", Codec.string());
+    queue.putAll(Collections.nCopies(concurrency, "a"));
+    try (Worker busy = Worker.builder(queue, calculate).concurrency(concurrency).start();
+        Worker quick = Worker.builder(other, job -> {}).start()) {
+      try {
+        calculating.await();
+        other.put("b");
+        other.join();
+      } finally {
+        enough.set(true);
+      }
+    }
+  }
+
+  @Test
+  void jobsOfTwoQueuesThatLostALeaseTogetherDoNotShareTheirLastAttempt() throws Exception {
+    List<Queue<String>> both = List.of(queue, queues.queue("other", Codec.string()));
+    for (Queue<String> each : both) {
+      each.create(QueueOptions.defaults().maxDeliveries(2));
+      each.put("a");
+      each.get();
+    }
+    server.clock.advance(Duration.ofSeconds(31));
+    CountDownLatch started = new CountDownLatch(1);
+    CountDownLatch proceed = new CountDownLatch(1);
+    Handler<String> waiting =
+        job -> {
+          started.countDown();
+          proceed.await();
+        };
+
+    try (Worker first = Worker.builder(queue, waiting).start()) {
+      started.await();
+      try (Worker second = Worker.builder(both.get(1), job -> {}).start()) {
+        Await.until("the other job to wait", () -> both.get(1).admin().info().delayed() == 1);
+        proceed.countDown();
+        queue.join();
+        server.clock.advance(Duration.ofSeconds(1));
+        both.get(1).join();
+      }
+    }
+    assertThat(both.get(1).admin().info().done()).isOne();
+  }
+
+  @Test
+  void aWorkerReportsWhyItCannotFetchUntilItCan() {
+    server.call("SET", "q", "no queue");
+    try (Worker worker = Worker.builder(queue, job -> {}).start()) {
+      Await.until("a failure", () -> worker.fetchFailure().isPresent());
+      assertThat(worker.fetchFailure().orElseThrow()).hasMessageStartingWith("WRONGTYPE");
+      server.empty();
+      server.call("Q.PUT", "q", "a");
+      Await.until("the recovery", () -> worker.fetchFailure().isEmpty());
+    }
+  }
+
+  @Test
+  void idleWorkersHaveNoThreadsOfTheirOwn() throws Exception {
+    long before = workerThreads();
+    List<Worker> workers = new ArrayList<>();
+    for (int i = 0; i < 10; i++) {
+      workers.add(Worker.builder(queues.queue("q" + i, Codec.string()), job -> {}).start());
+    }
+    server.awaitWaiting(workers.size());
+    assertThat(workerThreads()).isLessThanOrEqualTo(before + 1);
+
+    assertThat(workers.stream().map(Worker::stopAsync).toList()).allMatch(CompletableFuture::join);
+    assertThat(server.waiting()).isZero();
+  }
+
+  private static long workerThreads() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().startsWith("mini-redis-worker"))
+        .count();
+  }
+}
