@@ -107,6 +107,7 @@
     <lettuce6.version>6.6.0.RELEASE</lettuce6.version>
     <spring-boot4.version>4.1.0</spring-boot4.version>
     <spring-boot3.version>3.5.9</spring-boot3.version>
+    <spring-modulith.version>2.1.1</spring-modulith.version>
     <jedis6.version>6.0.0</jedis6.version>
     <spring6.version>6.2.15</spring6.version>
     <opentest4j.version>1.3.0</opentest4j.version>
@@ -656,6 +657,7 @@
         <module>integration-tests/chaos</module>
         <module>integration-tests/console</module>
         <module>integration-tests/frameworks</module>
+        <module>integration-tests/orders</module>
         <module>integration-tests/spring-boot-boms</module>
       </modules>
       <build>
@@ -897,6 +899,7 @@
         <module>integration-tests/chaos</module>
         <module>integration-tests/console</module>
         <module>integration-tests/frameworks</module>
+        <module>integration-tests/orders</module>
         <module>integration-tests/spring-boot-boms</module>
       </modules>
       <properties>

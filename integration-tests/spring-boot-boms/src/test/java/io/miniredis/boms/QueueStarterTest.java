@@ -25,6 +25,10 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** The queue's starter with the Spring, Lettuce and Jackson of a Spring Boot BOM. */
 @Timeout(120)
@@ -49,6 +53,22 @@ class QueueStarterTest {
     }
   }
 
+  static class NoDatabase extends AbstractPlatformTransactionManager {
+    @Override
+    protected Object doGetTransaction() {
+      return new Object();
+    }
+
+    @Override
+    protected void doBegin(Object transaction, TransactionDefinition definition) {}
+
+    @Override
+    protected void doCommit(DefaultTransactionStatus status) {}
+
+    @Override
+    protected void doRollback(DefaultTransactionStatus status) {}
+  }
+
   @DirtiesContext
   abstract static class WithMailer {
     @Autowired QueueTemplate jobs;
@@ -69,6 +89,19 @@ class QueueStarterTest {
       jobs.put("emails", EMAIL, PutOptions.defaults().delay(Duration.ofHours(1)));
       server.clock().advance(Duration.ofHours(1));
       assertThat(mailer.sent.take()).isEqualTo(EMAIL);
+    }
+
+    @Test
+    void aPutWaitsForTheCommit() throws Exception {
+      TransactionTemplate transactions = new TransactionTemplate(new NoDatabase());
+      transactions.executeWithoutResult(
+          transaction -> {
+            jobs.put("emails", new Email("nobody", Instant.EPOCH));
+            transaction.setRollbackOnly();
+          });
+      transactions.executeWithoutResult(transaction -> jobs.put("emails", EMAIL));
+      assertThat(mailer.sent.take()).isEqualTo(EMAIL);
+      assertThat(jobs.queue("emails", Email.class).admin().info().put()).isOne();
     }
 
     @RepeatedTest(2)

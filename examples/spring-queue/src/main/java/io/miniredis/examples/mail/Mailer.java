@@ -1,5 +1,6 @@
 package io.miniredis.examples.mail;
 
+import io.miniredis.client.DoNotRetryException;
 import io.miniredis.spring.queue.QueueListener;
 import io.miniredis.spring.queue.RepeatingJob;
 import org.slf4j.Logger;
@@ -14,7 +15,7 @@ class Mailer {
   @QueueListener(value = "emails", concurrency = "20", maxDeliveries = "3", backoff = "1s")
   String send(Email email) {
     if (!email.to().contains("@")) {
-      throw new IllegalArgumentException("no such address: " + email.to()); // tried again
+      throw new DoNotRetryException("no such address: " + email.to()); // others are retried
     }
     LOG.info("Sending '{}' to {}", email.subject(), email.to());
     return "sent to " + email.to(); // the result of the job

@@ -42,6 +42,7 @@ class MailApplicationTest {
     assertThat(get(embedded, "/emails/unknown")).startsWith("404");
     assertThat(get(embedded, "/actuator/health")).startsWith("200").contains("\"queues\"");
     assertThat(get(embedded, "/actuator/metrics/miniredis.worker.jobs")).startsWith("200");
+    assertThat(get(embedded, "/actuator/metrics/miniredis.queue.dead")).contains("\"value\":1.0");
 
     Map<String, String> asInCompose =
         Map.of(

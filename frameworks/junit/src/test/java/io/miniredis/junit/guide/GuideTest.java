@@ -27,6 +27,7 @@ class GuideTest {
           Path.of("../../client/src/test/java"),
           Path.of("../../examples/spring-queue/src/main/java"),
           Path.of("../../integration-tests/spring-boot-boms/src/test/java"),
+          Path.of("../../integration-tests/orders/src/test/java"),
           Path.of("../spring-boot/src/test/java"),
           Path.of("../../integration-tests/frameworks/src/test/java"));
 

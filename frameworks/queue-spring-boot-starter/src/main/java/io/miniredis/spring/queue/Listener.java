@@ -1,7 +1,8 @@
 package io.miniredis.spring.queue;
 
-import io.miniredis.client.NoSuchQueueException;
+import io.miniredis.client.Declaration;
 import io.miniredis.client.Queue;
+import io.miniredis.client.QueueDefinition;
 import io.miniredis.client.QueueOptions;
 import io.miniredis.client.WorkerBuilder;
 import java.util.List;
@@ -19,39 +20,20 @@ record Listener(
     WorkerBuilder worker) {
 
   /**
-   * Gives the queue its options and schedules. An unchanged schedule is left alone, so that a
-   * deployment does not restart its interval.
+   * Gives the queue its options and schedules, and restores them whenever the server has lost them.
    *
    * @param prefix the start of the names of this application's schedules
    */
-  void declare(String prefix) {
-    if (!options.equals(QueueOptions.defaults())) {
-      queue.createOrAlter(options);
-    }
-    List<Schedule> stored = storedSchedules();
+  Declaration declare(String prefix) {
+    QueueDefinition<byte[]> definition = QueueDefinition.of(options);
     for (Schedule schedule : schedules) {
-      if (!stored.contains(schedule)) {
-        schedule.store(queue.admin());
-      }
+      definition = schedule.addTo(definition);
     }
-    for (Schedule old : stored) {
-      if (old.name().startsWith(prefix)
-          && schedules.stream().noneMatch(kept -> kept.name().equals(old.name()))) {
-        queue.admin().unrepeat(old.name());
-      }
-    }
-  }
-
-  private List<Schedule> storedSchedules() {
-    try {
-      return queue.admin().repeats().stream().map(Schedule::of).toList();
-    } catch (NoSuchQueueException absent) {
-      return List.of();
-    }
+    return queue.declare(definition.ownSchedules(prefix));
   }
 
   /** Returns the error that ends the start of the application. */
-  static IllegalStateException failure(String method, RuntimeException cause) {
+  static IllegalStateException failure(String method, Throwable cause) {
     return new IllegalStateException("@QueueListener " + method + ": " + cause.getMessage(), cause);
   }
 }

@@ -32,7 +32,7 @@ record ListenerFinder(
    * @throws IllegalStateException with the name of a method that is wrong
    */
   List<Listener> find() {
-    ListenerSettings.refuseUnknown(environment);
+    QueueSettings.refuseUnknown(environment);
     Map<String, Listener> byQueue = new LinkedHashMap<>();
     for (String bean : beans.getBeanNamesForType(Object.class)) {
       Class<?> type = AutoProxyUtils.determineTargetClass(beans, bean);
@@ -55,6 +55,7 @@ record ListenerFinder(
         }
       }
     }
+    QueueSettings.warnOfUnused(environment, byQueue.keySet());
     return List.copyOf(byQueue.values());
   }
 
@@ -85,11 +86,14 @@ record ListenerFinder(
     ListenerMethod call = new ListenerMethod(bean, type, method, payloads, observations);
     Queue<byte[]> queue = queues.queue(settings.queue(), Codec.bytes());
     WorkerBuilder worker = call.worker(queue);
-    settings.configure(worker);
+    ListenerProperties properties = settings.properties();
+    properties.configure(worker);
+    worker.virtualThreads(
+        environment.getProperty("spring.threads.virtual.enabled", Boolean.class, false));
     return new Listener(
         ListenerMethod.name(type, method),
         queue,
-        settings.queueOptions(),
+        properties.queueOptions(),
         schedules(method, call),
         worker);
   }

@@ -7,6 +7,7 @@ import io.miniredis.client.Codec;
 import io.miniredis.client.Job;
 import io.miniredis.client.Queue;
 import io.miniredis.client.QueueCodecException;
+import io.miniredis.client.RetryLaterException;
 import io.miniredis.client.Worker;
 import io.miniredis.client.WorkerBuilder;
 import java.lang.reflect.InvocationTargetException;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
+import org.slf4j.MDC;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.ResolvableType;
@@ -128,9 +130,13 @@ final class ListenerMethod {
             .lowCardinalityKeyValue("queue", job.queue())
             .highCardinalityKeyValue("job.id", job.id())
             .start();
-    try (Observation.Scope scope = observation.openScope()) {
+    try (Observation.Scope scope = observation.openScope();
+        MDC.MDCCloseable queue = MDC.putCloseable("jobQueue", job.queue());
+        MDC.MDCCloseable id = MDC.putCloseable("jobId", job.id())) {
       Object result = invoke(arguments(job));
       return result == null || resultCodec == null ? new byte[0] : resultCodec.encode(result);
+    } catch (RetryLaterException noFailure) {
+      throw noFailure;
     } catch (Exception | Error e) {
       observation.error(e);
       throw e;

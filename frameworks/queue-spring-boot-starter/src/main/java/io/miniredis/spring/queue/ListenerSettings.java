@@ -1,31 +1,29 @@
 package io.miniredis.spring.queue;
 
-import io.miniredis.client.QueueOptions;
-import io.miniredis.client.WorkerBuilder;
+import java.lang.reflect.RecordComponent;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
-import org.springframework.boot.convert.DurationStyle;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.core.convert.ConversionException;
 import org.springframework.core.env.Environment;
-import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.util.unit.DataSize;
 
 /** The settings of one listener: its queue's properties, else its attributes, else the defaults. */
 final class ListenerSettings {
-  static final String PREFIX = "mini-redis.queue";
+  private static final List<RecordComponent> SETTINGS =
+      List.of(ListenerProperties.class.getRecordComponents());
 
-  /** Below the 30 seconds that Spring and Kubernetes wait. */
-  private static final Duration DEFAULT_GRACE = Duration.ofSeconds(25);
-
-  private static final Pattern KNOWN =
-      Pattern.compile(
-          "enabled|autostartup|(defaults|listeners\\..+)\\."
-              + "(concurrency|prefetch|grace|maxdeliveries|backoff|timelimit|deadletter)");
+  /** The names of the settings, as in properties. */
+  static final List<String> NAMES = SETTINGS.stream().map(ListenerSettings::name).toList();
 
   private final QueueListener attributes;
   private final Environment environment;
@@ -42,77 +40,51 @@ final class ListenerSettings {
     }
   }
 
-  /** Fails for a misspelt property. Kubernetes may add environment variables with this prefix. */
-  static void refuseUnknown(Environment environment) {
-    ConfigurationPropertyName prefix = ConfigurationPropertyName.of(PREFIX);
-    for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
-      if (source instanceof IterableConfigurationPropertySource names
-          && !(source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource)) {
-        for (ConfigurationPropertyName name : names.filter(prefix::isAncestorOf)) {
-          String rest = name.subName(prefix.getNumberOfElements()).toString();
-          if (!KNOWN.matcher(rest.replace("-", "").replace('[', '.').replace("]", "")).matches()) {
-            throw new IllegalStateException(
-                "the property "
-                    + name
-                    + " is unknown. There are enabled and auto-startup; and below defaults and"
-                    + " listeners.QUEUE: concurrency, prefetch, grace, max-deliveries, backoff,"
-                    + " time-limit and dead-letter");
-          }
-        }
-      }
-    }
+  private static String name(RecordComponent setting) {
+    return setting.getName().replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT);
   }
 
   String queue() {
     return queue;
   }
 
-  QueueOptions queueOptions() {
-    QueueOptions options = QueueOptions.defaults();
-    options =
-        number("max-deliveries", attributes.maxDeliveries())
-            .map(options::maxDeliveries)
-            .orElse(options);
-    options = time("backoff", attributes.backoff()).map(options::backoff).orElse(options);
-    options = time("time-limit", attributes.timeLimit()).map(options::timeLimit).orElse(options);
-    return text("dead-letter", attributes.deadLetter()).map(options::deadLetter).orElse(options);
+  ListenerProperties properties() {
+    return BeanUtils.instantiateClass(
+        BeanUtils.getResolvableConstructor(ListenerProperties.class),
+        SETTINGS.stream().map(this::value).toArray());
   }
 
-  void configure(WorkerBuilder worker) {
-    number("concurrency", attributes.concurrency()).ifPresent(worker::concurrency);
-    number("prefetch", attributes.prefetch()).ifPresent(worker::prefetch);
-    worker.grace(time("grace", "").orElse(DEFAULT_GRACE));
+  private @Nullable Object value(RecordComponent setting) {
+    String attribute = String.valueOf(AnnotationUtils.getValue(attributes, setting.getName()));
+    String text = text(name(setting), attribute).orElse(null);
+    try {
+      return text == null
+          ? null
+          : ApplicationConversionService.getSharedInstance().convert(text, setting.getType());
+    } catch (ConversionException e) {
+      throw new IllegalArgumentException(
+          name(setting) + " must be " + describe(setting.getType()) + ", was " + text, e);
+    }
   }
 
-  private Optional<Integer> number(String name, String attribute) {
-    return text(name, attribute)
-        .map(
-            text -> {
-              if (!text.matches("\\d{1,9}")) {
-                throw new IllegalArgumentException(name + " must be a number, was " + text);
-              }
-              return Integer.valueOf(text);
-            });
-  }
-
-  private Optional<Duration> time(String name, String attribute) {
-    return text(name, attribute).map(DurationStyle::detectAndParse);
+  private static String describe(Class<?> type) {
+    if (type.isEnum()) {
+      return "one of " + Arrays.toString(type.getEnumConstants()).toLowerCase(Locale.ROOT);
+    }
+    if (type == Duration.class) {
+      return "a time such as 500ms or 10s";
+    }
+    return type == DataSize.class ? "a size such as 64MB" : "a number";
   }
 
   private Optional<String> text(String name, String attribute) {
-    return property(
-            ConfigurationPropertyName.adapt(PREFIX + ".listeners." + plain(queue), '.'), name)
+    return property(QueueSettings.ofListener(queue), name)
         .or(
             () ->
                 Optional.of(environment.resolveRequiredPlaceholders(attribute))
                     .filter(text -> !text.isEmpty()))
-        .or(() -> property(ConfigurationPropertyName.of(PREFIX + ".defaults"), name))
+        .or(() -> property(ConfigurationPropertyName.of(QueueSettings.PREFIX + ".defaults"), name))
         .map(String::strip);
-  }
-
-  /** The name of a property has only letters, digits, dashes and dots. */
-  private static String plain(String queue) {
-    return queue.replaceAll("[^A-Za-z0-9.-]", "");
   }
 
   private Optional<String> property(ConfigurationPropertyName parent, String name) {

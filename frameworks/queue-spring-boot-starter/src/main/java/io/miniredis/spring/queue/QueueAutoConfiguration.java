@@ -1,13 +1,9 @@
 package io.miniredis.spring.queue;
 
-import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
-import io.miniredis.client.MicrometerListener;
 import io.miniredis.client.MiniRedisQueues;
-import io.miniredis.client.WorkerListener;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -26,19 +22,33 @@ import org.springframework.util.ClassUtils;
  * precedence; {@code mini-redis.queue.enabled=false} disables all of them.
  */
 @AutoConfiguration
-@ConditionalOnProperty(prefix = ListenerSettings.PREFIX, name = "enabled", matchIfMissing = true)
+@ConditionalOnProperty(prefix = QueueSettings.PREFIX, name = "enabled", matchIfMissing = true)
 public class QueueAutoConfiguration {
 
   @Bean
   @ConditionalOnMissingBean
   MiniRedisQueues miniRedisQueues(Environment environment, ConfigurableListableBeanFactory beans) {
     RedisAddress address = new RedisAddress(environment, beans);
-    return MiniRedisQueues.connect(address.uris(), address.tls());
+    return MiniRedisQueues.open(address.uris(), address.tls());
+  }
+
+  /** Reaches the application's own clients too, before any other bean can put a job. */
+  @Bean
+  static BeanPostProcessor queuePutsPostProcessor(Environment environment, BeanFactory beans) {
+    return new BeanPostProcessor() {
+      @Override
+      public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof MiniRedisQueues queues) {
+          queues.interceptPuts(new PutSender(environment, observations(beans)));
+        }
+        return bean;
+      }
+    };
   }
 
   @Bean
   QueueTemplate queueTemplate(MiniRedisQueues queues, BeanFactory beans) {
-    return new QueueTemplate(queues, new Payloads(beans), observations(beans));
+    return new QueueTemplate(queues, new Payloads(beans));
   }
 
   @Bean
@@ -49,21 +59,13 @@ public class QueueAutoConfiguration {
             "io.micrometer.core.instrument.MeterRegistry", getClass().getClassLoader());
     return new QueueWorkers(
         new ListenerFinder(beans, environment, queues, new Payloads(beans), observations(beans)),
-        hasMicrometer ? Metrics.of(beans) : null);
+        hasMicrometer ? QueueMeters.of(beans, queues) : null);
   }
 
   private static ObservationRegistry observations(BeanFactory beans) {
     return beans
         .getBeanProvider(ObservationRegistry.class)
         .getIfUnique(() -> ObservationRegistry.NOOP);
-  }
-
-  /** A class of its own, which is loaded only if Micrometer is there. */
-  private static final class Metrics {
-    static @Nullable Function<String, WorkerListener> of(BeanFactory beans) {
-      MeterRegistry registry = beans.getBeanProvider(MeterRegistry.class).getIfUnique();
-      return registry == null ? null : queue -> new MicrometerListener(registry, queue);
-    }
   }
 
   @Configuration(proxyBeanMethods = false)

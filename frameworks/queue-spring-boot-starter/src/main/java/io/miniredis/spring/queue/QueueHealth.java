@@ -5,12 +5,14 @@ import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.QueueCommandException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The result of a health check: up if the server answers, and no worker has ended by itself.
+ * The result of a health check: up if the server answers, every worker can fetch, and no queue or
+ * schedule was refused.
  *
  * @param details for each queue with a listener, its number of waiting jobs or its fault
  */
@@ -22,13 +24,12 @@ record QueueHealth(boolean up, Map<String, Object> details) {
     workers
         .workers()
         .forEach(
-            (queue, worker) ->
+            (queue, listener) ->
                 sizes.put(
                     queue,
-                    worker.terminated().isDone()
-                        ? CompletableFuture.failedFuture(
-                            new IllegalStateException("the worker has stopped"))
-                        : size(queues, queue)));
+                    fault(listener)
+                        .map(CompletableFuture::<Long>failedFuture)
+                        .orElseGet(() -> size(queues, queue))));
     if (sizes.isEmpty()) {
       return checkConnection(queues);
     }
@@ -43,6 +44,12 @@ record QueueHealth(boolean up, Map<String, Object> details) {
       }
     }
     return new QueueHealth(up, details);
+  }
+
+  private static Optional<? extends Exception> fault(QueueWorkers.Running listener) {
+    return listener.worker().terminated().isDone()
+        ? Optional.of(new IllegalStateException("the worker has stopped"))
+        : listener.worker().fetchFailure().or(listener.declaration()::failure);
   }
 
   /** For an application that only puts jobs. NOPERM for the key is an answer too. */

@@ -8,7 +8,9 @@ import java.lang.annotation.Target;
 
 /**
  * Runs a method of a bean for each job of a queue. The job is done when the method returns, and is
- * tried again when it throws.
+ * tried again when it throws. A {@link io.miniredis.client.DoNotRetryException} makes the job dead
+ * at once, and a {@link io.miniredis.client.RetryLaterException} postpones it without using an
+ * attempt.
  *
  * <p>The method has no parameter, or one: the payload, or a {@link io.miniredis.client.Job} of it.
  * A {@code String} is read as UTF-8, a {@code byte[]} as it is, any other type as JSON. A returned
@@ -16,8 +18,9 @@ import java.lang.annotation.Target;
  *
  * <p>All attributes may have placeholders such as <code>${mail.workers}</code>. The properties
  * {@code mini-redis.queue.listeners.QUEUE.*} override them. Times are written as for Spring Boot:
- * {@code 500ms}, {@code 10s}, {@code PT1M}. An option of the queue that is not given keeps its
- * value on the server.
+ * {@code 500ms}, {@code 10s}, {@code PT1M}. {@link #concurrency}, {@link #prefetch} and {@link
+ * #grace} belong to this instance. The others are options of the queue on the server, where one
+ * that is not given keeps its value.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
@@ -26,21 +29,72 @@ public @interface QueueListener {
   /** The name of the queue. */
   String value();
 
-  /** The maximum number of concurrent calls in this application; 10 by default. */
+  /** The maximum number of concurrent calls in this instance. The default is 10. */
   String concurrency() default "";
 
-  /** The number of fetched jobs that may wait for a free call; 0 by default. */
+  /** The number of fetched jobs that may wait for a free call. The default is 0. */
   String prefetch() default "";
 
-  /** Sets the queue's number of attempts, including the first, after which a job is dead. */
+  /** The time for running jobs when the application stops. The default is 25s. */
+  String grace() default "";
+
+  /** The number of attempts, including the first, after which a job is dead. The default is 20. */
   String maxDeliveries() default "";
 
-  /** Sets the queue's delay before the second attempt, which grows with each further one. */
+  /** The delay before the second attempt. The default is 1s. */
   String backoff() default "";
 
-  /** Sets the queue's maximum duration of an attempt. */
+  /** The growth of the delay with each further attempt. The default is 2. */
+  String backoffFactor() default "";
+
+  /** The maximum delay before an attempt. The default is 1h. */
+  String backoffMax() default "";
+
+  /** The percentage by which a delay may be shortened at random. The default is 50. */
+  String jitter() default "";
+
+  /** The maximum duration of an attempt. The default is 1h. */
   String timeLimit() default "";
 
-  /** Sets the queue that dead jobs move to. */
+  /** The time after which the job of a crashed instance is delivered again. The default is 30s. */
+  String lease() default "";
+
+  /** The queue that dead jobs move to. */
   String deadLetter() default "";
+
+  /** The time for which dead jobs are kept. */
+  String deadAge() default "";
+
+  /** The maximum number of dead jobs that are kept. */
+  String maxDead() default "";
+
+  /**
+   * The order of delivery: fifo, lifo, or priority with the lowest number first. The default is
+   * fifo.
+   */
+  String order() default "";
+
+  /** The maximum number of deliveries in a sliding window, over all instances, such as 100/1m. */
+  String rateLimit() default "";
+
+  /** The rate limit of each job group, such as 10/1s. */
+  String groupRateLimit() default "";
+
+  /** The maximum number of jobs that all instances together hold. */
+  String maxLeased() default "";
+
+  /** The time for which a put with the ID of an earlier job adds nothing. */
+  String dedup() default "";
+
+  /** The number of waiting jobs above which puts wait. */
+  String maxSize() default "";
+
+  /** The time for which finished jobs and their results are kept. The default is 1h. */
+  String results() default "";
+
+  /** The total size of the results that are kept, such as 64MB. */
+  String resultBytes() default "";
+
+  /** The total size of the records of finished jobs. The default is 4MB. */
+  String historyBytes() default "";
 }

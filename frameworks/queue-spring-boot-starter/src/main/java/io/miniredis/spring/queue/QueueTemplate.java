@@ -1,15 +1,10 @@
 package io.miniredis.spring.queue;
 
-import io.micrometer.observation.Observation;
-import io.micrometer.observation.ObservationRegistry;
-import io.micrometer.observation.transport.SenderContext;
 import io.miniredis.client.Codec;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.Queue;
 import io.miniredis.client.QueueException;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -17,16 +12,19 @@ import java.util.Optional;
  *
  * <p>A {@code String} is written as UTF-8, a {@code byte[]} as it is, any other payload as JSON.
  * The headers of the job carry the current trace to the listener.
+ *
+ * <p>A put in a transaction returns its ID at once, is sent after the commit, and is dropped by a
+ * rollback. If it then fails, the commit throws a {@link PutAfterCommitException}. {@link
+ * PutOptions#immediate} sends it at once instead. All this holds for the puts of {@link #queue}
+ * too.
  */
 public final class QueueTemplate {
   private final MiniRedisQueues queues;
   private final Payloads payloads;
-  private final ObservationRegistry observations;
 
-  QueueTemplate(MiniRedisQueues queues, Payloads payloads, ObservationRegistry observations) {
+  QueueTemplate(MiniRedisQueues queues, Payloads payloads) {
     this.queues = queues;
     this.payloads = payloads;
-    this.observations = observations;
   }
 
   /**
@@ -42,40 +40,22 @@ public final class QueueTemplate {
   /**
    * Puts a job with a delay, an ID or other options; waits while the queue is full.
    *
-   * @return the ID of the job; empty if the ID of {@code options} is taken
+   * @return the ID of the job; empty if the ID of {@code options} is taken. In a transaction that
+   *     is not known yet, and the ID is always returned
    * @throws QueueException as {@link Queue#put(Object)} does, or if the thread is interrupted
    */
   public Optional<String> put(String queue, Object payload, PutOptions options) {
-    Map<String, String> headers = new LinkedHashMap<>();
-    SenderContext<Map<String, String>> context =
-        new SenderContext<>((carrier, name, value) -> headers.put(name, value));
-    context.setCarrier(headers);
-    Observation observation =
-        Observation.createNotStarted("miniredis.queue.put", () -> context, observations)
-            .contextualName(queue + " put")
-            .lowCardinalityKeyValue("queue", queue)
-            .start();
-    try (Observation.Scope scope = observation.openScope()) {
-      PutOptions traced = options;
-      for (Map.Entry<String, String> header : headers.entrySet()) {
-        traced = traced.header(header.getKey(), header.getValue());
-      }
-      return queues.queue(queue, payloads.<Object>codec(payload.getClass())).put(payload, traced);
+    try {
+      return queues.queue(queue, payloads.<Object>codec(payload.getClass())).put(payload, options);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      observation.error(e);
-      throw new QueueException("interrupted while queue " + queue + " was full", e);
-    } catch (RuntimeException e) {
-      observation.error(e);
-      throw e;
-    } finally {
-      observation.stop();
+      throw new QueueException("interrupted during a put into queue " + queue, e);
     }
   }
 
   /**
-   * Returns a queue with its whole API: batches, cancelling, results, administration. Its puts
-   * carry no trace.
+   * Returns a queue with its whole API: batches, cancelling, results, administration. Only its puts
+   * take part in a transaction.
    */
   public <T> Queue<T> queue(String name, Class<T> payloadType) {
     return queues.queue(name, codec(payloadType));

@@ -1,12 +1,16 @@
 package io.miniredis.spring.queue;
 
+import io.miniredis.client.Declaration;
 import io.miniredis.client.Worker;
-import io.miniredis.client.WorkerListener;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.SmartLifecycle;
@@ -16,31 +20,38 @@ import org.springframework.context.SmartLifecycle;
  * beans and stop before them, so a running job can still use the database.
  */
 public final class QueueWorkers implements SmartLifecycle, SmartInitializingSingleton {
-  private final ListenerFinder finder;
-  private final @Nullable Function<String, WorkerListener> metrics;
-  private List<Listener> listeners = List.of();
-  private volatile @Nullable Map<String, Worker> running;
+  private static final long DECLARE_SECONDS = 10;
 
-  QueueWorkers(ListenerFinder finder, @Nullable Function<String, WorkerListener> metrics) {
+  private final ListenerFinder finder;
+  private final @Nullable QueueMeters meters;
+  private List<Listener> listeners = List.of();
+  private volatile @Nullable Map<String, Running> running;
+
+  /** A listener that was started. */
+  record Running(Worker worker, Declaration declaration) {}
+
+  QueueWorkers(ListenerFinder finder, @Nullable QueueMeters meters) {
     this.finder = finder;
-    this.metrics = metrics;
+    this.meters = meters;
   }
 
   @Override
   public synchronized void afterSingletonsInstantiated() {
     listeners = finder.find();
+    if (meters != null) {
+      listeners.forEach(meters::register);
+    }
   }
 
   /** False with {@code mini-redis.queue.auto-startup=false}; then {@link #start} starts them. */
   @Override
   public boolean isAutoStartup() {
-    return finder
-        .environment()
-        .getProperty(ListenerSettings.PREFIX + ".auto-startup", Boolean.class, true);
+    return QueueSettings.get(finder.environment(), "auto-startup", Boolean.class, true);
   }
 
   /**
-   * Sends the options and schedules of the queues to the server, and starts the workers.
+   * Sends the options and schedules of the queues to the server, and starts the workers. If no
+   * server answers, that happens as soon as one does.
    *
    * @throws IllegalStateException with the name of the method, if the server refuses one; no worker
    *     runs then
@@ -50,22 +61,51 @@ public final class QueueWorkers implements SmartLifecycle, SmartInitializingSing
     if (running != null) {
       return;
     }
-    for (Listener listener : listeners) {
-      try {
-        listener.declare(Schedule.prefix(finder.environment()));
-      } catch (RuntimeException e) {
-        throw Listener.failure(listener.method(), e);
-      }
-    }
-    Map<String, Worker> workers = new LinkedHashMap<>();
-    for (Listener listener : listeners) {
-      String queue = listener.queue().name();
-      if (metrics != null) {
-        listener.worker().listener(metrics.apply(queue));
-      }
-      workers.put(queue, listener.worker().start());
+    List<Declaration> declarations = declare();
+    Map<String, Running> workers = new LinkedHashMap<>();
+    for (int i = 0; i < listeners.size(); i++) {
+      Listener listener = listeners.get(i);
+      workers.put(
+          listener.queue().name(), new Running(listener.worker().start(), declarations.get(i)));
     }
     running = workers;
+  }
+
+  private List<Declaration> declare() {
+    List<Declaration> declarations = new ArrayList<>();
+    try {
+      for (Listener listener : listeners) {
+        try {
+          declarations.add(listener.declare(Schedule.prefix(finder.environment())));
+        } catch (RuntimeException e) {
+          throw Listener.failure(listener.method(), e);
+        }
+      }
+      if (finder.queues().hasConnected()) {
+        awaitAnswers(declarations);
+      }
+      return declarations;
+    } catch (RuntimeException e) {
+      declarations.forEach(Declaration::close);
+      throw e;
+    }
+  }
+
+  /**
+   * Fails if the server refuses one. If it has gone silent, the declarations wait by themselves.
+   */
+  private void awaitAnswers(List<Declaration> declarations) {
+    for (int i = 0; i < declarations.size(); i++) {
+      try {
+        declarations.get(i).applied().copy().orTimeout(DECLARE_SECONDS, TimeUnit.SECONDS).join();
+      } catch (CompletionException e) {
+        if (e.getCause() instanceof TimeoutException) {
+          return;
+        }
+        throw Listener.failure(
+            listeners.get(i).method(), Objects.requireNonNullElse(e.getCause(), e));
+      }
+    }
   }
 
   /** Takes no more jobs, and waits for the running ones until their grace period ends. */
@@ -81,14 +121,12 @@ public final class QueueWorkers implements SmartLifecycle, SmartInitializingSing
 
   /** Closes all at once, so that none takes jobs while another finishes its own. */
   private synchronized CompletableFuture<Void> closeWorkers() {
-    Map<String, Worker> workers = workers();
+    Map<String, Running> workers = workers();
     running = null;
+    workers.values().forEach(listener -> listener.declaration().close());
     return CompletableFuture.allOf(
         workers.values().stream()
-            .map(
-                worker ->
-                    CompletableFuture.runAsync(
-                        worker::close, task -> new Thread(task, "mini-redis-worker-stop").start()))
+            .map(listener -> listener.worker().stopAsync())
             .toArray(CompletableFuture<?>[]::new));
   }
 
@@ -98,8 +136,8 @@ public final class QueueWorkers implements SmartLifecycle, SmartInitializingSing
   }
 
   /** The started workers, by the names of their queues. */
-  Map<String, Worker> workers() {
-    Map<String, Worker> workers = running;
+  Map<String, Running> workers() {
+    Map<String, Running> workers = running;
     return workers == null ? Map.of() : workers;
   }
 }

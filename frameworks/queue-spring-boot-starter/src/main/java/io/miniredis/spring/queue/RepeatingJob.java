@@ -27,7 +27,10 @@ public @interface RepeatingJob {
   /** The interval, such as {@code 10m}. */
   String every() default "";
 
-  /** The time zone of {@link #cron}. */
+  /**
+   * The time zone of {@link #cron}. The default is UTC, not that of the JVM as for
+   * {@code @Scheduled}.
+   */
   String zone() default "UTC";
 
   /** The payload as the listener reads it: text for a {@code String}, else JSON. */

@@ -1,7 +1,6 @@
 package io.miniredis.spring.queue;
 
-import io.miniredis.client.QueueAdmin;
-import io.miniredis.client.RepeatInfo;
+import io.miniredis.client.QueueDefinition;
 import io.miniredis.client.RepeatOptions;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -51,15 +50,6 @@ record Schedule(
         .filter(text -> !text.isEmpty());
   }
 
-  static Schedule of(RepeatInfo<byte[]> stored) {
-    return new Schedule(
-        stored.name(),
-        stored.every(),
-        stored.cron(),
-        stored.options(),
-        new String(stored.bytes(), StandardCharsets.UTF_8));
-  }
-
   boolean isOff() {
     return cron.equals(Optional.of("-"));
   }
@@ -68,8 +58,9 @@ record Schedule(
     return payload.getBytes(StandardCharsets.UTF_8);
   }
 
-  void store(QueueAdmin<byte[]> queue) {
-    every.ifPresent(interval -> queue.repeat(name, interval, bytes(), options));
-    cron.ifPresent(expression -> queue.repeatByCron(name, expression, bytes(), options));
+  QueueDefinition<byte[]> addTo(QueueDefinition<byte[]> queue) {
+    return every.isPresent()
+        ? queue.repeat(name, every.get(), bytes(), options)
+        : queue.repeatByCron(name, cron.orElseThrow(), bytes(), options);
   }
 }

@@ -10,16 +10,24 @@ import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
+import io.miniredis.client.DoNotRetryException;
 import io.miniredis.client.Job;
 import io.miniredis.client.JobState;
+import io.miniredis.client.Order;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.QueueAdmin;
 import io.miniredis.client.QueueOptions;
+import io.miniredis.client.RetryLaterException;
 import io.miniredis.server.MiniRedis;
+import io.miniredis.server.faults.Fault;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.ManualTime;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,11 +38,16 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.MDC;
+import org.slf4j.helpers.BasicMDCAdapter;
+import org.slf4j.spi.MDCAdapter;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.HealthIndicator;
@@ -42,6 +55,7 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.test.util.ReflectionTestUtils;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -201,6 +215,137 @@ class QueueListenerTest {
             });
   }
 
+  static class Everything {
+    @QueueListener(
+        value = "all",
+        maxDeliveries = "4",
+        backoff = "2s",
+        backoffFactor = "1.5",
+        backoffMax = "1m",
+        jitter = "10",
+        timeLimit = "3m",
+        lease = "5s",
+        deadLetter = "dead",
+        deadAge = "7d",
+        maxDead = "6",
+        order = "priority",
+        rateLimit = "100/5m",
+        groupRateLimit = "7/h",
+        maxLeased = "8",
+        dedup = "9m",
+        maxSize = "11",
+        results = "12h",
+        resultBytes = "1MB",
+        historyBytes = "2KB")
+    void work() {}
+  }
+
+  @Test
+  void theAttributesSetTheOptionsOfTheQueue() {
+    application
+        .withBean(Everything.class)
+        .run(
+            context -> {
+              QueueOptions expected =
+                  QueueOptions.defaults()
+                      .maxDeliveries(4)
+                      .backoff(Duration.ofSeconds(2), 1.5, Duration.ofMinutes(1))
+                      .jitter(10)
+                      .timeLimit(Duration.ofMinutes(3))
+                      .lease(Duration.ofSeconds(5))
+                      .deadLetter("dead")
+                      .deadAge(Duration.ofDays(7))
+                      .maxDead(6)
+                      .order(Order.PRIORITY)
+                      .rateLimit(100, Duration.ofMinutes(5))
+                      .groupRateLimit(7, Duration.ofHours(1))
+                      .maxLeased(8)
+                      .dedup(Duration.ofMinutes(9))
+                      .maxSize(11)
+                      .results(Duration.ofHours(12))
+                      .resultBytes(1 << 20)
+                      .historyBytes(2048);
+              jobs(context).queue("expected", String.class).create(expected);
+              assertThat(admin(context, "all").info().options())
+                  .isEqualTo(admin(context, "expected").info().options());
+              assertThat(jobs(context).put("all", "", PutOptions.defaults().priority(1)))
+                  .isPresent();
+            });
+  }
+
+  @Test
+  void theMetadataForIdesDescribesEveryProperty() throws IOException {
+    List<String> expected = new ArrayList<>(QueueSettings.NAMES);
+    expected.add("listeners");
+    ListenerSettings.NAMES.forEach(name -> expected.add("defaults." + name));
+    String metadata =
+        Files.readString(Path.of("src/main/resources/META-INF/spring-configuration-metadata.json"));
+    assertThat(JsonMapper.shared().readTree(metadata).findValuesAsString("name"))
+        .filteredOn(name -> name.startsWith("mini-redis.queue."))
+        .map(name -> name.substring("mini-redis.queue.".length()))
+        .containsExactlyInAnyOrderElementsOf(expected);
+  }
+
+  static class Picky {
+    @QueueListener(value = "picky", deadLetter = "picky-dead")
+    void work(String payload) {
+      throw payload.equals("later")
+          ? new RetryLaterException(Duration.ofHours(1))
+          : new DoNotRetryException("never");
+    }
+  }
+
+  @Test
+  void aListenerPostponesOrGivesUpItsJobAndTheMetersShowIt() {
+    application
+        .withBean(Picky.class)
+        .withBean(SimpleMeterRegistry.class)
+        .run(
+            context -> {
+              QueueAdmin<String> picky = admin(context, "picky");
+              String later = jobs(context).put("picky", "later");
+              jobs(context).put("picky", "never");
+              Await.until("both", () -> picky.info().delayed() == 1 && picky.info().died() == 1);
+              assertThat(picky.job(later).orElseThrow().deliveries()).isZero();
+
+              MeterRegistry meters = context.getBean(MeterRegistry.class);
+              assertThat(meters.get("miniredis.queue.backlog").gauges())
+                  .map(gauge -> gauge.getId().getTag("state") + " " + gauge.value())
+                  .containsExactlyInAnyOrder("ready 0.0", "delayed 1.0", "leased 0.0");
+              assertThat(meters.get("miniredis.queue.dead").tag("queue", "picky").gauge().value())
+                  .isOne();
+            });
+  }
+
+  static class Surroundings extends Calls {
+    @QueueListener("q")
+    void work() {
+      calls.add(Thread.currentThread().toString().startsWith("VirtualThread"));
+      calls.add(MDC.get("jobQueue") + " " + MDC.get("jobId"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aListenerRunsOnSpringsKindOfThreadWithItsJobInTheMdc(boolean virtual) {
+    MDCAdapter ofSimpleLogger = MDC.getMDCAdapter(); // which keeps nothing
+    ReflectionTestUtils.setField(MDC.class, "MDC_ADAPTER", new BasicMDCAdapter());
+    try {
+      application
+          .withBean(Surroundings.class)
+          .withPropertyValues(virtual ? "spring.threads.virtual.enabled=true" : "other=true")
+          .run(
+              context -> {
+                String id = jobs(context).put("q", "");
+                assertThat(Calls.next(context))
+                    .isEqualTo(virtual && Runtime.version().feature() >= 21);
+                assertThat(Calls.next(context)).isEqualTo("q " + id);
+              });
+    } finally {
+      ReflectionTestUtils.setField(MDC.class, "MDC_ADAPTER", ofSimpleLogger);
+    }
+  }
+
   static class Slow extends Calls {
     final CountDownLatch finish = new CountDownLatch(1);
 
@@ -310,6 +455,74 @@ class QueueListenerTest {
                     .containsExactlyInAnyOrder(
                         "@application/weekly 2030-01-08T00:00:00Z",
                         "by-hand 2030-01-02T00:00:00Z"));
+  }
+
+  @Test
+  void theApplicationStartsBeforeItsServerAndRestoresWhatThatLoses() {
+    server.takeDown();
+    application
+        .withBean(Reports.class)
+        .withPropertyValues("mini-redis.queue.defaults.max-deliveries=3")
+        .run(
+            context -> {
+              HealthIndicator indicator = context.getBean(HealthIndicator.class);
+              Await.until("DOWN", () -> indicator.health().getStatus().equals(Status.DOWN));
+              server.bringUp();
+              Await.until("UP", () -> indicator.health().getStatus().equals(Status.UP));
+              awaitSchedules(context, 2);
+
+              server.execute("FLUSHALL");
+              jobs(context).put("reports", "makes a queue with the defaults");
+              awaitSchedules(context, 2);
+              assertThat(admin(context, "reports").info().options().maxDeliveries()).isEqualTo(3);
+            });
+  }
+
+  private void awaitSchedules(ApplicationContext context, int count) {
+    Await.until(
+        count + " schedules",
+        () ->
+            server.execute("EXISTS", "reports").number() == 1
+                && admin(context, "reports").repeats().size() == count);
+  }
+
+  @Test
+  @Tag("slow")
+  void anOldInstanceUndoesNoDeploymentAndNoAlter() {
+    ApplicationContextRunner reports = application.withBean(Reports.class);
+    reports
+        .withPropertyValues("mini-redis.queue.defaults.max-deliveries=3")
+        .run(
+            old -> {
+              reports
+                  .withPropertyValues("nightly=-", "mini-redis.queue.defaults.max-deliveries=5")
+                  .run(newer -> assertThat(newer).hasNotFailed());
+              server.execute("Q.ALTER", "reports", "BACKOFF", "7");
+
+              Fault declarations = server.faults().on("Q.CREATE").delay(Duration.ZERO);
+              server.faults().cutConnections();
+              Await.until("two declarations", () -> declarations.hits() >= 2);
+
+              QueueAdmin<String> queue = admin(old, "reports");
+              assertThat(queue.info().options().maxDeliveries()).isEqualTo(5);
+              assertThat(queue.info().options().backoff()).hasMillis(7);
+              assertThat(queue.repeats()).hasSize(1);
+            });
+  }
+
+  @Test
+  void healthIsDownWhileAWorkerCannotFetch() {
+    Fault refusal = server.faults().on("Q.GET").error("NOPERM not this queue");
+    application
+        .withBean(Mailer.class)
+        .run(
+            context -> {
+              HealthIndicator indicator = context.getBean(HealthIndicator.class);
+              Await.until("DOWN", () -> indicator.health().getStatus().equals(Status.DOWN));
+              assertThat(indicator.health().getDetails().toString()).contains("emails", "NOPERM");
+              refusal.close();
+              Await.until("UP", () -> indicator.health().getStatus().equals(Status.UP));
+            });
   }
 
   @Test
@@ -434,6 +647,16 @@ class QueueListenerTest {
     void wrong() {}
   }
 
+  static class NoRate {
+    @QueueListener(value = "q", rateLimit = "10")
+    void wrong() {}
+  }
+
+  static class NoOrder {
+    @QueueListener(value = "q", order = "random")
+    void wrong() {}
+  }
+
   static class WrongCron {
     @QueueListener("q")
     @RepeatingJob(cron = "0 0 25 * * *")
@@ -471,6 +694,8 @@ class QueueListenerTest {
         Arguments.of(JobOfAnything.class, "Job needs the type of its payload"),
         Arguments.of(Asynchronous.class, "must not be asynchronous"),
         Arguments.of(NoNumber.class, "concurrency must be a number, was many"),
+        Arguments.of(NoRate.class, "rate-limit must be jobs per time"),
+        Arguments.of(NoOrder.class, "order must be one of [fifo, lifo, priority], was random"),
         Arguments.of(WrongCron.class, "cron"),
         Arguments.of(NoTime.class, "needs either cron or every"),
         Arguments.of(WrongPayload.class, "the payload does not fit"),
@@ -500,6 +725,19 @@ class QueueListenerTest {
                 assertThat(context)
                     .getFailure()
                     .hasMessageContaining("listeners.emails.concurency is unknown"));
+  }
+
+  @Test
+  void aPropertyOfAQueueWithoutAListenerIsReported() {
+    ApplicationContextRunner misspelt =
+        application
+            .withBean(Mailer.class)
+            .withPropertyValues(
+                "mini-redis.queue.listeners.emails.prefetch=2",
+                "mini-redis.queue.listeners.emials.concurrency=2");
+    assertThat(Logs.of(() -> misspelt.run(context -> assertThat(context).hasNotFailed())))
+        .containsOnlyOnce("has no effect")
+        .contains("listeners.emials.concurrency");
   }
 
   static class IntervalWithZone {

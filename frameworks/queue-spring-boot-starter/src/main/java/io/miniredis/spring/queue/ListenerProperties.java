@@ -1,0 +1,107 @@
+package io.miniredis.spring.queue;
+
+import io.miniredis.client.Order;
+import io.miniredis.client.QueueOptions;
+import io.miniredis.client.WorkerBuilder;
+import java.time.Duration;
+import java.util.function.BiFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * The properties below {@code mini-redis.queue.listeners.QUEUE} and {@code
+ * mini-redis.queue.defaults}. Each has the meaning of the same attribute of {@link QueueListener},
+ * and is null if it is not set. The type is public so that IDEs complete these properties.
+ */
+public record ListenerProperties(
+    @Nullable Integer concurrency,
+    @Nullable Integer prefetch,
+    @Nullable Duration grace,
+    @Nullable Integer maxDeliveries,
+    @Nullable Duration backoff,
+    @Nullable Double backoffFactor,
+    @Nullable Duration backoffMax,
+    @Nullable Integer jitter,
+    @Nullable Duration timeLimit,
+    @Nullable Duration lease,
+    @Nullable String deadLetter,
+    @Nullable Duration deadAge,
+    @Nullable Integer maxDead,
+    @Nullable Order order,
+    @Nullable String rateLimit,
+    @Nullable String groupRateLimit,
+    @Nullable Integer maxLeased,
+    @Nullable Duration dedup,
+    @Nullable Long maxSize,
+    @Nullable Duration results,
+    @Nullable DataSize resultBytes,
+    @Nullable DataSize historyBytes) {
+
+  /** Below the 30 seconds that Spring and Kubernetes wait. */
+  private static final Duration DEFAULT_GRACE = Duration.ofSeconds(25);
+
+  private static final Pattern RATE = Pattern.compile("(\\d{1,9}) */ *(\\d*)([a-z]+)");
+
+  void configure(WorkerBuilder worker) {
+    if (concurrency != null) {
+      worker.concurrency(concurrency);
+    }
+    if (prefetch != null) {
+      worker.prefetch(prefetch);
+    }
+    worker.grace(grace == null ? DEFAULT_GRACE : grace);
+  }
+
+  QueueOptions queueOptions() {
+    QueueOptions options = QueueOptions.defaults();
+    options = with(options, maxDeliveries, QueueOptions::maxDeliveries);
+    options = with(options, backoff, QueueOptions::backoff);
+    if (backoffFactor != null || backoffMax != null) {
+      options =
+          options.backoff(
+              options.backoff(),
+              backoffFactor == null ? options.backoffFactor() : backoffFactor,
+              backoffMax == null ? options.backoffMax() : backoffMax);
+    }
+    options = with(options, jitter, QueueOptions::jitter);
+    options = with(options, timeLimit, QueueOptions::timeLimit);
+    options = with(options, lease, QueueOptions::lease);
+    options = with(options, deadLetter, QueueOptions::deadLetter);
+    options = with(options, deadAge, QueueOptions::deadAge);
+    options = with(options, maxDead, QueueOptions::maxDead);
+    options = with(options, order, QueueOptions::order);
+    options = with(options, maxLeased, QueueOptions::maxLeased);
+    options = with(options, dedup, QueueOptions::dedup);
+    options = with(options, maxSize, QueueOptions::maxSize);
+    options = with(options, results, QueueOptions::results);
+    options = with(options, resultBytes, (to, size) -> to.resultBytes(size.toBytes()));
+    options = with(options, historyBytes, (to, size) -> to.historyBytes(size.toBytes()));
+    options = withRate(options, "rate-limit", rateLimit, options::rateLimit);
+    return withRate(options, "group-rate-limit", groupRateLimit, options::groupRateLimit);
+  }
+
+  private static <T> QueueOptions with(
+      QueueOptions options, @Nullable T value, BiFunction<QueueOptions, T, QueueOptions> setter) {
+    return value == null ? options : setter.apply(options, value);
+  }
+
+  private static QueueOptions withRate(
+      QueueOptions options,
+      String name,
+      @Nullable String text,
+      BiFunction<Integer, Duration, QueueOptions> setter) {
+    if (text == null) {
+      return options;
+    }
+    Matcher rate = RATE.matcher(text.equals("0") ? "0/s" : text);
+    if (!rate.matches()) {
+      throw new IllegalArgumentException(
+          name + " must be jobs per time, such as 10/s or 100/5m, was " + text);
+    }
+    String window = (rate.group(2).isEmpty() ? "1" : rate.group(2)) + rate.group(3);
+    return setter.apply(Integer.valueOf(rate.group(1)), DurationStyle.detectAndParse(window));
+  }
+}

@@ -1,0 +1,237 @@
+package io.miniredis.spring.queue;
+
+import io.miniredis.client.Put;
+import io.miniredis.client.PutOptions;
+import io.miniredis.client.QueueException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * The puts of one transaction, which wait for its commit. Only the transaction's thread uses it.
+ *
+ * <p>Spring calls {@code afterCommit} on the synchronizations that were registered when that phase
+ * began, and stops at the first one that throws. So the puts are sent there last, where a failure
+ * reaches the caller and skips no other callback. Puts that are left, because another callback has
+ * thrown or has made them, are sent in {@code afterCompletion}, which Spring always calls.
+ *
+ * <p>An instance is found among the synchronizations, not as a bound resource: those are suspended
+ * for an inner transaction, and cleared before a {@code @TransactionalEventListener} runs.
+ */
+final class TransactionPuts implements TransactionSynchronization {
+  private static final Logger LOG = LoggerFactory.getLogger(TransactionPuts.class);
+
+  /** Lets the client report its own timeout first, which says whether the put may have run. */
+  private static final long MARGIN_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private static final Pattern REFUSED_ID =
+      Pattern.compile("|0|-?[1-9][0-9]{0,18}|ALL|DELIVERY|RESULT", Pattern.CASE_INSENSITIVE);
+
+  private final List<DeferredPut> puts = new ArrayList<>();
+  private final Map<Object, Integer> countAtSavepoint = new IdentityHashMap<>();
+  private boolean sendsLast;
+  private boolean committed;
+
+  private record DeferredPut(
+      Put put, Duration limit, Supplier<CompletableFuture<List<String>>> send) {}
+
+  /**
+   * Keeps a put until the commit; returns false if the thread is in no open transaction.
+   *
+   * @param limit the longest wait for the put after the commit
+   */
+  static boolean defer(Put put, Duration limit, Supplier<CompletableFuture<List<String>>> send) {
+    if (!TransactionSynchronizationManager.isSynchronizationActive()
+        || !TransactionSynchronizationManager.isActualTransactionActive()) {
+      return false;
+    }
+    check(put.options());
+    TransactionPuts current = current();
+    if (!current.committed) {
+      current.puts.add(new DeferredPut(put, limit, send));
+    }
+    return !current.committed;
+  }
+
+  /** The server refuses these too, but only after the commit, when nothing can be rolled back. */
+  private static void check(PutOptions options) {
+    String id = options.id();
+    if (id != null && REFUSED_ID.matcher(id).matches()) {
+      throw new IllegalArgumentException(
+          "the ID of a job must not be empty, a number, ALL, DELIVERY or RESULT, was \""
+              + id
+              + "\": give it a prefix, as in order-17");
+    }
+    if ("".equals(options.group())) {
+      throw new IllegalArgumentException("the job group must not be empty");
+    }
+    checkAtLeast("delay", options.delay(), 0);
+    checkAtLeast("ttl", options.ttl(), 1);
+  }
+
+  private static void checkAtLeast(String name, @Nullable Duration time, long millis) {
+    if (time != null && time.toMillis() < millis) {
+      throw new IllegalArgumentException(
+          "the " + name + " must be at least " + millis + " ms, was " + time.toMillis());
+    }
+  }
+
+  private static TransactionPuts current() {
+    for (TransactionSynchronization other :
+        TransactionSynchronizationManager.getSynchronizations()) {
+      if (other instanceof TransactionPuts current) {
+        return current;
+      }
+    }
+    TransactionPuts created = new TransactionPuts();
+    TransactionSynchronizationManager.registerSynchronization(created);
+    return created;
+  }
+
+  @Override
+  public void savepoint(Object savepoint) {
+    countAtSavepoint.put(savepoint, puts.size());
+  }
+
+  /** A savepoint that is unknown here is older than the first put. */
+  @Override
+  public void savepointRollback(Object savepoint) {
+    int kept = Math.min(countAtSavepoint.getOrDefault(savepoint, 0), puts.size());
+    puts.subList(kept, puts.size()).clear();
+  }
+
+  @Override
+  public void beforeCompletion() {
+    sendsLast = true;
+    TransactionSynchronizationManager.registerSynchronization(
+        new TransactionSynchronization() {
+          @Override
+          public void afterCommit() {
+            sendOrThrow();
+          }
+        });
+  }
+
+  /** Sends if the first put came after {@link #beforeCompletion}, as in a flush of JPA. */
+  @Override
+  public void afterCommit() {
+    if (!sendsLast) {
+      sendOrThrow();
+    }
+  }
+
+  @Override
+  public void afterCompletion(int status) {
+    if (puts.isEmpty()) {
+      return;
+    }
+    if (status == STATUS_COMMITTED) {
+      send();
+    } else if (status == STATUS_ROLLED_BACK) {
+      LOG.debug("A rollback has dropped {} puts", puts.size());
+    } else {
+      LOG.error(
+          "It is unknown whether the transaction has committed, so its jobs were not put: {}."
+              + " If the database has its changes, put them again",
+          describe(puts.stream().map(DeferredPut::put).toList()));
+    }
+  }
+
+  private void sendOrThrow() {
+    PutAfterCommitException failure = send();
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
+  /** Tries all puts, also after one has failed. Logs and returns the failure, if there is one. */
+  private @Nullable PutAfterCommitException send() {
+    committed = true;
+    Sending sending = new Sending();
+    puts.forEach(sending::start);
+    puts.clear();
+    sending.awaitAll();
+    Throwable cause = sending.firstFailure;
+    if (cause == null) {
+      return null;
+    }
+    String message =
+        "The transaction has committed, but these jobs were not put, or may not have been: "
+            + describe(sending.failed)
+            + ". Put them again, or use an outbox (docs/queue-spring.md). The reason: "
+            + cause.getMessage();
+    LOG.error(message, cause);
+    return new PutAfterCommitException(message, sending.failed, cause);
+  }
+
+  private static String describe(List<Put> puts) {
+    StringJoiner text = new StringJoiner("; ");
+    puts.forEach(put -> text.add(String.join(", ", put.ids()) + " of queue " + put.queue()));
+    return text.toString();
+  }
+
+  /** Pipelines the puts. Their time limits run together, and start anew at each success. */
+  private static final class Sending {
+    private record Started(DeferredPut deferred, CompletableFuture<?> reply, long at) {}
+
+    private final List<Started> started = new ArrayList<>();
+    private final List<Put> failed = new ArrayList<>();
+    private long lastSuccess = System.nanoTime();
+    private @Nullable Throwable firstFailure;
+
+    void start(DeferredPut deferred) {
+      // A failover may reorder pipelined puts, and for these the order has a meaning.
+      if (firstFailure == null
+          && (deferred.put().options().group() != null || deferred.put().options().replace())) {
+        awaitAll();
+      }
+      started.add(new Started(deferred, deferred.send().get(), System.nanoTime()));
+    }
+
+    void awaitAll() {
+      for (Started put : started) {
+        Throwable failure = await(put);
+        if (failure == null) {
+          lastSuccess = System.nanoTime();
+        } else {
+          failed.add(put.deferred().put());
+          firstFailure = firstFailure == null ? failure : firstFailure;
+        }
+      }
+      started.clear();
+    }
+
+    /** An interrupt does not end the wait, since it would lose the jobs of committed work. */
+    private @Nullable Throwable await(Started put) {
+      Duration limit = put.deferred().limit();
+      long now = System.nanoTime();
+      long waited = Math.min(now - put.at(), now - lastSuccess);
+      long left = limit.toNanos() + MARGIN_NANOS - waited;
+      try {
+        put.reply().copy().orTimeout(left, TimeUnit.NANOSECONDS).join();
+        return null;
+      } catch (CompletionException e) {
+        if (!(e.getCause() instanceof TimeoutException)) {
+          return e.getCause() == null ? e : e.getCause();
+        }
+        put.reply().cancel(false);
+        return new QueueException(
+            "queue " + put.deferred().put().queue() + " was full for " + limit.toMillis() + " ms");
+      }
+    }
+  }
+}

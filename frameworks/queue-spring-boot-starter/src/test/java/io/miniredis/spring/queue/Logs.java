@@ -1,0 +1,22 @@
+package io.miniredis.spring.queue;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+
+final class Logs {
+  private Logs() {}
+
+  /** Returns what is logged meanwhile: slf4j-simple writes to the current standard error. */
+  static String of(Runnable work) {
+    PrintStream original = System.err;
+    ByteArrayOutputStream log = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
+    try {
+      work.run();
+    } finally {
+      System.setErr(original);
+    }
+    return log.toString(StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,72 @@
+package io.miniredis.orders;
+
+import java.util.Objects;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * An instance of the application. It places the orders of its {@code share}, 0 or 1, as far as the
+ * table {@code demand} asks for them.
+ */
+@SpringBootApplication(proxyBeanMethods = false)
+@EnableScheduling
+class OrderApplication {
+  /** The order whose instance dies between the commit and the put. */
+  static final int INTERRUPTED = 1;
+
+  static final int INTERRUPTED_STATUS = 65;
+
+  public static void main(String[] args) throws InterruptedException {
+    ApplicationContext context = SpringApplication.run(OrderApplication.class, args);
+    JdbcTemplate database = context.getBean(JdbcTemplate.class);
+    int share = context.getEnvironment().getRequiredProperty("share", Integer.class);
+    int last = number(database, "SELECT MAX(id) FROM orders WHERE MOD(id / 10, 2) = " + share);
+    for (int id = last + 1; ; id++) {
+      if (id / 10 % 2 == share) {
+        do {
+          Thread.sleep(20);
+        } while (id > number(database, "SELECT orders FROM demand"));
+        place(context, id);
+      }
+    }
+  }
+
+  static boolean isRolledBack(int id) {
+    return id % 10 == 0;
+  }
+
+  private static void place(ApplicationContext context, int id) {
+    context
+        .getBean(TransactionTemplate.class)
+        .executeWithoutResult(
+            transaction -> {
+              context.getBean(OrderService.class).place(id);
+              if (isRolledBack(id)) {
+                transaction.setRollbackOnly();
+              } else if (id == INTERRUPTED) {
+                haltAfterCommit();
+              }
+            });
+  }
+
+  /** Event listeners run in a later phase. */
+  private static void haltAfterCommit() {
+    TransactionSynchronizationManager.registerSynchronization(
+        new TransactionSynchronization() {
+          @Override
+          public void afterCommit() {
+            Runtime.getRuntime().halt(INTERRUPTED_STATUS);
+          }
+        });
+  }
+
+  private static int number(JdbcTemplate database, String query) {
+    return Objects.requireNonNullElse(database.queryForObject(query, Integer.class), 0);
+  }
+}

@@ -1,0 +1,168 @@
+package io.miniredis.orders;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miniredis.client.Codec;
+import io.miniredis.client.JobInfo;
+import io.miniredis.client.JobState;
+import io.miniredis.client.MiniRedisQueues;
+import io.miniredis.client.QueueAdmin;
+import io.miniredis.client.QueueException;
+import io.miniredis.client.QueueInfo;
+import io.miniredis.orders.Deployment.Program;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the application through faults. {@code -Dorders=10000} is the long form, which the script
+ * {@code run} starts.
+ */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs SIGSTOP")
+@Tag("external")
+class OrdersTest {
+  private static final int ORDERS = Math.max(300, Integer.getInteger("orders", 300));
+  private static final int ROUNDS = Math.max(1, ORDERS / 1000);
+  private static final int MAX_DELIVERIES = ROUNDS == 1 ? 3 : 5;
+
+  private final long start = System.nanoTime();
+  private Deployment deployment;
+  private QueueAdmin<String> orders;
+  private QueueAdmin<String> ticks;
+
+  private enum Fault {
+    FREEZE_LEADER,
+    KILL_LEADER,
+    KILL_INSTANCE
+  }
+
+  @Test
+  void everyCommittedOrderIsProcessedAndNoOther(@TempDir Path directory) throws Exception {
+    List<String> properties =
+        List.of(
+            "--outbox.resubmit=" + (ROUNDS == 1 ? "3s" : "10s"),
+            "--mini-redis.queue.defaults.lease=" + (ROUNDS == 1 ? "3s" : "10s"),
+            "--mini-redis.queue.listeners.orders.max-deliveries=" + MAX_DELIVERIES);
+    try (Deployment started = new Deployment(directory, properties);
+        MiniRedisQueues queues = MiniRedisQueues.open("redis://" + started.addresses())) {
+      deployment = started;
+      orders = queues.queue("orders", Codec.string()).admin();
+      ticks = queues.queue("ticks", Codec.string()).admin();
+
+      anOrderWhoseInstanceDiesBetweenCommitAndPutIsProcessedOnce();
+      int faults = ROUNDS * Fault.values().length;
+      for (int i = 0; i < faults; i++) {
+        inject(Fault.values()[i % Fault.values().length], i, ORDERS * (i + 1) / faults);
+      }
+      check();
+    }
+  }
+
+  private void anOrderWhoseInstanceDiesBetweenCommitAndPutIsProcessedOnce() throws Exception {
+    demand(OrderApplication.INTERRUPTED);
+    Program first = deployment.instances.getFirst();
+    first.start();
+    deployment.nodes.forEach(Program::start);
+    first.process().awaitExit(OrderApplication.INTERRUPTED_STATUS);
+    assertThat(count("COUNT(*) FROM orders")).isOne();
+    assertThat(count("COUNT(*) FROM event_publication")).isOne();
+    assertThat(count("COUNT(*) FROM runs")).isZero();
+    log("An instance has died between commit and put");
+
+    deployment.instances.forEach(Program::start);
+    deployment.await("the outbox is empty", () -> count("COUNT(*) FROM event_publication") == 0);
+    deployment.await("the job is done", () -> holds(orders, info -> info.unfinished() == 0));
+    assertThat(count("COUNT(*) FROM runs")).isOne();
+    assertThat(orders.info().put()).isOne();
+  }
+
+  /** Asks for orders up to {@code last}, and injects the fault while they are placed. */
+  private void inject(Fault fault, int number, int last) throws InterruptedException {
+    Program leader = deployment.leader();
+    demand(last - 20);
+    deployment.await("orders are placed", () -> count("MAX(id) FROM orders") >= last - 60);
+    switch (fault) {
+      case FREEZE_LEADER -> leader.process().signal("STOP");
+      case KILL_LEADER -> leader.process().kill();
+      case KILL_INSTANCE -> deployment.instances.get(number % 2).process().kill();
+    }
+    log(fault + " after " + count("COUNT(*) FROM runs") + " runs");
+    demand(last);
+    // The node stays away until then, so the instances must leave it by themselves.
+    deployment.await("new orders are processed", () -> count("MAX(id) FROM runs") > last - 20);
+    if (fault == Fault.FREEZE_LEADER) {
+      leader.process().signal("CONT");
+    } else if (fault == Fault.KILL_LEADER) {
+      leader.start();
+    }
+  }
+
+  private void demand(int count) {
+    deployment.database.update("UPDATE demand SET orders = ?", count);
+  }
+
+  private void check() throws InterruptedException {
+    List<Integer> committed =
+        IntStream.rangeClosed(1, ORDERS)
+            .filter(id -> !OrderApplication.isRolledBack(id))
+            .boxed()
+            .toList();
+    deployment.await("all are placed", () -> count("COUNT(*) FROM orders") >= committed.size());
+    deployment.await("the outbox is empty", () -> count("COUNT(*) FROM event_publication") == 0);
+    deployment.await("all jobs have ended", () -> holds(orders, info -> info.unfinished() == 0));
+    long ticksSoFar = ticks.info().put();
+    deployment.await("the cron still fires", () -> holds(ticks, info -> info.put() > ticksSoFar));
+
+    assertThat(ids("SELECT id FROM orders ORDER BY id")).isEqualTo(committed);
+    assertThat(ids("SELECT DISTINCT id FROM runs ORDER BY id"))
+        .isEqualTo(committed.stream().filter(id -> id != OrderListeners.POISON).toList());
+    assertThat(ids("SELECT id FROM runs WHERE found = 0")).as("run before the commit").isEmpty();
+    assertThat(orders.info().put()).as("jobs").isEqualTo(committed.size());
+    assertThat(orders.peek(JobState.DEAD, 0, ORDERS))
+        .extracting(JobInfo::id)
+        .containsExactly("order-" + OrderListeners.POISON);
+    List<Integer> exits = deployment.instances.stream().flatMap(Program::exits).toList();
+    assertThat(exits).contains(OrderListeners.POISONED_STATUS).doesNotContain(1);
+    List<Long> cronSeconds =
+        ticks.finished(0, 100_000).stream().map(job -> job.put().getEpochSecond()).toList();
+    assertThat(cronSeconds).hasSizeGreaterThan(1).doesNotHaveDuplicates();
+
+    log(
+        String.format(
+            Locale.ROOT,
+            "%d orders, %d committed, 1 dead, %d repeated runs, %d cron times, exits of instances: %s",
+            ORDERS,
+            committed.size(),
+            count("COUNT(*) - COUNT(DISTINCT id) FROM runs"),
+            cronSeconds.size(),
+            exits));
+  }
+
+  private static boolean holds(QueueAdmin<String> queue, Predicate<QueueInfo> condition) {
+    try {
+      return condition.test(queue.info());
+    } catch (QueueException unreachable) {
+      return false;
+    }
+  }
+
+  private int count(String query) {
+    Integer count = deployment.database.queryForObject("SELECT " + query, Integer.class);
+    return count == null ? 0 : count;
+  }
+
+  private List<Integer> ids(String query) {
+    return deployment.database.queryForList(query, Integer.class);
+  }
+
+  private void log(String event) {
+    System.out.println((System.nanoTime() - start) / 1_000_000_000 + " s: " + event);
+  }
+}
