@@ -45,17 +45,17 @@ async def send(*command) -> None:
             await pause(problem)
 
 
-async def renew(job: bytes, delivery: int) -> None:
-    while True:
+async def renew(job: bytes, delivery: int, work: asyncio.Task) -> None:
+    while not work.done():  # before Python 3.12, redis-py may swallow the cancellation of this task
         await asyncio.sleep(LEASE / 3000)
         await send("Q.EXTEND", QUEUE, job, LEASE, "DELIVERY", delivery)
 
 
 async def run(job: bytes, payload: bytes, delivery: int) -> None:
     """Runs the handler until it ends, the job is lost, or the grace period is over."""
-    work, renewal, _ = tasks = [
-        asyncio.create_task(each) for each in (handle(payload), renew(job, delivery), grace_over.wait())
-    ]
+    work = asyncio.create_task(handle(payload))
+    renewal = asyncio.create_task(renew(job, delivery, work))
+    tasks = [work, renewal, asyncio.create_task(grace_over.wait())]
     ended, _ = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
     for task in tasks:
         task.cancel()

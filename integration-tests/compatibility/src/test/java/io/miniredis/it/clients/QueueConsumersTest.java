@@ -123,6 +123,15 @@ class QueueConsumersTest {
   }
 
   @Test
+  void asyncioAcknowledgesJobsThatEndDuringARenewal() {
+    for (int i = 0; i < 30; i++) {
+      call("Q.PUT", "jobs", "0.20" + i % 3); // a third of the lease
+    }
+    start(Consumer.ASYNCIO, "600");
+    assertThat(call("Q.JOIN", "jobs", "TIMEOUT", "25000")).isNotNull();
+  }
+
+  @Test
   void asyncioReturnsAJobThatOutlastsTheGracePeriod() {
     call("Q.PUT", "jobs", "100", "ID", "endless");
     consumer = Consumer.ASYNCIO.start("redis://127.0.0.1:" + server.port(), "jobs", "30000", "0.1");
