@@ -156,9 +156,9 @@ class MasterLinkTest extends ReplicationTestBase {
   @ParameterizedTest
   @CsvSource({
     "Q.RESULT q a, Q.DONE q a RESULT 42, 42",
-    "Q.RESULT q a, Q.DONE q a, -NORESULT",
+    "Q.RESULT q a, Q.DONE q a, -JOBDONE",
     "Q.RESULT q a, Q.FAIL q a DEAD, -JOBDEAD",
-    "Q.RESULT q a, Q.CANCEL q a, -NORESULT",
+    "Q.RESULT q a, Q.CANCEL q a, -JOBCANCELLED",
     "Q.RESULT q a, Q.PURGE q STATE LEASED, -NORESULT",
     "Q.FOLLOW q a 0, Q.PROGRESS q a 50, progress :50",
     "Q.FOLLOW q a 0, Q.DONE q a, state done"
