@@ -239,7 +239,8 @@ class RedissonLocksTest {
     RFencedLock lock = redisson.getFencedLock("fenced");
     long first = lock.lockAndGetToken();
     lock.unlock();
-    long second = soon(others.submit(() -> lock.tryLockAndGetToken(0, 50, MILLISECONDS)));
+    RFencedLock brief = redisson.getFencedLock("fenced"); // the object remembers its lease time
+    long second = soon(others.submit(() -> brief.tryLockAndGetToken(0, 50, MILLISECONDS)));
     assertThat(second).isGreaterThan(first);
     assertThat(lock.tryLockAndGetToken(PATIENCE_SECONDS, SECONDS)).isGreaterThan(second);
     lock.unlock();
@@ -247,8 +248,8 @@ class RedissonLocksTest {
 
   @Test
   void aSpinLockAndOneThatIsNotReentrant() throws Exception {
+    redisson.getSpinLock("spin").lock(50, MILLISECONDS); // the object remembers its lease time
     RLock spin = redisson.getSpinLock("spin");
-    spin.lock(50, MILLISECONDS);
     assertThat(soon(others.submit(() -> spin.tryLock(PATIENCE_SECONDS, SECONDS)))).isTrue();
     assertThat(spin.forceUnlock()).isTrue();
 
