@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -197,6 +198,20 @@ class ServerClockTest {
     String delivery = ReplyText.delivery(worker.read());
     assertThat(client.send("Q.CHECK", "q", "1", delivery)).as("TIMELIMIT").isEqualTo("[+held]");
     assertThat(client.send("Q.EXTEND", "q", "1", "5000")).isEqualTo(":5000");
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void anAdvanceDoesNotStopAtEachOfItsMinutes() {
+    TestClient client = client();
+    Duration far = Duration.ofDays(50 * 365);
+    client.send("Q.PUT", "q", "late", "DELAY", Long.toString(far.toMillis()));
+    client.send("Q.REPEAT", "q", "new-year", "CRON", "@yearly", "payload");
+
+    server.clock().advance(far.minusMinutes(1));
+    assertThat(client.send("Q.INFO", "q")).contains("ready :1 ");
+    server.clock().advance(Duration.ofMinutes(2));
+    assertThat(client.send("Q.INFO", "q")).contains("ready :2 ");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.miniredis.server.command.queue;
 
 import io.miniredis.backport.MoreMath;
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.queue.CronExpression;
 import io.miniredis.server.value.queue.QueueJob;
@@ -122,12 +123,16 @@ final class RepeatScheduler {
 
   /** Schedules the timer of a repeating job: at its time, or earlier. */
   static void schedule(Call call, QueueValue queue, RepeatingJob repeat, long at) {
-    long due =
-        repeat.schedule().every() > 0
-            ? at
-            : call.monotonicMillis().after(MoreMath.clamp(at - call.time(), 0, LOOKED_AFTER));
+    long due = repeat.schedule().every() > 0 ? at : cronTimer(call, at);
     long foundAt = at == repeat.at() ? repeat.foundAt() : call.time();
     queue.repeats().next(repeat, at, due, call.monotonicMillis().now());
     repeat.foundAt(foundAt);
+  }
+
+  /** The tick of a time of the wall clock, or that of the next check for an adjustment. */
+  private static long cronTimer(Call call, long at) {
+    MonotonicMillis ticks = call.monotonicMillis();
+    long left = MoreMath.clamp(at - call.time(), 0, Long.MAX_VALUE / 2);
+    return Math.min(ticks.after(left), ticks.nextCheck(LOOKED_AFTER));
   }
 }

@@ -94,6 +94,14 @@ public final class MonotonicMillis {
     return tick;
   }
 
+  /**
+   * The tick for a periodic check: in so many milliseconds, but not within an advance of the clock,
+   * which would otherwise stop at each period.
+   */
+  public long nextCheck(long millis) {
+    return endOfAdvance(after(millis));
+  }
+
   /** The time of a tick in milliseconds since the epoch, unless the wall clock was adjusted. */
   public long toEpochMillis(long tick) {
     return tick - skipped.get();

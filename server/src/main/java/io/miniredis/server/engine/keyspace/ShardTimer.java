@@ -35,7 +35,7 @@ public final class ShardTimer {
   public void schedule(long tick) {
     if (tick != Long.MAX_VALUE) {
       scheduleAtNanos(monotonicMillis.nanos(tick)); // first, as reading the clock may fail
-      scheduleAtNanos(monotonicMillis.nanos(monotonicMillis.after(MAX_MILLIS)));
+      scheduleAtNanos(monotonicMillis.nanos(monotonicMillis.nextCheck(MAX_MILLIS)));
     }
   }
 
