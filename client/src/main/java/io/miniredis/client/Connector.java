@@ -71,20 +71,27 @@ final class Connector implements AutoCloseable {
             .autoReconnect(false)
             .disconnectedBehavior(ClientOptions.DisconnectedBehavior.REJECT_COMMANDS)
             .timeoutOptions(TimeoutOptions.builder().timeoutCommands(false).build())
-            .socketOptions(
-                SocketOptions.builder()
-                    .connectTimeout(Duration.ofSeconds(10))
-                    .keepAlive(
-                        SocketOptions.KeepAliveOptions.builder()
-                            .enable()
-                            .idle(Duration.ofSeconds(10))
-                            .interval(Duration.ofSeconds(5))
-                            .count(3)
-                            .build())
-                    .build())
+            .socketOptions(socketOptions(seeds))
             .build());
     client.addListener(new CloseWhenLost());
     delayedExecutor = new DelayedExecutor(resources.eventExecutorGroup());
+  }
+
+  /** A Unix socket has no keep-alive: Netty would warn of its options at each connection. */
+  static SocketOptions socketOptions(Seeds seeds) {
+    SocketOptions.Builder options = SocketOptions.builder().connectTimeout(Duration.ofSeconds(10));
+    if (seeds.nodes().stream().allMatch(node -> node.port() == 0)) {
+      return options.keepAlive(false).build();
+    }
+    return options
+        .keepAlive(
+            SocketOptions.KeepAliveOptions.builder()
+                .enable()
+                .idle(Duration.ofSeconds(10))
+                .interval(Duration.ofSeconds(5))
+                .count(3)
+                .build())
+        .build();
   }
 
   /** Lettuce 7 asks each server for maintenance notifications. Lettuce 6 lacks the option. */

@@ -36,4 +36,14 @@ class SeedsTest {
     assertThat(uri.getCredentialsProvider().resolveCredentials().block().getPassword())
         .isEqualTo("secret".toCharArray());
   }
+
+  @Test
+  void onlyTcpConnectionsHaveKeepAlive() {
+    assertThat(hasKeepAlive("redis://a:6379")).isTrue();
+    assertThat(hasKeepAlive("redis-socket:///run/jobs.sock")).isFalse();
+  }
+
+  private static boolean hasKeepAlive(String uri) {
+    return Connector.socketOptions(new Seeds(Seeds.parse(uri))).isKeepAlive();
+  }
 }

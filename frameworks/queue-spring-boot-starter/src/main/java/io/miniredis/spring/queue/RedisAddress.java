@@ -173,7 +173,9 @@ final class RedisAddress {
   }
 
   private static RedisURI.Builder at(RedisURI node) {
-    return RedisURI.Builder.redis(node.getHost(), node.getPort());
+    return node.getSocket() == null
+        ? RedisURI.Builder.redis(node.getHost(), node.getPort())
+        : RedisURI.Builder.socket(node.getSocket());
   }
 
   private static RedisURI.Builder login(

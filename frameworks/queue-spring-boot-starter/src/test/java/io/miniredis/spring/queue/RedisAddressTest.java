@@ -33,7 +33,7 @@ class RedisAddressTest {
         + (login.hasUsername() ? login.getUsername() + ":" : "")
         + (login.hasPassword() ? new String(login.getPassword()) + "@" : "")
         + (uri.getSentinels().isEmpty()
-            ? uri.getHost() + ":" + uri.getPort()
+            ? (uri.getSocket() == null ? uri.getHost() + ":" + uri.getPort() : uri.getSocket())
             : uri.getSentinelMasterId() + "(" + describe(uri.getSentinels()) + ")")
         + (uri.getDatabase() == 0 ? "" : "/" + uri.getDatabase());
   }
@@ -47,6 +47,7 @@ class RedisAddressTest {
           host=a port=1 database=2 username=u password=p       | u:p@a:1/2
           host=a ssl.enabled=true                              | tls:a:6379
           host=b url=rediss://u:p@a:1/2                        | tls:u:p@a:1/2
+          url=redis-socket://p@/run/jobs.sock?database=2       | p@/run/jobs.sock/2
           cluster.nodes=a:1,b:2 password=p database=2          | p@a:1 p@b:2
           cluster.nodes[0]=a:1 cluster.nodes[1]=b:2            | a:1 b:2
           masterreplica.nodes=a:1,b:2 database=2               | a:1/2 b:2/2
