@@ -151,7 +151,7 @@ public final class AsyncQueue<T> {
   private <R> PutFuture<R> put(
       T payload, PutOptions options, @Nullable Duration wait, Function<List<String>, R> result) {
     PutFuture<R> outcome = new PutFuture<>();
-    Put put = new Put(this, List.of(encode(payload)), options, false, wait, outcome);
+    Put put = new Put(this, List.of(encodeForPut(payload)), options, false, wait, outcome);
     outcome.follow(pendingCalls.intercept(put), result);
     return outcome;
   }
@@ -183,9 +183,15 @@ public final class AsyncQueue<T> {
   private List<byte[]> encodeAll(Collection<? extends T> payloads) {
     List<byte[]> encoded = new ArrayList<>(payloads.size());
     for (T payload : payloads) {
-      encoded.add(encode(payload));
+      encoded.add(encodeForPut(payload));
     }
     return encoded;
+  }
+
+  /** A put that an interceptor defers returns before it is sent: the caller may reuse its array. */
+  private byte[] encodeForPut(T payload) {
+    byte[] encoded = encode(payload);
+    return payload instanceof byte[] && pendingCalls.hasInterceptor() ? encoded.clone() : encoded;
   }
 
   private byte[] encode(T payload) {

@@ -56,6 +56,10 @@ final class PendingCalls {
     this.interceptor = interceptor;
   }
 
+  boolean hasInterceptor() {
+    return interceptor != null;
+  }
+
   /** Hands a put to the interceptor, or else sends it. */
   CompletableFuture<List<String>> intercept(Put put) {
     PutInterceptor current = interceptor;

@@ -3,6 +3,7 @@ package io.miniredis.spring.queue;
 import io.miniredis.client.Put;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.QueueException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -37,6 +38,8 @@ final class TransactionPuts implements TransactionSynchronization {
 
   /** Lets the client report its own timeout first, which says whether the put may have run. */
   private static final long MARGIN_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private static final int MAX_HEADER_BYTES = 16 << 10;
 
   private static final Pattern REFUSED_ID =
       Pattern.compile("|0|-?[1-9][0-9]{0,18}|ALL|DELIVERY|RESULT", Pattern.CASE_INSENSITIVE);
@@ -79,8 +82,24 @@ final class TransactionPuts implements TransactionSynchronization {
     if ("".equals(options.group())) {
       throw new IllegalArgumentException("the job group must not be empty");
     }
+    checkHeaders(options.headers());
     checkAtLeast("delay", options.delay(), 0);
     checkAtLeast("ttl", options.ttl(), 1);
+  }
+
+  private static void checkHeaders(Map<String, String> headers) {
+    long bytes =
+        headers.entrySet().stream()
+            .mapToLong(header -> packedSize(header.getKey()) + packedSize(header.getValue()))
+            .sum();
+    if (bytes > MAX_HEADER_BYTES) {
+      throw new IllegalArgumentException(
+          "the headers of a job must have at most " + MAX_HEADER_BYTES + " bytes, was " + bytes);
+    }
+  }
+
+  private static long packedSize(String text) {
+    return (long) Short.BYTES + text.getBytes(StandardCharsets.UTF_8).length;
   }
 
   private static void checkAtLeast(String name, @Nullable Duration time, long millis) {

@@ -223,6 +223,20 @@ class TransactionPutsTest {
   }
 
   @Test
+  void theCallerMayReuseItsArrayBeforeTheCommit() {
+    byte[] buffer = {'a'};
+    commit(
+        () -> {
+          jobs.put("q", buffer);
+          buffer[0] = 'b';
+          jobs.queue("q", byte[].class).putAllNowait(List.of(buffer), PLAIN);
+          buffer[0] = 'c';
+        });
+
+    assertThat(sent()).containsExactly("a", "b");
+  }
+
+  @Test
   void aScopeWithoutATransactionSendsAtOnce() {
     rollBack(Propagation.SUPPORTS, () -> put("a"));
     assertThat(sent()).containsExactly("a");
@@ -357,6 +371,9 @@ class TransactionPutsTest {
           assertThatThrownBy(() -> jobs.put("q", "a", PLAIN.id("17"))).hasMessageContaining("17");
           assertThatThrownBy(() -> jobs.put("q", "a", PLAIN.delay(Duration.ofSeconds(-1))))
               .hasMessageContaining("delay");
+          jobs.put("q", "fits", PLAIN.header("h", "x".repeat(16_379)));
+          assertThatThrownBy(() -> jobs.put("q", "a", PLAIN.header("h", "x".repeat(16_380))))
+              .hasMessageContaining("headers");
           assertThatThrownBy(() -> jobs.put("q", new Object())).hasMessageContaining("encode");
         });
   }
