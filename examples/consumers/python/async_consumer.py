@@ -70,7 +70,7 @@ async def run(job: bytes, payload: bytes, delivery: int) -> None:
     else:
         outcome = ["Q.FAIL", QUEUE, job, "DELIVERY", delivery, "RELEASE"]
     await send(*outcome)
-    print(f"{outcome[0]} {job.decode()}", flush=True)
+    print(f"{outcome[0]} {job.decode(errors='replace')}", flush=True)
 
 
 async def consume() -> None:
@@ -85,7 +85,7 @@ async def consume() -> None:
             try:
                 await run(job, payload, delivery)
             except redis.ResponseError as refused:  # cancelled, or delivered to another consumer
-                print(f"job {job.decode()}: {refused}", flush=True)
+                print(f"job {job.decode(errors='replace')}: {refused}", flush=True)
 
 
 async def main() -> None:

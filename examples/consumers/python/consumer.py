@@ -44,7 +44,7 @@ def renew(job: bytes, delivery: int, ended: threading.Event, cancelled: threadin
             client.execute_command("Q.EXTEND", QUEUE, job, LEASE, "DELIVERY", delivery)
         except redis.RedisError as problem:
             if is_lost(problem):
-                print(f"job {job.decode()}: {problem}", flush=True)
+                print(f"job {job.decode(errors='replace')}: {problem}", flush=True)
                 cancelled.set()
                 return
             print(f"cannot renew the lease: {problem}", flush=True)  # the next renewal may succeed
@@ -69,11 +69,11 @@ def report(job: bytes, outcome: list) -> None:
     while True:
         try:
             client.execute_command(*outcome)
-            print(f"{outcome[0]} {job.decode()}", flush=True)
+            print(f"{outcome[0]} {job.decode(errors='replace')}", flush=True)
             return
         except redis.RedisError as problem:
             if is_lost(problem):
-                print(f"job {job.decode()}: {problem}", flush=True)
+                print(f"job {job.decode(errors='replace')}: {problem}", flush=True)
                 return
             pause(problem)
 
