@@ -183,7 +183,8 @@ public final class Put {
   private void addOptions(CommandArgs<byte[], byte[]> arguments) {
     Long priority = options.priority();
     if (priority != null) {
-      arguments.add("PRIORITY").add(priority);
+      // A boxed number would bind to add(Object), which Lettuce 6 lacks.
+      arguments.add("PRIORITY").add(priority.longValue());
     }
     addMillis(arguments, "DELAY", options.delay());
     addMillis(arguments, "TTL", options.ttl());
