@@ -95,6 +95,26 @@ public final class Put {
     return ids().isEmpty() ? new Put(call, options, UUID.randomUUID().toString()) : this;
   }
 
+  /**
+   * Returns the same put, which fails with {@link QueueFullException} if the queue stays full for
+   * so long. A limit that its caller has given stays.
+   */
+  public Put withDefaultWait(Duration maxWait) {
+    if (call.maxWait != null) {
+      return this;
+    }
+    Call limited =
+        new Call(
+            call.queue,
+            call.payloads,
+            call.batch,
+            maxWait,
+            call.followUp,
+            call.token,
+            call.outcome);
+    return new Put(limited, options, generatedId);
+  }
+
   /** The IDs that the jobs will have; empty if the server is to number them. */
   public List<String> ids() {
     String id = id();

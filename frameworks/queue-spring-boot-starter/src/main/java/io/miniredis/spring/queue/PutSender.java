@@ -53,7 +53,7 @@ final class PutSender implements PutInterceptor {
             && !put.options().isImmediate()
             && TransactionPuts.defer(put, limit, send)
         ? CompletableFuture.completedFuture(put.ids())
-        : send.get();
+        : send(put.withDefaultWait(limit), limit, parent);
   }
 
   private CompletableFuture<List<String>> send(

@@ -28,7 +28,7 @@ public final class QueueTemplate {
   }
 
   /**
-   * Puts a job; waits while the queue is full.
+   * Puts a job. If the queue is full, it waits up to {@code mini-redis.queue.put-timeout}.
    *
    * @return the ID of the job
    * @throws QueueException as {@link Queue#put(Object)} does, or if the thread is interrupted
@@ -38,7 +38,7 @@ public final class QueueTemplate {
   }
 
   /**
-   * Puts a job with a delay, an ID or other options; waits while the queue is full.
+   * Puts a job with a delay, an ID or other options; waits as {@link #put(String, Object)} does.
    *
    * @return the ID of the job; empty if the ID of {@code options} is taken. In a transaction that
    *     is not known yet, and the ID is always returned

@@ -12,6 +12,7 @@ import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Put;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.Queue;
+import io.miniredis.client.QueueFullException;
 import io.miniredis.client.QueueOptions;
 import io.miniredis.server.MiniRedis;
 import java.time.Duration;
@@ -351,6 +352,15 @@ class TransactionPutsTest {
     assertThatThrownBy(() -> commit(() -> jobs.put("q", "b", impatient)))
         .isInstanceOf(PutAfterCommitException.class)
         .hasMessageContaining("queue q was full");
+  }
+
+  @Test
+  void aPutWithoutATransactionDoesNotWaitForEverAtAFullQueue() {
+    queue().createOrAlter(QueueOptions.defaults().maxSize(1));
+    put("a");
+    assertThatThrownBy(() -> jobs.put("q", "b", PLAIN.retryFor(Duration.ofMillis(200))))
+        .isInstanceOf(QueueFullException.class);
+    assertThat(sent()).containsExactly("a");
   }
 
   @Test
