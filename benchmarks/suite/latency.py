@@ -1,8 +1,9 @@
 """The time until a reply or a push arrives: in a new server, and under steady writes.
 
-The first rows time one exchange every 2 ms on new servers, in turns. The others send SET at a steady rate to a server
-with --keys strings, and count from the moment when a command was due: alone, while one BGSAVE follows the other, and
-with appendfsync everysec. The times include the client, which is written in Python.
+The first rows time one exchange every 2 ms on new servers, in turns; the job's row is repeated after --warm-up
+exchanges. The others send SET at a steady rate to a server with --keys strings, and count from the moment when a
+command was due: alone, while one BGSAVE follows the other, and with appendfsync everysec. The times include the
+client, which is written in Python.
 """
 import itertools, random, time
 
@@ -13,6 +14,7 @@ from harness.servers import running, until
 
 OPTIONS = {
     "seconds": (5.0, 0.1, "the length of each row"),
+    "warm-up": (30_000, 10, "jobs before the warm row"),
     "keys": (1_000_000, 5000, "keys under steady writes"),
     "rate": (50_000, 2000, "writes per second"),
 }
@@ -20,9 +22,9 @@ RANKS = (50, 99, 99.9)
 PAUSE_SECONDS = 0.002
 
 
-def timed(sender, request, receiver):
+def timed(sender, request, receiver, pause=PAUSE_SECONDS):
     """The milliseconds from sending the request until the receiver has input."""
-    time.sleep(PAUSE_SECONDS)  # the server is idle, and a blocking command has begun to wait
+    time.sleep(pause)  # the server is idle, and a blocking command has begun to wait
     begin = time.perf_counter()
     sender.socket.sendall(request)
     receiver.read()
@@ -43,17 +45,20 @@ def message(server):
     return lambda: timed(publisher, request, subscriber)
 
 
-def job(server):
+def job(server, warm_up=0):
     producer, consumer = server.connect(), server.connect()
     if server.name == REDIS:
         put, get = command("LPUSH", "jobs", "payload"), command("BRPOP", "jobs", 0)
     else:
         put, get = command("Q.PUT", "jobs", "payload"), command("Q.GET", "jobs")
 
-    def exchange():
+    def exchange(pause=PAUSE_SECONDS):
         consumer.socket.sendall(get)
-        return timed(producer, put, consumer)
+        return timed(producer, put, consumer, pause)
 
+    for _ in range(warm_up):
+        exchange(pause=0)
+    producer.call("DEL", "jobs")  # or the leases of earlier jobs would end meanwhile
     return exchange
 
 
@@ -66,13 +71,15 @@ EXCHANGES = {
 
 def measure(options, figures):
     with running(options) as servers:
-        for row, kind in EXCHANGES.items():
+        warm = {"the same on a warm server": lambda server: job(server, options.warm_up)}
+        for row, kind in (EXCHANGES | warm).items():
             exchanges, rounds, end = [kind(server) for server in servers], [], time.monotonic() + options.seconds
             while not rounds or time.monotonic() < end:
                 rounds.append([exchange() for exchange in exchanges])
             for server, times in zip(servers, zip(*rounds)):
                 figures.add_percentiles(row, server.name, times, ranks=RANKS)
         for server in servers:
+            server.client.call("DEL", "jobs")
             steady_writes(server, options, figures)
 
 
