@@ -12,7 +12,7 @@ OPTIONS = {
     "queues": (1000, 20, "idle queues"),
     "seconds": (20.0, 0.1, "the length of a round"),
     "rounds": (3, 1, "rounds"),
-    "warm-up": (1, 0, "ignored rounds before them"),
+    "warm-up": (3, 0, "ignored rounds before them, in which the JIT compiler still works"),
 }
 
 
