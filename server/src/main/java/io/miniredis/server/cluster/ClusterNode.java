@@ -186,7 +186,8 @@ public final class ClusterNode implements ReplicationRole {
     messages = new UncommittedMessages(member, engine.pubsub(), threads, memory.workingRoom() / 2);
 
     view = new ClusterView(self, member, state, gossip);
-    heartbeats = new Heartbeats(view, gossip, member, rpc, threads, layout.seeds(), config, clock);
+    heartbeats =
+        new Heartbeats(view, gossip, member, rpc, threads, layout.seeds(), config, clock, memory);
     endpoints = new ClientEndpoints(self, heartbeats, config);
     founding = new Founding(layout, member, state, gossip, rpc, keyspace, engine.users(), clock);
     editor =

@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.gossip;
 
+import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.rpc.ClusterThreads;
@@ -10,6 +11,8 @@ import io.miniredis.server.cluster.topology.Topology;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.stats.MiniRedisVersion;
 import io.miniredis.server.value.bytes.HashSlot;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -43,6 +46,7 @@ public final class Heartbeats {
   private static final class Peer {
     volatile Link link;
     volatile @Nullable Announcement announcement;
+    volatile @Nullable MemberReport report;
     long sentNanos = System.nanoTime() - INTERVAL_NANOS;
     long answeredNanos = System.nanoTime();
     int unanswered;
@@ -60,6 +64,7 @@ public final class Heartbeats {
   private final List<NodeAddress> seeds;
   private final Config config;
   private final Clock clock;
+  private final MemoryBudget memory;
   private final Map<NodeAddress, Peer> peers = new ConcurrentHashMap<>();
 
   public Heartbeats(
@@ -70,7 +75,8 @@ public final class Heartbeats {
       ClusterThreads threads,
       List<NodeAddress> seeds,
       Config config,
-      Clock clock) {
+      Clock clock,
+      MemoryBudget memory) {
     this.view = view;
     this.gossip = gossip;
     this.member = member;
@@ -79,12 +85,14 @@ public final class Heartbeats {
     this.seeds = seeds;
     this.config = config;
     this.clock = clock;
+    this.memory = memory;
     rpc.handle(
         ClusterRpc.Request.HEARTBEAT,
         (in, out) -> {
           gossip.learn(ClusterMetadata.read(in));
           gossip.metadata().write(out).number(member.offset());
           Announcement.of(view.self(), config).write(out);
+          ownReport().write(out);
         });
   }
 
@@ -122,6 +130,23 @@ public final class Heartbeats {
     }
     Peer peer = peers.get(node);
     return peer == null ? null : peer.announcement;
+  }
+
+  /** The last report of a node; null until it has answered a heartbeat. */
+  public @Nullable MemberReport report(NodeAddress node) {
+    if (node.equals(view.self())) {
+      return ownReport();
+    }
+    Peer peer = peers.get(node);
+    return peer == null ? null : peer.report;
+  }
+
+  private MemberReport ownReport() {
+    return new MemberReport(
+        MiniRedisVersion.own(),
+        memory.heapLimit(),
+        clock.millis(),
+        member.alarms().active().keySet().stream().map(Alarm::toString).toList());
   }
 
   /** Merges metadata that came with another response. */
@@ -211,6 +236,7 @@ public final class Heartbeats {
     peer.answeredNanos = System.nanoTime();
     peer.link = new Link(true, peer.link.createdMillis, clock.millis(), in.number());
     peer.announcement = Announcement.read(in);
+    peer.report = MemberReport.read(in);
     gossip.markFailed(address, false);
   }
 

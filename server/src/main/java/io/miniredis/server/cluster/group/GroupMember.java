@@ -58,6 +58,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private final GroupListener listener;
   private final AtomicReference<ReplicatedData.@Nullable Image> nextSnapshot =
       new AtomicReference<>();
+  private final Alarms alarms;
   private final WorkerDrain drain = new WorkerDrain();
   private final LongAdder reloads = new LongAdder();
   private final AtomicBoolean failed = new AtomicBoolean();
@@ -93,6 +94,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     this.memory = memory;
     this.listener = listener;
     this.members = members;
+    alarms = new Alarms(listener::changed);
   }
 
   /** The bytes of entries that wait to be sent, applied or completed. */
@@ -110,6 +112,10 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   /** The leader; this node only while it serves. */
   public @Nullable NodeAddress leader() {
     return leader;
+  }
+
+  public Alarms alarms() {
+    return alarms;
   }
 
   public WorkerDrain drain() {

@@ -1,0 +1,23 @@
+package io.miniredis.server.cluster.gossip;
+
+import io.miniredis.server.cluster.rpc.WireReader;
+import io.miniredis.server.cluster.rpc.WireWriter;
+import java.util.List;
+
+/**
+ * What a node says about itself when it answers a heartbeat.
+ *
+ * @param release its {@code mini_redis_version}
+ * @param memoryLimit the bytes of its heap that data may take
+ * @param timeMillis its clock, since the epoch
+ * @param alarms the names of its active alarms; a newer node may have some that this one lacks
+ */
+public record MemberReport(String release, long memoryLimit, long timeMillis, List<String> alarms) {
+  void write(WireWriter out) {
+    out.text(release).number(memoryLimit).number(timeMillis).list(alarms, out::text);
+  }
+
+  static MemberReport read(WireReader in) {
+    return new MemberReport(in.text(), in.number(), in.number(), in.list(in::text));
+  }
+}

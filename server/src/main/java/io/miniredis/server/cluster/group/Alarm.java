@@ -1,0 +1,23 @@
+package io.miniredis.server.cluster.group;
+
+import java.util.Locale;
+
+/** A condition that makes a member unfit to serve its group. */
+public enum Alarm {
+  /** The member cannot read what the group writes, or the other way round. */
+  INCOMPATIBLE_VERSION,
+  /** The data of the group does not fit into the member's heap. */
+  INSUFFICIENT_MEMORY,
+  /** The member's clock is far from that of the majority. */
+  CLOCK_SKEW,
+  /** The member's data differs from that of the leader and of a majority. */
+  DIVERGED,
+  /** A write to the member's disk does not complete. */
+  DISK_STALLED;
+
+  /** The name in replies, logs and metrics, such as {@code clock-skew}. */
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}
