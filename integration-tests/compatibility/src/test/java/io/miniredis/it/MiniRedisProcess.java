@@ -95,10 +95,8 @@ public final class MiniRedisProcess implements AutoCloseable {
       List<String> first,
       String... arguments) {
     try {
-      // The JVM ignores an archive that does not fit the flags.
-      List<String> archive = List.of("-Xlog:cds*=off", "-XX:SharedArchiveFile=" + classArchive());
       Launcher launcher =
-          Launcher.of(WITH_DEFAULT_SIGINT, java(archive, flags), first).environment(environment);
+          Launcher.of(WITH_DEFAULT_SIGINT, quickJava(flags), first).environment(environment);
       return new MiniRedisProcess(launcher, Files.createTempDirectory("mini-redis-it"), arguments);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -140,6 +138,15 @@ public final class MiniRedisProcess implements AutoCloseable {
         .command();
   }
 
+  /** As {@link #java}, with an archive of classes. The JVM ignores it if the flags do not fit. */
+  public static List<String> quickJava(Object... flags) {
+    try {
+      return java("-Xlog:cds*=off", "-XX:SharedArchiveFile=" + classArchive(), flags);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** The standalone jar. */
   public static Path jar() {
     Path jar =
@@ -148,7 +155,7 @@ public final class MiniRedisProcess implements AutoCloseable {
     if (!Files.isRegularFile(jar)) {
       throw new IllegalStateException("no " + jar.toAbsolutePath() + ": run `mvn verify`");
     }
-    return jar;
+    return jar.toAbsolutePath();
   }
 
   public int port() {
