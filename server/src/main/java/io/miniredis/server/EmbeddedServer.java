@@ -198,6 +198,10 @@ final class EmbeddedServer implements MiniRedis {
       return "stopped";
     }
     ClusterNode node = parts.cluster().node();
+    String alarm = node == null ? null : node.alarms().describe();
+    if (alarm != null) {
+      return alarm;
+    }
     if (ready && node != null && !node.hasLeader()) {
       return "no master";
     }

@@ -5,6 +5,7 @@ import io.miniredis.server.cluster.gather.Coordinator;
 import io.miniredis.server.cluster.gather.RequestRunner;
 import io.miniredis.server.cluster.gather.SharedDefinitions;
 import io.miniredis.server.cluster.gather.StrayKeys;
+import io.miniredis.server.cluster.gossip.AlarmHandover;
 import io.miniredis.server.cluster.gossip.Announcement;
 import io.miniredis.server.cluster.gossip.ClientEndpoints;
 import io.miniredis.server.cluster.gossip.ClusterMembership;
@@ -19,6 +20,7 @@ import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.gossip.MetadataCommit;
 import io.miniredis.server.cluster.gossip.MetadataFile;
 import io.miniredis.server.cluster.gossip.SharedSettings;
+import io.miniredis.server.cluster.group.Alarms;
 import io.miniredis.server.cluster.group.Failover;
 import io.miniredis.server.cluster.group.FormerLeader;
 import io.miniredis.server.cluster.group.GroupListener;
@@ -104,6 +106,7 @@ public final class ClusterNode implements ReplicationRole {
   // gossip
   private final ClusterView view;
   private final Heartbeats heartbeats;
+  private final AlarmHandover alarmHandover;
   private final ClientEndpoints endpoints;
   private final Founding founding;
   final GroupStateEditor editor;
@@ -188,6 +191,7 @@ public final class ClusterNode implements ReplicationRole {
     view = new ClusterView(self, member, state, gossip);
     heartbeats =
         new Heartbeats(view, gossip, member, rpc, threads, layout.seeds(), config, clock, memory);
+    alarmHandover = new AlarmHandover(self, member, heartbeats, failover, engine.busy(), threads);
     endpoints = new ClientEndpoints(self, heartbeats, config);
     founding = new Founding(layout, member, state, gossip, rpc, keyspace, engine.users(), clock);
     editor =
@@ -340,9 +344,16 @@ public final class ClusterNode implements ReplicationRole {
     return member.serving() != null;
   }
 
-  /** Whether this node leads, or has had all writes of its leader within the last seconds. */
+  /**
+   * Whether this node leads, or has no alarm and has had all writes of its leader within the last
+   * seconds.
+   */
   public boolean isCaughtUp() {
-    return readIndex.isCaughtUp();
+    return readIndex.isCaughtUp() && (leads() || alarms().isEmpty());
+  }
+
+  public Alarms alarms() {
+    return member.alarms();
   }
 
   /** Whether acknowledged writes survive the end of all nodes. Those of a test group do not. */
@@ -565,12 +576,22 @@ public final class ClusterNode implements ReplicationRole {
 
     @Override
     public boolean mayServe() {
-      return founding.isReady();
+      return founding.isReady() && alarmsAllowLeading();
     }
 
     @Override
     public boolean prepareToServe() {
+      if (!alarmsAllowLeading()) {
+        alarmHandover.passOn();
+        return false;
+      }
       return founding.prepare();
+    }
+
+    /** The member that has the data to import must lead first. It hands over afterwards. */
+    private boolean alarmsAllowLeading() {
+      return alarmHandover.mayLead()
+          || (alarms().allowLeading() && topology().own().id().isEmpty() && founding.hasData());
     }
 
     @Override
@@ -594,6 +615,9 @@ public final class ClusterNode implements ReplicationRole {
      */
     @Override
     public boolean mayLead() {
+      if (!alarmsAllowLeading()) {
+        return false;
+      }
       if (heartbeats.isPromotable(self()) || failover.isTakingOver()) {
         return true;
       }
@@ -684,6 +708,7 @@ public final class ClusterNode implements ReplicationRole {
     router.tick();
     readIndex.tick();
     heartbeats.tick();
+    alarmHandover.tick();
     countGoodReplicas();
     reportLeader();
     keys.tick();

@@ -113,8 +113,19 @@ public final class Heartbeats {
   /** The connected replica with the highest offset, as the successor of a leader. */
   public Optional<NodeAddress> mostCurrentReplica() {
     return connectedReplicas().stream()
-        .filter(this::isPromotable)
+        .filter(this::isEligible)
         .max(Comparator.comparingLong(replica -> link(replica).offset()));
+  }
+
+  /** Whether a node is connected, promotable, and has reported no alarm. */
+  boolean isEligible(NodeAddress node) {
+    return link(node).connected() && isPromotable(node) && !hasAlarm(node);
+  }
+
+  /** Whether the last report of a node names an alarm. */
+  public boolean hasAlarm(NodeAddress node) {
+    MemberReport report = report(node);
+    return report != null && !report.alarms().isEmpty();
   }
 
   /** Whether a node may become the master automatically, which is assumed until it has answered. */

@@ -15,6 +15,11 @@ public enum Alarm {
   /** A write to the member's disk does not complete. */
   DISK_STALLED;
 
+  /** Whether the member's data is still right, so that it may lead if no other member can. */
+  public boolean keepsDataIntact() {
+    return this == CLOCK_SKEW || this == DISK_STALLED;
+  }
+
   /** The name in replies, logs and metrics, such as {@code clock-skew}. */
   @Override
   public String toString() {

@@ -2,15 +2,20 @@ package io.miniredis.server.cluster.group;
 
 import java.util.Collections;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The active {@link Alarm}s of this member. Thread-safe; no method blocks. */
+/**
+ * The active {@link Alarm}s of this member. With any of them it is not ready, serves no reads as a
+ * follower, and does not lead while another member can. Thread-safe; no method blocks.
+ */
 public final class Alarms {
   private static final Logger LOG = LoggerFactory.getLogger(Alarms.class);
 
-  private final Map<Alarm, String> active = new ConcurrentSkipListMap<>();
+  private final NavigableMap<Alarm, String> active = new ConcurrentSkipListMap<>();
   private final Runnable onChange;
 
   /**
@@ -45,6 +50,23 @@ public final class Alarms {
 
   public boolean isEmpty() {
     return active.isEmpty();
+  }
+
+  /** Whether the member may serve as the leader, if no other member can. */
+  public boolean allowLeading() {
+    return active.isEmpty() || active.keySet().stream().allMatch(Alarm::keepsDataIntact);
+  }
+
+  /** The first active alarm with its reason, as {@code alarm clock-skew: ...}; null if none. */
+  public @Nullable String describe() {
+    Map.Entry<Alarm, String> first = active.firstEntry();
+    return first == null ? null : "alarm " + first.getKey() + ": " + first.getValue();
+  }
+
+  /** The error line for a command that needs the data; null without an alarm. */
+  public @Nullable String refusal() {
+    String alarm = describe();
+    return alarm == null ? null : "MASTERDOWN This member serves no data because of the " + alarm;
   }
 
   /** A view of the active alarms with their reasons, in the order of {@link Alarm}. */

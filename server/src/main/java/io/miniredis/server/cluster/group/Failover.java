@@ -39,6 +39,10 @@ public final class Failover {
       throw CommandError.of(
           "CLUSTERDOWN There is no master; electing one needs a majority of the members");
     }
+    String alarm = member.alarms().describe();
+    if (alarm != null) {
+      throw CommandError.of("ERR This member cannot become the master because of the " + alarm);
+    }
     takeovers.incrementAndGet();
     try {
       rpc.call(leader, ClusterRpc.Request.FAILOVER, out -> out.text(self));

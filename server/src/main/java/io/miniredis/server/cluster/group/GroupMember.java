@@ -94,7 +94,17 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     this.memory = memory;
     this.listener = listener;
     this.members = members;
-    alarms = new Alarms(listener::changed);
+    alarms = new Alarms(this::alarmsChanged);
+  }
+
+  /** Notes that {@link #mayLead} may have changed. */
+  public void candidacyChanged() {
+    log.candidacyChanged();
+  }
+
+  private void alarmsChanged() {
+    log.candidacyChanged();
+    listener.changed();
   }
 
   /** The bytes of entries that wait to be sent, applied or completed. */

@@ -121,7 +121,14 @@ public final class Sentinel {
   List<Node> replicasOf(Node leader) {
     return nodes().stream()
         .filter(node -> !node.address.equals(leader.address) && node.announced.listed())
+        .map(this::asReplica)
         .toList();
+  }
+
+  /** A replica with an alarm serves no reads, so it is down for clients. Its Sentinel is not. */
+  private Node asReplica(Node node) {
+    return new Node(
+        node.address, node.announced, node.up && !heartbeats.hasAlarm(node.address), node.offset);
   }
 
   List<Node> otherSentinels() {

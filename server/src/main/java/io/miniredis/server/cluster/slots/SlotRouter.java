@@ -1,9 +1,11 @@
 package io.miniredis.server.cluster.slots;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.miniredis.server.cluster.gossip.ClientEndpoints;
 import io.miniredis.server.cluster.gossip.ClusterView;
+import io.miniredis.server.cluster.group.Alarms;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReadIndex;
 import io.miniredis.server.cluster.rpc.ClusterThreads;
@@ -116,10 +118,14 @@ public final class SlotRouter implements ClusterRouting {
 
   private @Nullable String refusalInOwnGroup(int slot, Access access) {
     boolean served = view.state().serves(slot);
+    NodeAddress leader = otherLeader();
+    String alarm = refusalByAlarm(access);
+    if (alarm != null) {
+      return leader == null ? alarm : moved(slot, leader);
+    }
     if (barrier() != null) {
       return served ? null : waitForHandoff();
     }
-    NodeAddress leader = otherLeader();
     if (access == Access.STALE_READ
         && served
         && !member.isDirty()
@@ -133,6 +139,10 @@ public final class SlotRouter implements ClusterRouting {
     if (access == Access.CHANNEL) {
       return null;
     }
+    String alarm = refusalByAlarm(access);
+    if (alarm != null) {
+      return alarm;
+    }
     if (barrier() != null) {
       // FLUSHALL would miss the keys that are on their way
       return access == Access.WRITE && view.state().handoff != null ? waitForHandoff() : null;
@@ -145,6 +155,21 @@ public final class SlotRouter implements ClusterRouting {
       return READ_ONLY;
     }
     return member.isDirty() ? LoadingState.REPLY : null;
+  }
+
+  /** Writes are redirected as usual, and reads wait for an election: a handover causes no error. */
+  private @Nullable String refusalByAlarm(Access access) {
+    Alarms alarms = member.alarms();
+    if (alarms.isEmpty()) {
+      return null;
+    }
+    if (barrier() != null) {
+      return alarms.allowLeading() ? null : alarms.refusal();
+    }
+    if (access == Access.WRITE) {
+      return null;
+    }
+    return member.leader() == null && !lacksMajority() ? WAIT : alarms.refusal();
   }
 
   /** A node that has never been current may lack any data. */
@@ -175,7 +200,9 @@ public final class SlotRouter implements ClusterRouting {
   @Override
   public @Nullable String refusalOfDataset() {
     String refusal = refusalWithoutKeys(Access.STALE_READ);
-    return WAIT.equals(refusal) ? noLeader() : refusal;
+    return WAIT.equals(refusal)
+        ? requireNonNullElse(member.alarms().refusal(), noLeader())
+        : refusal;
   }
 
   @Override

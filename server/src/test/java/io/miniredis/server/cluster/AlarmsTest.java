@@ -1,0 +1,96 @@
+package io.miniredis.server.cluster;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miniredis.server.EmbeddedReplicationGroup;
+import io.miniredis.server.EngineAccess;
+import io.miniredis.server.MiniRedis;
+import io.miniredis.server.cluster.group.Alarm;
+import io.miniredis.server.testing.TestLogs;
+import io.miniredis.testkit.Await;
+import io.miniredis.testkit.TestClient;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The effects that all alarms have on a member. */
+class AlarmsTest {
+  @RegisterExtension final ReplicationGroupFixture groups = new ReplicationGroupFixture();
+  @RegisterExtension final ClusterFixture clusters = new ClusterFixture();
+
+  @Test
+  void aFollowerWithAnAlarmServesNoDataAndIsNoTargetOfAFailover() {
+    EmbeddedReplicationGroup group = groups.start("cluster-stale-reads yes");
+    MiniRedis follower = group.node(1);
+    TestClient client = groups.client(follower);
+    TestClient sentinel = groups.client(group.sentinelPort(group.leader()));
+
+    for (Alarm alarm : Alarm.values()) {
+      raise(node(follower), alarm);
+      node(group.leader()).refresh();
+
+      String reason = "because of the alarm " + alarm + ": mend it";
+      assertThat(client.pipeline("GET k", "DBSIZE", "SAVE", "EVAL_RO return 0"))
+          .containsOnly("-MASTERDOWN This member serves no data " + reason);
+      assertThat(client.send("CLUSTER", "FAILOVER")).startsWith("-ERR").endsWith(reason);
+      assertThat(node(follower).isCaughtUp()).isFalse();
+      assertThat(sentinel.send("SENTINEL", "REPLICAS", "mymaster")).containsOnlyOnce("s_down");
+      assertThat(groups.client(group.leaderPort(follower)).send("SET", "k", "v")).isEqualTo("+OK");
+
+      node(follower).alarms().clear(alarm);
+      assertThat(client.send("EXISTS", "other")).isEqualTo(":0");
+    }
+  }
+
+  @Test
+  void aLeaderWithAnAlarmHandsOverToAMemberWithoutOne() {
+    EmbeddedReplicationGroup group = groups.start();
+    group.execute("SET", "k", "v");
+    raise(node(group.node(1)), Alarm.DIVERGED);
+    node(group.node(0)).refresh();
+
+    raise(node(group.node(0)), Alarm.DISK_STALLED);
+
+    Await.until("the third member leads", node(group.node(2))::leads);
+    assertThat(groups.client(group.node(2)).send("GET", "k")).isEqualTo("v");
+    assertThat(node(group.node(0)).member.reloads()).isZero();
+  }
+
+  @Test
+  void aMemberWithIntactDataLeadsOnlyWhileNoOtherCan() {
+    EmbeddedReplicationGroup group = groups.start("cluster-ping-interval 50");
+    raise(node(group.node(1)), Alarm.INSUFFICIENT_MEMORY);
+    raise(node(group.node(2)), Alarm.CLOCK_SKEW);
+
+    group.node(0).stop();
+
+    Await.until("the member with the wrong clock leads", node(group.node(2))::leads);
+    assertThat(groups.client(group.node(2)).pipeline("SET k v", "GET k"))
+        .containsExactly("+OK", "v");
+
+    node(group.node(1)).alarms().clear(Alarm.INSUFFICIENT_MEMORY);
+
+    Await.until("the mended member leads", node(group.node(1))::leads);
+  }
+
+  @Test
+  void aReplicaOfAClusterRedirectsItsReadersToTheMaster() {
+    clusters.start(1, 1);
+    TestClient reader = clusters.client(1);
+    assertThat(reader.pipeline("READONLY", "EXISTS b")).containsExactly("+OK", ":0");
+
+    raise(clusters.node(1), Alarm.CLOCK_SKEW);
+
+    assertThat(reader.send("EXISTS", "b")).isEqualTo("-MOVED 3300 " + clusters.address(0));
+    assertThat(reader.send("DBSIZE")).startsWith("-MASTERDOWN").contains("clock-skew");
+  }
+
+  private static void raise(ClusterNode node, Alarm alarm) {
+    node.alarms().raise(alarm, "mend it");
+    assertThat(TestLogs.takeErrors()).singleElement().asString().contains(alarm + ": mend it");
+  }
+
+  private static ClusterNode node(MiniRedis server) {
+    return requireNonNull(EngineAccess.parts(server).cluster().node());
+  }
+}
