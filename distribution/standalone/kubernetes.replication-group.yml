@@ -93,9 +93,9 @@ spec:
             - { name: bus, containerPort: 16379 }
             - { name: sentinel, containerPort: 26379 }
             - { name: http, containerPort: 9121 }
-          # /ready needs a leader and the data. A restart cures neither, so only /health may cause one.
-          startupProbe: { httpGet: { path: /health, port: http }, periodSeconds: 2, failureThreshold: 300 }
-          livenessProbe: { httpGet: { path: /health, port: http }, periodSeconds: 10, timeoutSeconds: 3, failureThreshold: 6 }
+          # /ready needs a leader, the data and no alarm. A restart cures none of these, so only /live may cause one.
+          startupProbe: { httpGet: { path: /live, port: http }, periodSeconds: 2, failureThreshold: 300 }
+          livenessProbe: { httpGet: { path: /live, port: http }, periodSeconds: 10, timeoutSeconds: 3, failureThreshold: 6 }
           readinessProbe: { httpGet: { path: /ready, port: http }, periodSeconds: 2, timeoutSeconds: 3, failureThreshold: 3 }
           resources:
             requests: { cpu: "1", memory: 1Gi }

@@ -1,5 +1,6 @@
 package io.miniredis.server;
 
+import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.command.server.UnlockedInfo;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.table.Settings;
@@ -10,6 +11,7 @@ import io.miniredis.server.net.NetworkServer;
 import io.miniredis.server.settings.ConfigException;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -59,6 +61,12 @@ record MonitoredEngine(
   @Override
   public @Nullable String unavailable() {
     return unavailability.get();
+  }
+
+  @Override
+  public Map<String, String> alarms() {
+    ClusterNode node = server.cluster().node();
+    return node == null ? Map.of() : node.health().alarms();
   }
 
   @Override

@@ -149,6 +149,7 @@ final class NodeOptions {
           hasSlots && config.integer(Settings.DATABASES) != 1 ? "it has only database 0" : null;
       case "appendonly" -> config.isOn(Settings.APPENDONLY) ? "its data is in memory only" : null;
       case "save" -> config.get(Settings.SAVE).isEmpty() ? null : "its data is in memory only";
+      case "cluster-disk-timeout" -> "its data is in memory only";
       case "cluster-nodes", "cluster-join" -> "the builder chooses its nodes";
       case "cluster-announce-ip",
           "cluster-announce-port",

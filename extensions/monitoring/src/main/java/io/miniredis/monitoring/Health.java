@@ -3,10 +3,13 @@ package io.miniredis.monitoring;
 import io.miniredis.monitoring.HttpEndpoint.Reply;
 import io.miniredis.server.metrics.MonitoredServer;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Decides whether the server is well, and whether clients should be sent to it. */
 final class Health {
+  private static final String DISK_STALLED = "disk-stalled";
+
   private final MonitoredServer server;
   private final List<EventLoopLag> loops;
   private final long boundNanos;
@@ -20,15 +23,33 @@ final class Health {
     this.boundNanos = boundNanos;
   }
 
-  /** 200 if every event loop answers; else 503, and the loops that do not. */
+  /** 200 if every event loop answers and there is no alarm; else 503, and what is wrong. */
   Reply health() {
+    String alarms =
+        server.alarms().entrySet().stream()
+            .map(alarm -> "alarm " + alarm.getKey() + ": " + alarm.getValue())
+            .collect(Collectors.joining("\n"));
+    return alarms.isEmpty() ? eventLoops("healthy") : Reply.line(503, alarms);
+  }
+
+  /**
+   * 503 only if a restart may help. It cures no alarm, and so no event loop that waits for a disk
+   * that hangs.
+   */
+  Reply live() {
+    return server.alarms().containsKey(DISK_STALLED)
+        ? Reply.line(200, "alive")
+        : eventLoops("alive");
+  }
+
+  private Reply eventLoops(String ifAllAnswer) {
     List<Integer> stuck =
         IntStream.range(0, loops.size())
             .filter(i -> loops.get(i).waiting() > boundNanos)
             .boxed()
             .toList();
     return stuck.isEmpty()
-        ? Reply.line(200, "healthy")
+        ? Reply.line(200, ifAllAnswer)
         : Reply.line(503, "unresponsive event loops: " + stuck);
   }
 

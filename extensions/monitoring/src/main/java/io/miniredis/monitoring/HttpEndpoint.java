@@ -118,7 +118,7 @@ final class HttpEndpoint implements AutoCloseable {
   private Reply reply(String path, String method) {
     Supplier<Reply> page = pages.get(path);
     if (page == null) {
-      return Reply.line(404, "not found: use /health, /ready or /metrics");
+      return Reply.line(404, "not found: use /health, /live, /ready or /metrics");
     }
     if (!method.equals("GET")) {
       return Reply.line(405, "only GET is allowed");

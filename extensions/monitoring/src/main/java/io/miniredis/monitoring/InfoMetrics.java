@@ -1,7 +1,6 @@
 package io.miniredis.monitoring;
 
 import java.math.BigDecimal;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -9,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * INFO in Prometheus's text format. Label values are names of commands, numbers of databases, usual
@@ -18,7 +18,8 @@ import java.util.regex.Pattern;
 final class InfoMetrics {
   /**
    * Type, metric, field of INFO, help. The star stands for a label's value, and {@code .keys} for a
-   * part of a field such as {@code db0:keys=1,expires=0}. A missing field has no metric.
+   * part of a field such as {@code db0:keys=1,expires=0}. A missing field has no metric. One that
+   * ends with {@code _ms} becomes seconds.
    */
   private static final String TABLE =
       """
@@ -62,7 +63,19 @@ final class InfoMetrics {
       gauge cluster_up cluster_up 1 if cluster_state is ok.
       gauge cluster_nodes cluster_known_nodes Nodes known to this node, including itself.
       gauge cluster_slots cluster_own_slots Hash slots served by this node's shard.
-      gauge cluster_replicas_connected cluster_connected_replicas Reachable replicas in this node's shard or replication group.
+      gauge cluster_replicas_connected cluster_connected_replicas Reachable replicas in this node's shard or replication group; 0 without a leader.
+      gauge cluster_has_leader cluster_has_leader 1 if this node leads or follows a leader.
+      gauge cluster_members cluster_members Members of this node's shard or replication group.
+      gauge cluster_members_healthy cluster_members_healthy Members that answer, keep up and have no alarm; 0 without a leader.
+      gauge cluster_failure_tolerance cluster_failure_tolerance Healthy members that can fail before the majority is lost.
+      gauge cluster_alarm{alarm="*"} cluster_alarm_*.active 1 while this member has the alarm.
+      gauge cluster_lag_seconds cluster_lag_ms Time since this node was last known to have all writes.
+      gauge cluster_log_bytes cluster_raft_log_bytes Size of the files of the Raft log.
+      gauge cluster_snapshot_threshold_bytes cluster_snapshot_threshold_bytes Changes after which a snapshot compacts the Raft log.
+      gauge cluster_disk_free_bytes cluster_raft_disk_free_bytes Usable space on the disk of the Raft log.
+      counter cluster_disk_stalls_total cluster_disk_stalls Times that the disk has exceeded cluster-disk-timeout.
+      histogram cluster_fsync_duration_seconds cluster_fsync_duration Time of an fsync of the Raft log.
+      histogram cluster_commit_duration_seconds cluster_commit_duration Time from the proposal of a batch of writes to its commit, on the leader.
       gauge cluster_migrations cluster_slot_migration_active_tasks Slot migrations in progress.
       gauge cluster_leader cluster_raft_leader 1 if this node is the Raft leader.
       gauge cluster_caught_up cluster_raft_caught_up 0 until the node has contacted a leader and, after a loss of its data, caught up.
@@ -71,6 +84,7 @@ final class InfoMetrics {
       counter cluster_leader_changes_total cluster_raft_leader_changes Leader changes seen by this node.
       counter cluster_snapshots_total{event="saved"} cluster_raft_snapshots_saved Snapshots of the Raft log.
       counter cluster_snapshots_total{event="loaded"} cluster_raft_snapshots_loaded
+      counter cluster_snapshots_total{event="failed"} cluster_raft_snapshots_failed
       counter cluster_reloads_total cluster_reloads Reloads of the data after this node lost leadership.
       counter cluster_bus_refused_total cluster_bus_refused_connections Unauthorized connections refused by the cluster bus.
       """;
@@ -93,6 +107,14 @@ final class InfoMetrics {
       counter queue_jobs_total{event="stale"} total_stale
       """;
 
+  /** As {@link #QUEUES}, for a line such as {@code cluster_member0:lag=0,address=a:6379}. */
+  private static final String MEMBERS =
+      """
+      gauge cluster_member_healthy healthy 1 if a member answers, keeps up and has no alarm. Only the leader has it.
+      gauge cluster_member_lag_bytes lag Committed changes that a member lacked at its last heartbeat. Only the leader has it.
+      """;
+
+  private static final Pattern MEMBER = Pattern.compile("cluster_member\\d+:(.*),address=(.*)");
   private static final Pattern QUEUE = Pattern.compile("queue(?:\\d+|_others):(.*),key=(.*)");
   private static final Pattern USUAL_CODE = Pattern.compile("[A-Z][A-Z0-9_]{0,31}");
   private static final Pattern DURATION =
@@ -100,6 +122,7 @@ final class InfoMetrics {
 
   private final Map<String, String> fields = new LinkedHashMap<>();
   private final Map<String, Map<String, String>> queues = new LinkedHashMap<>(); // by labels
+  private final Map<String, Map<String, String>> members = new LinkedHashMap<>(); // by labels
   private final StringBuilder text = new StringBuilder();
 
   private InfoMetrics(String info) {
@@ -115,7 +138,14 @@ final class InfoMetrics {
     InfoMetrics metrics = new InfoMetrics(info);
     metrics.addVersion();
     TABLE.lines().map(row -> row.split(" ", 4)).forEach(metrics::addRow);
-    QUEUES.lines().map(row -> row.split(" ", 4)).forEach(metrics::addQueueRow);
+    QUEUES
+        .lines()
+        .map(row -> row.split(" ", 4))
+        .forEach(row -> metrics.addLabelledRow(row, metrics.queues));
+    MEMBERS
+        .lines()
+        .map(row -> row.split(" ", 4))
+        .forEach(row -> metrics.addLabelledRow(row, metrics.members));
     metrics.addDurations();
     return metrics.text.toString();
   }
@@ -126,29 +156,40 @@ final class InfoMetrics {
       addQueue(queue.group(1), queue.group(2));
       return;
     }
+    Matcher member = MEMBER.matcher(line);
+    if (member.matches()) {
+      members.put("member=\"" + escaped(member.group(2)) + '"', parts(member.group(1)));
+      return;
+    }
     String name = line.substring(0, line.indexOf(':'));
     String value = line.substring(name.length() + 1);
     fields.put(name, value);
+    parts(value).forEach((part, figure) -> fields.put(name + '.' + part, figure));
+  }
+
+  /** The parts of a value such as {@code keys=1,expires=0}, in their order. */
+  private static Map<String, String> parts(String value) {
+    Map<String, String> parts = new LinkedHashMap<>();
     for (String part : value.split(",")) {
       int equals = part.indexOf('=');
       if (equals > 0) {
-        fields.put(name + '.' + part.substring(0, equals), part.substring(equals + 1));
+        parts.put(part.substring(0, equals), part.substring(equals + 1));
       }
     }
+    return parts;
+  }
+
+  private static String escaped(String label) {
+    return label.replace("\\", "\\\\").replace("\"", "\\\"");
   }
 
   private void addQueue(String figures, String key) {
-    Map<String, String> values = new HashMap<>();
-    for (String figure : figures.split(",")) {
-      int equals = figure.indexOf('=');
-      values.put(figure.substring(0, equals), figure.substring(equals + 1));
-    }
-    String name = key.replace("\\", "\\\\").replace("\"", "\\\"");
-    queues.put("db=\"" + values.get("db") + "\",queue=\"" + name + '"', values);
+    Map<String, String> values = parts(figures);
+    queues.put("db=\"" + values.get("db") + "\",queue=\"" + escaped(key) + '"', values);
   }
 
-  private void addQueueRow(String[] row) {
-    if (queues.isEmpty()) {
+  private void addLabelledRow(String[] row, Map<String, Map<String, String>> byLabels) {
+    if (byLabels.isEmpty()) {
       return;
     }
     int brace = row[1].indexOf('{');
@@ -157,7 +198,7 @@ final class InfoMetrics {
     if (row.length > 3) {
       addHeader(row[0], metric, row[3]);
     }
-    queues.forEach(
+    byLabels.forEach(
         (labels, values) -> {
           String value = values.getOrDefault(row[2], "0");
           boolean millis = row[2].endsWith("_ms");
@@ -181,12 +222,16 @@ final class InfoMetrics {
   }
 
   private void addRow(String[] row) {
+    if (row[0].equals("histogram")) {
+      addHistogram(row[1], fields.get(row[2]), row[3]);
+      return;
+    }
     String metric = row[1];
     int star = row[2].indexOf('*');
     Map<String, Double> samples = new TreeMap<>();
     if (star < 0) {
       if (fields.containsKey(row[2])) {
-        samples.put(metric, Double.valueOf(fields.get(row[2])));
+        samples.put(metric, shifted(fields.get(row[2]), row[2].endsWith("_ms") ? 3 : 0));
       }
     } else {
       String start = row[2].substring(0, star);
@@ -207,6 +252,30 @@ final class InfoMetrics {
       addHeader(row[0], metric.replaceAll("\\{.*", ""), row[3]);
     }
     samples.forEach((name, value) -> addSample(name, value.toString()));
+  }
+
+  /** Adds a field such as {@code le125=1,le250=3,count=4,usec=900}, which is in microseconds. */
+  private void addHistogram(String metric, @Nullable String field, String help) {
+    if (field == null) {
+      return;
+    }
+    addHeader("histogram", metric, help);
+    parts(field)
+        .forEach(
+            (part, value) -> {
+              switch (part) {
+                case "usec" -> addSample(metric + "_sum", Double.toString(shifted(value, 6)));
+                case "count" -> {
+                  addSample(metric + "_bucket{le=\"+Inf\"}", value);
+                  addSample(metric + "_count", value);
+                }
+                default -> {
+                  BigDecimal bound = new BigDecimal(part.substring(2)).movePointLeft(6);
+                  String seconds = bound.stripTrailingZeros().toPlainString();
+                  addSample(metric + "_bucket{le=\"" + seconds + "\"}", value);
+                }
+              }
+            });
   }
 
   private void addDurations() {

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code /health}, {@code /ready} and {@code /metrics} of one server, over HTTP. It runs in threads
- * of its own; an event loop runs only the task that measures its lag.
+ * {@code /health}, {@code /live}, {@code /ready} and {@code /metrics} of one server, over HTTP. It
+ * runs in threads of its own; an event loop runs only the task that measures its lag.
  */
 public final class MetricsEndpoint implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetricsEndpoint.class);
@@ -76,6 +76,7 @@ public final class MetricsEndpoint implements AutoCloseable {
               REQUEST_MILLIS,
               Map.of(
                   "/health", health::health,
+                  "/live", health::live,
                   "/ready", health::ready,
                   "/metrics", () -> scrape(server)));
     } catch (IOException e) {

@@ -3,11 +3,14 @@ package io.miniredis.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.monitoring.HttpEndpoint.Reply;
+import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.metrics.MonitoredServer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,6 +25,7 @@ class HealthTest {
   private final AtomicLong clock = new AtomicLong(50);
   private final AtomicReference<@Nullable String> unavailable = new AtomicReference<>();
   private final AtomicReference<@Nullable String> refusal = new AtomicReference<>();
+  private final Map<String, String> alarms = new TreeMap<>();
   private final Queue<Runnable> first = new ArrayDeque<>();
   private final Queue<Runnable> second = new ArrayDeque<>();
   private final List<Long> measured = new ArrayList<>();
@@ -45,6 +49,11 @@ class HealthTest {
           @Override
           public @Nullable String unavailable() {
             return unavailable.get();
+          }
+
+          @Override
+          public Map<String, String> alarms() {
+            return alarms;
           }
 
           @Override
@@ -125,6 +134,23 @@ class HealthTest {
     assertThat(text(health.ready())).isEqualTo("503 unresponsive event loops: [0]");
     first.remove().run();
     assertThat(text(health.ready())).isEqualTo("200 ready");
+  }
+
+  @Test
+  void aMemberWithAnAlarmIsNeitherHealthyNorReadyButAlive() {
+    alarms.put("clock-skew", "set the clock");
+    assertThat(text(health.health())).isEqualTo("503 alarm clock-skew: set the clock");
+    assertThat(text(health.ready())).isEqualTo("503 alarm clock-skew: set the clock");
+    assertThat(text(health.live())).isEqualTo("200 alive");
+  }
+
+  @Test
+  void aLoopThatHangsCallsForARestartUnlessTheDiskHangsToo() {
+    firstProbe.send();
+    clock.addAndGet(BOUND + 1);
+    assertThat(text(health.live())).isEqualTo("503 unresponsive event loops: [0]");
+    alarms.put(Alarm.DISK_STALLED.toString(), "check the disk");
+    assertThat(text(health.live())).isEqualTo("200 alive");
   }
 
   @Test

@@ -2,6 +2,8 @@ package io.miniredis.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.metrics.DurationHistogram;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** INFO's lines, and the metrics that become of them. */
@@ -80,6 +82,38 @@ class InfoMetricsTest {
             "_seconds_sum{command=\"config|get\"} 0.0015\n",
             "_seconds{command=\"config|get\",quantile=\"0.5\"} 1.23E-7\n",
             "_seconds{command=\"config|get\",quantile=\"0.999\"} 0.007667711\n");
+  }
+
+  @Test
+  void aHistogramHasCumulativeBucketsInSeconds() {
+    DurationHistogram times = new DurationHistogram();
+    LongStream.of(125_000, 125_001, 2_000_000_000L, 60_000_000_000L).forEach(times::record);
+    assertThat(InfoMetrics.of("cluster_fsync_duration:" + times.toInfo()))
+        .contains(
+            "# TYPE miniredis_cluster_fsync_duration_seconds histogram\n",
+            "_seconds_bucket{le=\"0.000125\"} 1\n",
+            "_seconds_bucket{le=\"0.00025\"} 2\n",
+            "_seconds_bucket{le=\"1.024\"} 2\n",
+            "_seconds_bucket{le=\"16.384\"} 3\n",
+            "_seconds_bucket{le=\"+Inf\"} 4\n",
+            "_seconds_count 4\n",
+            "_seconds_sum 62.00025\n");
+  }
+
+  @Test
+  void membersAndAlarmsAreLabels() {
+    assertThat(
+            InfoMetrics.of(
+                """
+                cluster_member0:healthy=0,lag=12,address=::1:7000
+                cluster_alarm_clock-skew:active=1
+                cluster_lag_ms:1500
+                """))
+        .contains(
+            "miniredis_cluster_member_healthy{member=\"::1:7000\"} 0\n",
+            "miniredis_cluster_member_lag_bytes{member=\"::1:7000\"} 12\n",
+            "miniredis_cluster_alarm{alarm=\"clock-skew\"} 1.0\n",
+            "miniredis_cluster_lag_seconds 1.5\n");
   }
 
   @Test

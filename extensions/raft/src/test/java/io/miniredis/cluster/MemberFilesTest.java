@@ -43,7 +43,7 @@ class MemberFilesTest {
   static List<Path> files() throws IOException {
     try (Stream<Path> all = Files.walk(directory)) {
       return all.filter(Files::isRegularFile)
-          .filter(file -> !file.toString().endsWith(".lock"))
+          .filter(file -> !file.toString().endsWith(".lock") && !file.endsWith("probe"))
           .map(directory::relativize)
           .sorted()
           .toList();

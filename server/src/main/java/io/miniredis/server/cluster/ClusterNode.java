@@ -14,6 +14,7 @@ import io.miniredis.server.cluster.gossip.ClusterUsers;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.Founding;
 import io.miniredis.server.cluster.gossip.GossipState;
+import io.miniredis.server.cluster.gossip.GroupHealth;
 import io.miniredis.server.cluster.gossip.GroupStateCopy;
 import io.miniredis.server.cluster.gossip.GroupStateEditor;
 import io.miniredis.server.cluster.gossip.Heartbeats;
@@ -107,6 +108,7 @@ public final class ClusterNode implements ReplicationRole {
   private final ClusterView view;
   private final Heartbeats heartbeats;
   private final AlarmHandover alarmHandover;
+  private final GroupHealth health;
   private final ClientEndpoints endpoints;
   private final Founding founding;
   final GroupStateEditor editor;
@@ -190,8 +192,10 @@ public final class ClusterNode implements ReplicationRole {
 
     view = new ClusterView(self, member, state, gossip);
     heartbeats =
-        new Heartbeats(view, gossip, member, rpc, threads, layout.seeds(), config, clock, memory);
+        new Heartbeats(
+            view, gossip, member, readIndex, rpc, threads, layout.seeds(), config, clock, memory);
     alarmHandover = new AlarmHandover(self, member, heartbeats, failover, engine.busy(), threads);
+    health = new GroupHealth(self, member, readIndex, heartbeats, services.log(), config);
     endpoints = new ClientEndpoints(self, heartbeats, config);
     founding = new Founding(layout, member, state, gossip, rpc, keyspace, engine.users(), clock);
     editor =
@@ -443,6 +447,10 @@ public final class ClusterNode implements ReplicationRole {
     return heartbeats;
   }
 
+  public GroupHealth health() {
+    return health;
+  }
+
   public ClientEndpoints endpoints() {
     return endpoints;
   }
@@ -499,6 +507,7 @@ public final class ClusterNode implements ReplicationRole {
     fields.put(
         "cluster_slot_migration_active_trim_running", migrations.garbage().isEmpty() ? 0L : 1L);
     fields.put("cluster_reloads", member.reloads());
+    health.addStatistics(fields);
     fields.putAll(services.log().statistics());
     fields.computeIfPresent("cluster_raft_caught_up", (name, value) -> isCaughtUp() ? value : 0L);
     return fields;
@@ -708,6 +717,7 @@ public final class ClusterNode implements ReplicationRole {
     router.tick();
     readIndex.tick();
     heartbeats.tick();
+    health.tick();
     alarmHandover.tick();
     countGoodReplicas();
     reportLeader();

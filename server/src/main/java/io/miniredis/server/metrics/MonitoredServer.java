@@ -1,6 +1,7 @@
 package io.miniredis.server.metrics;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,9 @@ public interface MonitoredServer {
 
   /** The reason why clients should not come, such as {@code starting}; null if they may. */
   @Nullable String unavailable();
+
+  /** The reasons of the active alarms of a group's member, by names such as {@code clock-skew}. */
+  Map<String, String> alarms();
 
   /** The error that writes get now; null if they are accepted. */
   @Nullable String writeRefusal();

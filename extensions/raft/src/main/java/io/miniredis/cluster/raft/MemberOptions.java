@@ -15,6 +15,7 @@ import io.miniredis.cluster.bus.TcpBus;
 import io.miniredis.cluster.storage.MemberFile;
 import io.miniredis.cluster.storage.RaftLogStorage;
 import io.miniredis.cluster.storage.RaftSnapshotStorage;
+import io.miniredis.cluster.storage.WatchedDisk;
 import io.miniredis.server.cluster.spi.GroupLog;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
@@ -22,6 +23,7 @@ import java.util.function.BooleanSupplier;
 /** SOFAJRaft's options for one member, with the storage and transport that replace its own. */
 final class MemberOptions extends NodeOptions implements JRaftServiceFactory {
   final TcpBus bus;
+  final WatchedDisk disk;
   final MemberFile file;
   final RaftLogStorage log;
   final LeaderLease lease;
@@ -31,12 +33,14 @@ final class MemberOptions extends NodeOptions implements JRaftServiceFactory {
 
   MemberOptions(
       TcpBus bus,
+      WatchedDisk disk,
       MemberFile file,
       RaftLogStorage log,
       LeaderLease lease,
       RaftSnapshotStorage snapshots,
       int electionMillis) {
     this.bus = bus;
+    this.disk = disk;
     this.file = file;
     this.log = log;
     this.lease = lease;

@@ -6,10 +6,12 @@ import io.miniredis.cluster.bus.BusService;
 import io.miniredis.cluster.bus.TcpBus;
 import io.miniredis.cluster.bus.ThrottledLog;
 import io.miniredis.cluster.storage.Checksums;
+import io.miniredis.cluster.storage.DiskProbe;
 import io.miniredis.cluster.storage.MemberFile;
 import io.miniredis.cluster.storage.MemberIdentity;
 import io.miniredis.cluster.storage.RaftLogStorage;
 import io.miniredis.cluster.storage.RaftSnapshotStorage;
+import io.miniredis.cluster.storage.WatchedDisk;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.spi.StateMachine;
@@ -18,6 +20,7 @@ import io.miniredis.server.config.AtomicFileWriter;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
+import io.miniredis.server.metrics.DurationHistogram;
 import io.miniredis.server.persistence.disk.Disk;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.Closeable;
@@ -46,10 +49,12 @@ import org.slf4j.LoggerFactory;
 public final class RaftGroupLog implements GroupLog {
   private static final Logger LOG = LoggerFactory.getLogger(RaftGroupLog.class);
   private static final int POLL_MILLIS = 100;
+  private static final int PROBES_PER_TIMEOUT = 4;
   private static final int QUIET_POLLS = 10; // nodes never start at the same moment
 
   private final Config config;
-  private final Disk disk;
+  private final WatchedDisk disk;
+  private final DiskProbe probe;
   private final TcpBus bus;
   private final NodeAddress self;
   private final List<NodeAddress> configured;
@@ -71,7 +76,6 @@ public final class RaftGroupLog implements GroupLog {
   public RaftGroupLog(
       Config config, Disk disk, TcpBus bus, NodeAddress self, List<NodeAddress> configured) {
     this.config = config;
-    this.disk = disk;
     this.bus = bus;
     this.self = self;
     this.configured = configured;
@@ -81,6 +85,8 @@ public final class RaftGroupLog implements GroupLog {
     this.metadataFile = directory.resolve("metadata");
     this.logDirectory = directory.resolve("log");
     this.snapshotDirectory = directory.resolve("snapshots");
+    this.disk = new WatchedDisk(disk, logDirectory, System::nanoTime);
+    this.probe = new DiskProbe(this.disk, directory, workers);
   }
 
   @Override
@@ -202,6 +208,7 @@ public final class RaftGroupLog implements GroupLog {
     MemberOptions options =
         new MemberOptions(
             bus,
+            disk,
             file,
             new RaftLogStorage(disk, logDirectory, file, this::fail),
             lease,
@@ -322,8 +329,22 @@ public final class RaftGroupLog implements GroupLog {
     if (member == null) {
       return false;
     }
-    AtomicFileWriter.replace(metadataFile, Checksums.sign(bytes));
+    disk.watch(
+        "write", metadataFile, () -> AtomicFileWriter.replace(metadataFile, Checksums.sign(bytes)));
     return true;
+  }
+
+  @Override
+  public @Nullable String checkDisk(long timeoutMillis) {
+    if (member != null) {
+      probe.startAfter(timeoutMillis / PROBES_PER_TIMEOUT);
+    }
+    return disk.check(timeoutMillis);
+  }
+
+  @Override
+  public DurationHistogram fsyncTimes() {
+    return disk.logFsyncs();
   }
 
   @Override
@@ -337,6 +358,7 @@ public final class RaftGroupLog implements GroupLog {
     Map<String, Long> fields = new LinkedHashMap<>();
     fields.put("cluster_bus_refused_connections", bus.refusedConnections());
     fields.put("cluster_raft_caught_up", 0L);
+    probe.freeBytes().ifPresent(bytes -> fields.put("cluster_raft_disk_free_bytes", bytes));
     RaftMember running = member;
     if (running != null) {
       running.addStatistics(fields);

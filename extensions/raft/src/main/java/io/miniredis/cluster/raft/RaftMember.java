@@ -242,6 +242,8 @@ final class RaftMember {
     fields.put("cluster_raft_leader_changes", machine.leaderChanges.get());
     fields.put("cluster_raft_snapshots_saved", machine.snapshotsSaved.get());
     fields.put("cluster_raft_snapshots_loaded", machine.snapshotsLoaded.get());
+    fields.put("cluster_raft_snapshots_failed", machine.snapshotsFailed.get());
+    fields.put("cluster_raft_log_bytes", options.log.bytes());
   }
 
   private boolean hasReachedFloor() {

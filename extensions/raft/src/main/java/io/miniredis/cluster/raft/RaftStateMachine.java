@@ -16,6 +16,7 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import io.miniredis.cluster.storage.SnapshotFile;
 import io.miniredis.server.cluster.spi.CommittedEntry;
 import io.miniredis.server.cluster.spi.CommittedEntry.SnapshotSource;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -25,7 +26,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -45,6 +45,7 @@ final class RaftStateMachine extends StateMachineAdapter {
   final AtomicLong leaderChanges = new AtomicLong();
   final AtomicLong snapshotsSaved = new AtomicLong();
   final AtomicLong snapshotsLoaded = new AtomicLong();
+  final AtomicLong snapshotsFailed = new AtomicLong();
   volatile long appliedIndex;
   volatile LogId loadedSnapshot = new LogId();
 
@@ -174,19 +175,17 @@ final class RaftStateMachine extends StateMachineAdapter {
     workers.execute(() -> done.run(save(source, writer)));
   }
 
-  private static Status save(SnapshotSource source, SnapshotWriter writer) {
+  private Status save(SnapshotSource source, SnapshotWriter writer) {
     try (source;
-        FileChannel out =
-            FileChannel.open(
-                Path.of(writer.getPath(), SNAPSHOT_FILE),
-                StandardOpenOption.CREATE_NEW,
-                StandardOpenOption.WRITE)) {
+        SnapshotFile out =
+            new SnapshotFile(options.disk, Path.of(writer.getPath(), SNAPSHOT_FILE))) {
       source.writeTo(out);
-      out.force(true);
+      out.force();
       return writer.addFile(SNAPSHOT_FILE)
           ? Status.OK()
           : new Status(RaftError.ECANCELED, "not saved");
     } catch (IOException | RuntimeException e) {
+      snapshotsFailed.incrementAndGet();
       LOG.warn(
           "Could not save a snapshot, so the Raft log is not compacted: {}",
           FileErrors.describe(e));

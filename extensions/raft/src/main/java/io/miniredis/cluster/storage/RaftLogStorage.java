@@ -33,6 +33,7 @@ public final class RaftLogStorage implements LogStorage {
   private final SegmentedLog log;
   private final MemberFile member;
   private final Consumer<IOException> failed;
+  private volatile long bytes;
   private volatile LogId lastId = new LogId();
   // SOFAJRaft reads one of the last entries for each message, to learn its term.
   private volatile AtomicReferenceArray<@Nullable LogEntry> recent =
@@ -90,6 +91,11 @@ public final class RaftLogStorage implements LogStorage {
   @Override
   public long getLastLogIndex() {
     return log.lastIndex();
+  }
+
+  /** The size of the log's files. It does not wait for a change in progress. */
+  public long bytes() {
+    return bytes;
   }
 
   /** The index and term of the last entry; zeros if there is none. */
@@ -188,6 +194,7 @@ public final class RaftLogStorage implements LogStorage {
     try {
       change.run();
       member.logSynced(log.lastIndex());
+      bytes = log.bytes();
       LogEntry last = getEntry(log.lastIndex());
       lastId = last == null ? new LogId() : last.getId().copy();
       return true;

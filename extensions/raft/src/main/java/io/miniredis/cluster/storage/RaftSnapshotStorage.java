@@ -125,7 +125,7 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
   public @Nullable SnapshotWriter create(boolean fromEmpty) {
     try {
       delete(temporary);
-      Files.createDirectories(temporary); // durable under its final name
+      disk.createDirectory(temporary); // durable under its final name
       return new Writer();
     } catch (IOException e) {
       fail(e);

@@ -110,6 +110,15 @@ final class SegmentedLog implements Closeable {
     return directory.resolve(tail().file.getFileName() + ".torn-" + number);
   }
 
+  /** The size of all files. */
+  synchronized long bytes() {
+    long bytes = 0;
+    for (Segment segment : segments.values()) {
+      bytes += segment.size();
+    }
+    return bytes;
+  }
+
   synchronized long firstIndex() {
     return segments.firstKey();
   }

@@ -17,6 +17,7 @@ import io.miniredis.cluster.storage.MemberFile;
 import io.miniredis.cluster.storage.MemberIdentity;
 import io.miniredis.cluster.storage.RaftLogStorage;
 import io.miniredis.cluster.storage.RaftSnapshotStorage;
+import io.miniredis.cluster.storage.WatchedDisk;
 import io.miniredis.cluster.testing.Addresses;
 import io.miniredis.cluster.testing.VolatileDisk;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -54,6 +55,7 @@ class BusRpcClientTest {
     client.init(
         new MemberOptions(
             bus,
+            new WatchedDisk(Disk.real(), directory, System::nanoTime),
             file,
             new RaftLogStorage(new VolatileDisk(), directory, file, error -> {}),
             lease,

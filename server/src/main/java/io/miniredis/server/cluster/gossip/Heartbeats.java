@@ -2,6 +2,7 @@ package io.miniredis.server.cluster.gossip;
 
 import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.group.ReadIndex;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.rpc.WireReader;
@@ -47,6 +48,7 @@ public final class Heartbeats {
     volatile Link link;
     volatile @Nullable Announcement announcement;
     volatile @Nullable MemberReport report;
+    volatile long lagBytes;
     long sentNanos = System.nanoTime() - INTERVAL_NANOS;
     long answeredNanos = System.nanoTime();
     int unanswered;
@@ -59,6 +61,7 @@ public final class Heartbeats {
   private final ClusterView view;
   private final GossipState gossip;
   private final GroupMember member;
+  private final ReadIndex readIndex;
   private final ClusterRpc rpc;
   private final ClusterThreads threads;
   private final List<NodeAddress> seeds;
@@ -71,6 +74,7 @@ public final class Heartbeats {
       ClusterView view,
       GossipState gossip,
       GroupMember member,
+      ReadIndex readIndex,
       ClusterRpc rpc,
       ClusterThreads threads,
       List<NodeAddress> seeds,
@@ -80,6 +84,7 @@ public final class Heartbeats {
     this.view = view;
     this.gossip = gossip;
     this.member = member;
+    this.readIndex = readIndex;
     this.rpc = rpc;
     this.threads = threads;
     this.seeds = seeds;
@@ -101,6 +106,14 @@ public final class Heartbeats {
     return peer != null
         ? peer.link
         : new Link(true, 0, 0, other.equals(view.self()) ? member.offset() : 0);
+  }
+
+  /**
+   * The bytes of changes that this node had when it sent the last heartbeat, and another lacked.
+   */
+  long lagBytes(NodeAddress other) {
+    Peer peer = peers.get(other);
+    return peer == null ? 0 : peer.lagBytes;
   }
 
   /** The replicas of this group that have answered their last heartbeat. */
@@ -157,6 +170,7 @@ public final class Heartbeats {
         MiniRedisVersion.own(),
         memory.heapLimit(),
         clock.millis(),
+        readIndex.isCaughtUp(),
         member.alarms().active().keySet().stream().map(Alarm::toString).toList());
   }
 
@@ -228,6 +242,7 @@ public final class Heartbeats {
   private CompletableFuture<Boolean> send(NodeAddress address, Peer peer, long timeoutMillis) {
     peer.sentNanos = System.nanoTime();
     peer.unanswered++;
+    long ownOffset = member.offset();
     return rpc.send(address, ClusterRpc.Request.HEARTBEAT, gossip.metadata()::write)
         .handleAsync(
             (in, failure) -> {
@@ -237,6 +252,7 @@ public final class Heartbeats {
               } else {
                 missed(address, peer, timeoutMillis);
               }
+              peer.lagBytes = Math.max(0, ownOffset - peer.link.offset);
               return failure == null;
             },
             threads::onTimer);

@@ -10,14 +10,16 @@ import java.util.List;
  * @param release its {@code mini_redis_version}
  * @param memoryLimit the bytes of its heap that data may take
  * @param timeMillis its clock, since the epoch
+ * @param caughtUp whether it leads, or has had all writes of its leader within the last seconds
  * @param alarms the names of its active alarms; a newer node may have some that this one lacks
  */
-public record MemberReport(String release, long memoryLimit, long timeMillis, List<String> alarms) {
+public record MemberReport(
+    String release, long memoryLimit, long timeMillis, boolean caughtUp, List<String> alarms) {
   void write(WireWriter out) {
-    out.text(release).number(memoryLimit).number(timeMillis).list(alarms, out::text);
+    out.text(release).number(memoryLimit).number(timeMillis).flag(caughtUp).list(alarms, out::text);
   }
 
   static MemberReport read(WireReader in) {
-    return new MemberReport(in.text(), in.number(), in.number(), in.list(in::text));
+    return new MemberReport(in.text(), in.number(), in.number(), in.flag(), in.list(in::text));
   }
 }

@@ -16,6 +16,7 @@ import io.miniredis.server.engine.keyspace.ServerRole;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.metrics.DurationHistogram;
 import io.miniredis.server.persistence.InitialData;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -60,6 +61,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
       new AtomicReference<>();
   private final Alarms alarms;
   private final WorkerDrain drain = new WorkerDrain();
+  private final DurationHistogram commitTimes = new DurationHistogram();
   private final LongAdder reloads = new LongAdder();
   private final AtomicBoolean failed = new AtomicBoolean();
   private volatile long term; // in which the log regards this node as its leader, or 0
@@ -154,6 +156,16 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   /** The number of times that this node has rebuilt its memory from the log. */
   public long reloads() {
     return reloads.sum();
+  }
+
+  /** The durations of the commits of writes, over all leaderships of this node. */
+  public DurationHistogram commitTimes() {
+    return commitTimes;
+  }
+
+  /** The bytes of changes after which the next snapshot is due. */
+  public long snapshotThreshold() {
+    return data.snapshotThreshold();
   }
 
   /** Waits a while for a leader, as a node that has just started has none. */
@@ -441,6 +453,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
               log,
               term,
               memory.workingRoom() / 4,
+              commitTimes,
               () -> threads.onWorker(this::dropEndedLeadership));
       leadership = next;
       next.propose(Kind.START, NOTHING);

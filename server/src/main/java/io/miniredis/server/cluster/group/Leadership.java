@@ -3,6 +3,7 @@ package io.miniredis.server.cluster.group;
 import io.miniredis.server.cluster.group.ReplicationEntry.Kind;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.engine.client.CommitBarrier;
+import io.miniredis.server.metrics.DurationHistogram;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -44,6 +45,7 @@ public final class Leadership implements CommitBarrier {
   private static final class Round {
     final List<Consumer<Boolean>> waiters = new ArrayList<>();
     long sequence; // of the entry that must be committed
+    long proposedNanos; // 0 in a round of reads
     boolean unconfirmed;
   }
 
@@ -54,6 +56,7 @@ public final class Leadership implements CommitBarrier {
   private final GroupLog log;
   private final long term;
   private final long maxUnsentBytes;
+  private final DurationHistogram commitTimes;
   private final Runnable onFailure;
   private final Deque<Round> rounds = new ArrayDeque<>();
   private final Deque<Unsent> unsent = new ArrayDeque<>();
@@ -78,12 +81,15 @@ public final class Leadership implements CommitBarrier {
 
   /**
    * @param room the bytes of entries that may wait before writes pause
+   * @param commitTimes gets the time from the proposal of each round of writes to its commit
    * @param onFailure runs if the leadership ends by itself; it must not block
    */
-  Leadership(GroupLog log, long term, long room, Runnable onFailure) {
+  Leadership(
+      GroupLog log, long term, long room, DurationHistogram commitTimes, Runnable onFailure) {
     maxUnsentBytes = Math.min(room, MAX_UNSENT_BYTES);
     this.log = log;
     this.term = term;
+    this.commitTimes = commitTimes;
     this.onFailure = onFailure;
   }
 
@@ -184,7 +190,7 @@ public final class Leadership implements CommitBarrier {
 
   private void closeRound(Kind kind) {
     createEntry(kind);
-    takeOpenRound();
+    takeOpenRound().proposedNanos = System.nanoTime();
     send();
   }
 
@@ -266,7 +272,11 @@ public final class Leadership implements CommitBarrier {
     while (!rounds.isEmpty()
         && !rounds.element().unconfirmed
         && rounds.element().sequence <= committed) {
-      rounds.remove().waiters.forEach(waiter -> waiter.accept(true));
+      Round round = rounds.remove();
+      if (round.proposedNanos != 0) {
+        commitTimes.record(System.nanoTime() - round.proposedNanos);
+      }
+      round.waiters.forEach(waiter -> waiter.accept(true));
     }
     send();
     if (!flushScheduled && !open.waiters.isEmpty()) {

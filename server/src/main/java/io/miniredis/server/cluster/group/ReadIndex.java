@@ -44,6 +44,7 @@ public final class ReadIndex {
   private long progressNanos = System.nanoTime();
   private volatile @Nullable Round passed;
   private volatile boolean overdue;
+  private volatile long currentNanos = System.nanoTime(); // this node has all writes before it
 
   /**
    * @param onProgress runs when a round has passed or is overdue; it must not block
@@ -108,6 +109,16 @@ public final class ReadIndex {
   /** Whether this node leads, or has had all writes of its leader within the last seconds. */
   public boolean isCaughtUp() {
     return member.serving() != null || hasPassedWithin(MAX_LAG_NANOS);
+  }
+
+  /**
+   * How old the data of this node may be: the time since it was last known to have all writes, or
+   * since its start. It is 0 on the leader. An idle follower asks only once per second.
+   */
+  public long lagMillis() {
+    return member.serving() != null
+        ? 0
+        : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - currentNanos);
   }
 
   private boolean hasPassedWithin(long nanos) {
@@ -184,6 +195,7 @@ public final class ReadIndex {
         Round round = unapplied.remove(i).round;
         if (!hasPassed(round.number)) {
           passed = round;
+          currentNanos = round.askedNanos;
           progressNanos = System.nanoTime();
           overdue = false;
           progress = true;
@@ -199,6 +211,7 @@ public final class ReadIndex {
     boolean changed;
     synchronized (this) {
       long now = System.nanoTime();
+      currentNanos = member.serving() != null ? now : currentNanos;
       boolean idle = inFlight == null && unapplied.isEmpty() && !wanted;
       progressNanos = idle || !follows ? now : progressNanos;
       wanted |= idle && follows && !hasPassedWithin(IDLE_NANOS);

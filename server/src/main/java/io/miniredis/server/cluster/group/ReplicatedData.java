@@ -188,10 +188,13 @@ public final class ReplicatedData implements CommittedEntry.History {
     snapshotBytes = snapshot.size();
   }
 
-  /** The log must also outgrow the last snapshot, which bounds the write amplification. */
   boolean needsSnapshot() {
-    return offset() - snapshotOffset
-        > Math.max(snapshotBytes, config.number(Settings.CLUSTER_SNAPSHOT_LOG_SIZE));
+    return offset() - snapshotOffset > snapshotThreshold();
+  }
+
+  /** The log must also outgrow the last snapshot, which bounds the write amplification. */
+  long snapshotThreshold() {
+    return Math.max(snapshotBytes, config.number(Settings.CLUSTER_SNAPSHOT_LOG_SIZE));
   }
 
   /** Captures this moment; null while another snapshot is written. */

@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.spi;
 
+import io.miniredis.server.metrics.DurationHistogram;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +73,22 @@ public interface GroupLog extends AutoCloseable {
     return false;
   }
 
-  /** Further fields of CLUSTER INFO, by their names. */
+  /**
+   * Looks for an operation of the disk that is overdue, and keeps an idle disk under test. Time in
+   * which the process did not run does not count. One thread calls this several times per second.
+   *
+   * @return the operation, such as {@code fsync of /data/raft/member}; null if there is none
+   */
+  default @Nullable String checkDisk(long timeoutMillis) {
+    return null;
+  }
+
+  /** The durations of the fsyncs of entries; null if the log is not on a disk. */
+  default @Nullable DurationHistogram fsyncTimes() {
+    return null;
+  }
+
+  /** Further fields of CLUSTER INFO, by their names. They must not wait for the disk. */
   Map<String, Long> statistics();
 
   /** Leaves the group. The state machine is not called afterwards. */

@@ -42,7 +42,8 @@ public final class UnlockedInfo {
           .put("cluster_up", node.isUp() ? 1 : 0)
           .put("cluster_known_nodes", node.topology().nodes().size())
           .put("cluster_own_slots", node.topology().own().slots().size())
-          .put("cluster_connected_replicas", node.connectedReplicas().size());
+          .put("cluster_connected_replicas", node.health().connectedFollowers());
+      node.health().details().forEach(text::put);
       node.statistics().forEach((name, value) -> text.put(name, value.longValue()));
     }
     return text.toString();

@@ -160,6 +160,10 @@ interface ClusterSettings {
           .integer("cluster-election-timeout", 1000, 100, 600_000)
           .with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
+  /** Milliseconds that a write or fsync may take before the member raises disk-stalled. */
+  Setting<Integer> CLUSTER_DISK_TIMEOUT =
+      CLUSTER.integer("cluster-disk-timeout", 5000, 100, 3_600_000).with(EFFECTIVE);
+
   /** Answer reads under a short lease, without asking a majority each time. */
   Setting<Boolean> CLUSTER_LEASE_READS = CLUSTER.bool("cluster-lease-reads", false).with(EFFECTIVE);
 

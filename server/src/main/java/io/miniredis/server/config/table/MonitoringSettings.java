@@ -127,7 +127,7 @@ public interface MonitoringSettings {
               List.of("50", "99", "99.9"))
           .with(EFFECTIVE);
 
-  /** Port of the HTTP endpoint for /health, /ready and /metrics; 0 is none. */
+  /** Port of the HTTP endpoint for /health, /live, /ready and /metrics; 0 is none. */
   Setting<Integer> METRICS_PORT =
       OBSERVING.integer("metrics-port", 0, 0, 65535).with(IMMUTABLE, HIDDEN, EFFECTIVE);
 

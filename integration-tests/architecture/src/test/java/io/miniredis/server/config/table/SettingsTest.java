@@ -46,6 +46,7 @@ class SettingsTest {
           "cluster-slot-migration-write-pause-timeout",
           "cluster-slot-stats-enabled",
           "cluster-snapshot-log-size",
+          "cluster-disk-timeout",
           "cluster-lease-reads",
           "cluster-stale-reads",
           "cluster-force-recovery",

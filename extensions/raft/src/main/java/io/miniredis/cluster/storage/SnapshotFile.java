@@ -1,0 +1,56 @@
+package io.miniredis.cluster.storage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.WritableByteChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * Writes the data of a snapshot, with an fsync after every few megabytes. A single fsync of
+ * gigabytes would look like a disk that hangs, and would delay those of the log.
+ */
+public final class SnapshotFile implements WritableByteChannel {
+  private static final int FSYNC_BYTES = 8 << 20;
+
+  private final WatchedDisk disk;
+  private final Path file;
+  private final FileChannel out;
+  private long unsynced;
+
+  /** Creates a file, which must not exist. */
+  public SnapshotFile(WatchedDisk disk, Path file) throws IOException {
+    this.disk = disk;
+    this.file = file;
+    out = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+  }
+
+  @Override
+  public int write(ByteBuffer bytes) throws IOException {
+    int before = bytes.remaining();
+    disk.watch("write", file, () -> out.write(bytes));
+    int written = before - bytes.remaining();
+    unsynced += written;
+    if (unsynced >= FSYNC_BYTES) {
+      force();
+    }
+    return written;
+  }
+
+  /** Fsyncs the file. */
+  public void force() throws IOException {
+    disk.watch("fsync", file, () -> out.force(true));
+    unsynced = 0;
+  }
+
+  @Override
+  public boolean isOpen() {
+    return out.isOpen();
+  }
+
+  @Override
+  public void close() throws IOException {
+    out.close();
+  }
+}

@@ -1,0 +1,205 @@
+package io.miniredis.cluster.storage;
+
+import io.miniredis.server.metrics.DurationHistogram;
+import io.miniredis.server.persistence.disk.Disk;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A disk that notices when one of its changes hangs, and measures the fsyncs of the Raft log.
+ *
+ * <p>The age of an operation counts only the time in which this process ran: each {@link #check}
+ * adds the time since the previous one, but no more than {@link #MAX_STEP_MILLIS}. So an fsync that
+ * began before a SIGSTOP or a long pause of the garbage collector is not overdue after it.
+ */
+public final class WatchedDisk implements Disk {
+  private static final long MAX_STEP_MILLIS = 200;
+
+  /** A change of a file, which takes little time on a working disk. */
+  public interface Change {
+    void run() throws IOException;
+  }
+
+  /** Not a record, since two that began together must differ. */
+  private static final class Operation {
+    final String name;
+    final Path file;
+    final long beganNanos;
+
+    Operation(String name, Path file, long beganNanos) {
+      this.name = name;
+      this.file = file;
+      this.beganNanos = beganNanos;
+    }
+  }
+
+  private final Disk disk;
+  private final Path logDirectory;
+  private final LongSupplier nanoTime;
+  private final DurationHistogram logFsyncs = new DurationHistogram();
+  private final Set<Operation> pending = ConcurrentHashMap.newKeySet();
+  private volatile long runningNanos;
+  private volatile boolean stalled;
+  private long checkedNanos;
+
+  public WatchedDisk(Disk disk, Path logDirectory, LongSupplier nanoTime) {
+    this.disk = disk;
+    this.logDirectory = logDirectory;
+    this.nanoTime = nanoTime;
+    checkedNanos = nanoTime.getAsLong();
+  }
+
+  /**
+   * Looks for an operation that is overdue. One thread calls this several times per second.
+   *
+   * @return its description, such as {@code fsync of /data/raft/member}; null if there is none
+   */
+  public @Nullable String check(long timeoutMillis) {
+    long now = nanoTime.getAsLong();
+    long running =
+        runningNanos + Math.min(now - checkedNanos, TimeUnit.MILLISECONDS.toNanos(MAX_STEP_MILLIS));
+    checkedNanos = now;
+    runningNanos = running;
+    String overdue =
+        pending.stream()
+            .min(Comparator.comparingLong(operation -> operation.beganNanos))
+            .filter(
+                oldest ->
+                    TimeUnit.NANOSECONDS.toMillis(running - oldest.beganNanos) > timeoutMillis)
+            .map(oldest -> oldest.name + " of " + oldest.file)
+            .orElse(null);
+    stalled = overdue != null;
+    return overdue;
+  }
+
+  /** Whether the last {@link #check} has found an overdue operation. */
+  public boolean isStalled() {
+    return stalled;
+  }
+
+  public DurationHistogram logFsyncs() {
+    return logFsyncs;
+  }
+
+  /** Watches a change that does not use the methods of a {@link Disk}. */
+  public void watch(String name, Path file, Change change) throws IOException {
+    Operation operation = begin(name, file);
+    try {
+      change.run();
+    } finally {
+      pending.remove(operation);
+    }
+  }
+
+  private Operation begin(String name, Path file) {
+    Operation operation = new Operation(name, file, runningNanos);
+    pending.add(operation);
+    return operation;
+  }
+
+  @Override
+  public Appender append(Path file) throws IOException {
+    Operation opening = begin("opening", file);
+    try {
+      return new WatchedAppender(file, disk.append(file));
+    } finally {
+      pending.remove(opening);
+    }
+  }
+
+  private final class WatchedAppender implements Appender {
+    private final Path file;
+    private final Appender out;
+    private final boolean isLog;
+
+    WatchedAppender(Path file, Appender out) {
+      this.file = file;
+      this.out = out;
+      isLog = file.startsWith(logDirectory);
+    }
+
+    @Override
+    public void write(ByteBuffer bytes) throws IOException {
+      watch("write", file, () -> out.write(bytes));
+    }
+
+    @Override
+    public void force() throws IOException {
+      long began = nanoTime.getAsLong();
+      watch("fsync", file, out::force);
+      if (isLog) {
+        logFsyncs.record(nanoTime.getAsLong() - began);
+      }
+    }
+
+    @Override
+    public void truncate(long length) throws IOException {
+      watch("truncation", file, () -> out.truncate(length));
+    }
+
+    @Override
+    public long size() throws IOException {
+      return out.size();
+    }
+
+    @Override
+    public void close() throws IOException {
+      watch("closing", file, out::close);
+    }
+  }
+
+  @Override
+  public void createDirectory(Path directory) throws IOException {
+    watch("creation", directory, () -> disk.createDirectory(directory));
+  }
+
+  @Override
+  public void rename(Path from, Path to) throws IOException {
+    watch("renaming", from, () -> disk.rename(from, to));
+  }
+
+  @Override
+  public void delete(Path file) throws IOException {
+    watch("deletion", file, () -> disk.delete(file));
+  }
+
+  @Override
+  public void forceDirectory(Path directory) throws IOException {
+    watch("fsync", directory, () -> disk.forceDirectory(directory));
+  }
+
+  @Override
+  public SeekableByteChannel read(Path file) throws IOException {
+    return disk.read(file);
+  }
+
+  @Override
+  public boolean exists(Path file) {
+    return disk.exists(file);
+  }
+
+  @Override
+  public long completedOperations() {
+    return disk.completedOperations();
+  }
+
+  @Override
+  public Closeable lock(Path file) throws IOException {
+    return disk.lock(file);
+  }
+
+  @Override
+  public List<String> list(Path directory) throws IOException {
+    return disk.list(directory);
+  }
+}

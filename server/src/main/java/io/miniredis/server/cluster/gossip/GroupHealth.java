@@ -1,0 +1,124 @@
+package io.miniredis.server.cluster.gossip;
+
+import io.miniredis.server.cluster.group.Alarm;
+import io.miniredis.server.cluster.group.DiskAlarm;
+import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.group.ReadIndex;
+import io.miniredis.server.cluster.spi.GroupLog;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.metrics.DurationHistogram;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The health of this member and of its group, for monitoring. No method waits for a lock or for the
+ * disk, so the figures are there when they matter most.
+ */
+public final class GroupHealth {
+  /** The image's health check looks for a thread with this prefix: it has no password to ask. */
+  private static final String ALARMED_THREAD = "alarm:";
+
+  private final NodeAddress self;
+  private final GroupMember member;
+  private final ReadIndex readIndex;
+  private final Heartbeats heartbeats;
+  private final GroupLog log;
+  private final DiskAlarm diskAlarm;
+  private @Nullable String threadName; // the timer's own, while it has another
+
+  public GroupHealth(
+      NodeAddress self,
+      GroupMember member,
+      ReadIndex readIndex,
+      Heartbeats heartbeats,
+      GroupLog log,
+      Config config) {
+    this.self = self;
+    this.member = member;
+    this.readIndex = readIndex;
+    this.heartbeats = heartbeats;
+    this.log = log;
+    diskAlarm = new DiskAlarm(log, member.alarms(), config);
+  }
+
+  /** For the timer. */
+  public void tick() {
+    diskAlarm.tick();
+    Thread timer = Thread.currentThread();
+    if (threadName == null && !member.alarms().isEmpty()) {
+      threadName = timer.getName();
+      timer.setName(ALARMED_THREAD + threadName);
+    } else if (threadName != null && member.alarms().isEmpty()) {
+      timer.setName(threadName);
+      threadName = null;
+    }
+  }
+
+  /** The reasons of this member's active alarms, by their names. */
+  public Map<String, String> alarms() {
+    Map<String, String> alarms = new LinkedHashMap<>();
+    member.alarms().active().forEach((alarm, reason) -> alarms.put(alarm.toString(), reason));
+    return alarms;
+  }
+
+  /** The followers that have answered their last heartbeat. There are none without a leader. */
+  public long connectedFollowers() {
+    return member.leader() == null
+        ? 0
+        : heartbeats.connectedReplicas().stream()
+            .filter(follower -> heartbeats.report(follower) != null)
+            .count();
+  }
+
+  /** Adds fields of CLUSTER INFO. */
+  public void addStatistics(Map<String, Long> fields) {
+    List<NodeAddress> members = member.members();
+    long healthy = members.stream().filter(this::isHealthy).count();
+    fields.put("cluster_has_leader", member.leader() == null ? 0L : 1L);
+    fields.put("cluster_members", (long) members.size());
+    fields.put("cluster_members_healthy", healthy);
+    fields.put("cluster_failure_tolerance", Math.max(0, healthy - (members.size() / 2 + 1)));
+    fields.put("cluster_lag_ms", readIndex.lagMillis());
+    fields.put("cluster_disk_stalls", diskAlarm.stalls());
+    fields.put("cluster_snapshot_threshold_bytes", member.snapshotThreshold());
+  }
+
+  /** The fields that only the metrics have: histograms, and one for each alarm and follower. */
+  public Map<String, String> details() {
+    Map<String, String> fields = new LinkedHashMap<>();
+    for (Alarm alarm : Alarm.values()) {
+      fields.put("cluster_alarm_" + alarm, "active=" + (member.alarms().isActive(alarm) ? 1 : 0));
+    }
+    fields.put("cluster_commit_duration", member.commitTimes().toInfo());
+    DurationHistogram fsyncs = log.fsyncTimes();
+    if (fsyncs != null) {
+      fields.put("cluster_fsync_duration", fsyncs.toInfo());
+    }
+    if (member.serving() != null) {
+      int number = 0;
+      for (NodeAddress each : member.members()) {
+        long lag = each.equals(self) ? 0 : heartbeats.lagBytes(each);
+        fields.put(
+            "cluster_member" + number++,
+            "healthy=" + (isHealthy(each) ? 1 : 0) + ",lag=" + lag + ",address=" + each.endpoint());
+      }
+    }
+    return fields;
+  }
+
+  /**
+   * Whether a member answers, keeps up with the leader and has no alarm. Without a leader none is
+   * healthy: that a node answers does not show that it has the data.
+   */
+  private boolean isHealthy(NodeAddress node) {
+    MemberReport report = heartbeats.report(node);
+    return member.leader() != null
+        && heartbeats.link(node).connected()
+        && report != null
+        && report.caughtUp()
+        && report.alarms().isEmpty();
+  }
+}

@@ -1,0 +1,54 @@
+package io.miniredis.server.cluster.group;
+
+import io.miniredis.server.cluster.spi.GroupLog;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Raises {@link Alarm#DISK_STALLED} when an operation of the log's disk is overdue. The alarm lasts
+ * for one more timeout than that, so that a disk that is only just too slow does not flap.
+ */
+public final class DiskAlarm {
+  private final GroupLog log;
+  private final Alarms alarms;
+  private final Config config;
+  private final AtomicLong stalls = new AtomicLong();
+  private long cleared; // the stalls that have ended
+  private long stalledNanos;
+
+  public DiskAlarm(GroupLog log, Alarms alarms, Config config) {
+    this.log = log;
+    this.alarms = alarms;
+    this.config = config;
+  }
+
+  /** For the timer. */
+  public void tick() {
+    int timeout = config.integer(Settings.CLUSTER_DISK_TIMEOUT);
+    String overdue = log.checkDisk(timeout);
+    if (overdue != null) {
+      stalledNanos = System.nanoTime();
+      if (stalls() == cleared) {
+        stalls.incrementAndGet();
+      }
+      alarms.raise(
+          Alarm.DISK_STALLED,
+          "the "
+              + overdue
+              + " has not completed within cluster-disk-timeout ("
+              + timeout
+              + " ms). Check the disk, or replace this member");
+    } else if (stalls() > cleared
+        && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - stalledNanos) > timeout) {
+      cleared = stalls();
+      alarms.clear(Alarm.DISK_STALLED);
+    }
+  }
+
+  /** How often the alarm has been raised. */
+  public long stalls() {
+    return stalls.get();
+  }
+}
