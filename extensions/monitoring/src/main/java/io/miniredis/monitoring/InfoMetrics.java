@@ -85,6 +85,10 @@ final class InfoMetrics {
       counter cluster_snapshots_total{event="saved"} cluster_raft_snapshots_saved Snapshots of the Raft log.
       counter cluster_snapshots_total{event="loaded"} cluster_raft_snapshots_loaded
       counter cluster_snapshots_total{event="failed"} cluster_raft_snapshots_failed
+      gauge cluster_feature_version cluster_feature_version The active feature version, which limits what the members write.
+      gauge cluster_feature_version_available cluster_feature_version_available The highest feature version that all nodes support; above the active one until an upgrade is finalized.
+      gauge cluster_feature_version_supported{bound="min"} cluster_feature_version_min_supported The feature versions that this release supports.
+      gauge cluster_feature_version_supported{bound="max"} cluster_feature_version_max_supported
       counter cluster_reloads_total cluster_reloads Reloads of the data after this node lost leadership.
       counter cluster_bus_refused_total cluster_bus_refused_connections Unauthorized connections refused by the cluster bus.
       """;

@@ -25,6 +25,7 @@ final class AclSelectorParser {
       "Allowing first-arg of a subcommand is not supported";
 
   private final AclCommandCatalog catalog;
+  private final boolean keepsUnknown;
   private BitSet commands;
   private final Map<Integer, List<String>> firstArguments;
   private final List<String> commandRules;
@@ -33,7 +34,11 @@ final class AclSelectorParser {
   private boolean allChannels;
   private final List<Slice> channels;
 
-  AclSelectorParser(AclCommandCatalog catalog, AclSelector from) {
+  /**
+   * @param keepsUnknown whether a rule for an unknown command is kept without effect, not refused
+   */
+  AclSelectorParser(AclCommandCatalog catalog, boolean keepsUnknown, AclSelector from) {
+    this.keepsUnknown = keepsUnknown;
     this.catalog = catalog;
     commands = (BitSet) from.commands().clone();
     firstArguments = new HashMap<>(from.firstArguments());
@@ -85,7 +90,8 @@ final class AclSelectorParser {
       case '&' -> addChannels(rule.substring(1));
       case '+', '-' -> {
         String name = rule.substring(1).toLowerCase(Locale.ROOT);
-        if (AbsentCommands.artifactOf(name) != null && catalog.find(name) < 0) {
+        if ((AbsentCommands.artifactOf(name) != null && catalog.find(name) < 0)
+            || (keepsUnknown && isUnknown(name))) {
           recordRule(name, first == '+');
         } else if (name.startsWith("@")) {
           category(name, first == '+');
@@ -95,6 +101,14 @@ final class AclSelectorParser {
       }
       default -> throw new AclRuleException(SYNTAX_ERROR);
     }
+  }
+
+  private boolean isUnknown(String name) {
+    if (name.startsWith("@")) {
+      return catalog.category(name.substring(1)) == null;
+    }
+    int id = catalog.find(name.split("\\|", 2)[0]);
+    return catalog.find(name) < 0 && (id < 0 || !catalog.subcommands(id).isEmpty());
   }
 
   // ---- keys and channels

@@ -15,6 +15,7 @@ final class UserRuleParser {
           + " characters";
 
   private final AclCommandCatalog catalog;
+  private final boolean keepsUnknown;
   private final boolean newUsersUseAllChannels;
   private boolean on;
   private boolean noPassword;
@@ -23,14 +24,19 @@ final class UserRuleParser {
   private AclSelectorParser root;
   private final List<AclSelector> others;
 
-  UserRuleParser(AclCommandCatalog catalog, UserPermissions from, boolean newUsersUseAllChannels) {
+  UserRuleParser(
+      AclCommandCatalog catalog,
+      boolean keepsUnknown,
+      UserPermissions from,
+      boolean newUsersUseAllChannels) {
     this.catalog = catalog;
+    this.keepsUnknown = keepsUnknown;
     this.newUsersUseAllChannels = newUsersUseAllChannels;
     on = from.on();
     noPassword = from.noPassword();
     sanitizes = from.sanitizes();
     passwords = new ArrayList<>(from.passwords());
-    root = new AclSelectorParser(catalog, from.root());
+    root = new AclSelectorParser(catalog, keepsUnknown, from.root());
     others = new ArrayList<>(from.selectors().subList(1, from.selectors().size()));
   }
 
@@ -81,7 +87,7 @@ final class UserRuleParser {
     sanitizes = true;
     passwords.clear();
     others.clear();
-    root = new AclSelectorParser(catalog, fresh());
+    root = new AclSelectorParser(catalog, keepsUnknown, fresh());
   }
 
   private AclSelector fresh() {
@@ -130,7 +136,7 @@ final class UserRuleParser {
     if (!rule.endsWith(")")) {
       throw new AclRuleException(AclSelectorParser.SYNTAX_ERROR);
     }
-    AclSelectorParser selector = new AclSelectorParser(catalog, fresh());
+    AclSelectorParser selector = new AclSelectorParser(catalog, keepsUnknown, fresh());
     String inside = rule.substring(1, rule.length() - 1).strip();
     for (String each : inside.isEmpty() ? new String[0] : inside.split("\\s+")) {
       selector.apply(each);

@@ -108,10 +108,24 @@ public final class Users {
    *     invalid rule
    */
   public User change(String name, List<String> rules) throws AclRuleException {
+    return change(name, rules, /* keepsUnknown= */ false);
+  }
+
+  /**
+   * As {@link #change}, for the rules of another node. That may run a newer release, so rules for
+   * unknown commands and categories are kept, and have no effect here.
+   */
+  public User adopt(String name, List<String> rules) throws AclRuleException {
+    return change(name, rules, /* keepsUnknown= */ true);
+  }
+
+  private User change(String name, List<String> rules, boolean keepsUnknown)
+      throws AclRuleException {
     checkName(name);
     User user = byName.get(name);
     UserPermissions userPermissions =
-        withRules(user == null ? newUserPermissions() : user.userPermissions(), rules);
+        withRules(
+            user == null ? newUserPermissions() : user.userPermissions(), rules, keepsUnknown);
     long before = user == null ? 0 : bytesOf(user);
     if (user == null) {
       user = new User(name, userPermissions);
@@ -159,7 +173,12 @@ public final class Users {
 
   private UserPermissions withRules(UserPermissions from, List<String> rules)
       throws AclRuleException {
-    UserRuleParser change = new UserRuleParser(catalog, from, allChannels());
+    return withRules(from, rules, /* keepsUnknown= */ false);
+  }
+
+  private UserPermissions withRules(UserPermissions from, List<String> rules, boolean keepsUnknown)
+      throws AclRuleException {
+    UserRuleParser change = new UserRuleParser(catalog, keepsUnknown, from, allChannels());
     for (String rule : joinParentheses(rules)) {
       try {
         change.apply(rule);

@@ -12,6 +12,7 @@ import io.miniredis.server.cluster.gossip.ClusterMembership;
 import io.miniredis.server.cluster.gossip.ClusterPubSub;
 import io.miniredis.server.cluster.gossip.ClusterUsers;
 import io.miniredis.server.cluster.gossip.ClusterView;
+import io.miniredis.server.cluster.gossip.FeatureNegotiation;
 import io.miniredis.server.cluster.gossip.Founding;
 import io.miniredis.server.cluster.gossip.GossipState;
 import io.miniredis.server.cluster.gossip.GroupHealth;
@@ -109,6 +110,7 @@ public final class ClusterNode implements ReplicationRole {
   private final Heartbeats heartbeats;
   private final AlarmHandover alarmHandover;
   private final GroupHealth health;
+  private final FeatureNegotiation features;
   private final ClientEndpoints endpoints;
   private final Founding founding;
   final GroupStateEditor editor;
@@ -140,6 +142,7 @@ public final class ClusterNode implements ReplicationRole {
   private final Runnable updateClients;
   private final Runnable saveMetadata;
   private final Runnable maintain;
+  private final Runnable raiseFeatureVersion;
   private final Runnable settle;
   private final Runnable trim;
 
@@ -196,11 +199,13 @@ public final class ClusterNode implements ReplicationRole {
             view, gossip, member, readIndex, rpc, threads, layout.seeds(), config, clock, memory);
     alarmHandover = new AlarmHandover(self, member, heartbeats, failover, engine.busy(), threads);
     health = new GroupHealth(self, member, readIndex, heartbeats, services.log(), config);
+    features =
+        new FeatureNegotiation(view, member::members, heartbeats, rpc, config, layout.seeds());
     endpoints = new ClientEndpoints(self, heartbeats, config);
     founding = new Founding(layout, member, state, gossip, rpc, keyspace, engine.users(), clock);
     editor =
         new GroupStateEditor(layout, member, state, gossip, heartbeats, keyspace, founding, clock);
-    membership = new ClusterMembership(view, member, heartbeats, rpc);
+    membership = new ClusterMembership(view, member, heartbeats, features, rpc);
     pubsub = new ClusterPubSub(view, rpc, threads, engine.pubsub(), engine.sessionRegistry());
     users = new ClusterUsers(view, heartbeats, engine.users(), engine.access(), config, clock);
     settings = new SharedSettings(view, heartbeats, config, clock);
@@ -276,6 +281,7 @@ public final class ClusterNode implements ReplicationRole {
     updateClients = threads.coalescing(this::updateClients);
     saveMetadata = threads.coalescing(metadataFile::save);
     maintain = threads.coalescing(member::maintain);
+    raiseFeatureVersion = threads.coalescing(features::raiseIfReported);
     settle = threads.coalescing(exporter::settle);
     trim = threads.coalescing(trimmer::trim);
   }
@@ -363,6 +369,11 @@ public final class ClusterNode implements ReplicationRole {
   /** Whether acknowledged writes survive the end of all nodes. Those of a test group do not. */
   public boolean hasLogOnDisk() {
     return services.log().isOnDisk();
+  }
+
+  /** The active feature version. */
+  public int featureVersion() {
+    return view.featureVersion();
   }
 
   public NodeAddress self() {
@@ -506,6 +517,7 @@ public final class ClusterNode implements ReplicationRole {
     fields.put("cluster_slot_migration_active_tasks", migrations.isActive() ? 1L : 0L);
     fields.put(
         "cluster_slot_migration_active_trim_running", migrations.garbage().isEmpty() ? 0L : 1L);
+    features.addStatistics(fields);
     fields.put("cluster_reloads", member.reloads());
     health.addStatistics(fields);
     fields.putAll(services.log().statistics());
@@ -594,6 +606,9 @@ public final class ClusterNode implements ReplicationRole {
         alarmHandover.passOn();
         return false;
       }
+      if (founding.hasData()) {
+        features.raise(); // the data to import may need it
+      }
       return founding.prepare();
     }
 
@@ -647,6 +662,7 @@ public final class ClusterNode implements ReplicationRole {
 
     @Override
     public void maintain() {
+      raiseFeatureVersion.run();
       editor.commitNews();
       slots.takeFoundingShare();
     }
@@ -718,6 +734,7 @@ public final class ClusterNode implements ReplicationRole {
     readIndex.tick();
     heartbeats.tick();
     health.tick();
+    features.tick();
     alarmHandover.tick();
     countGoodReplicas();
     reportLeader();

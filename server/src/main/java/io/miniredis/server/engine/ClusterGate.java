@@ -19,6 +19,7 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.engine.spec.KeyFinder;
 import io.miniredis.server.value.bytes.HashSlot;
 import io.miniredis.server.value.bytes.Slice;
@@ -61,6 +62,7 @@ public final class ClusterGate {
   private boolean queues; // does not run before EXEC
   private boolean fetches; // may block on keys
   private boolean asking;
+  private @Nullable CommandSpec unavailable; // needs a later feature version
   private boolean waits;
   private @Nullable CommitBarrier barrier;
   private boolean checked; // the fields above describe the command that is about to run
@@ -203,6 +205,9 @@ public final class ClusterGate {
     if (access == Access.WRITE && cluster.barrier() == null) {
       return refuse(session, ClusterRouting.READ_ONLY);
     }
+    if (unavailable != null) {
+      return refusalByVersion();
+    }
     if (!hasSlots) {
       return null; // the script itself has passed
     }
@@ -266,6 +271,9 @@ public final class ClusterGate {
     if (refusal != null && session.closing()) {
       return ClusterRouting.WAIT; // a former leader has dismissed it after this command began
     }
+    if (refusal == null) {
+      refusal = refusalByVersion();
+    }
     if (refusal != null || queues) {
       return refusal;
     }
@@ -276,6 +284,15 @@ public final class ClusterGate {
       return cluster.refusalOfRead(readRound(session));
     }
     return privileged && cluster.awaitsUsers() ? ClusterRouting.WAIT : null;
+  }
+
+  private @Nullable String refusalByVersion() {
+    return unavailable == null
+        ? null
+        : FeatureVersion.refusal(
+            "'" + unavailable.fullName() + "'",
+            unavailable.featureVersion(),
+            cluster.featureVersion());
   }
 
   /** A round serves all commands that had arrived when it began, so a pipeline waits once. */
@@ -307,6 +324,7 @@ public final class ClusterGate {
     usesData = writes;
     onlyChannels = !writes;
     privileged = false;
+    unavailable = null;
     queues = session.isInTransaction() && !spec.neverQueued;
     asking = session.cluster().isAsking() || spec.is(CommandFlag.ASKING);
     if (runsQueued(session, spec)) {
@@ -356,6 +374,10 @@ public final class ClusterGate {
   private void addKeys(CommandSpec spec, Arguments args) {
     onlyChannels &= spec.is(CommandFlag.PUBSUB);
     usesData |= spec.usesData(args);
+    if (spec.featureVersion() > FeatureVersion.FIRST
+        && spec.featureVersion() > cluster.featureVersion()) {
+      unavailable = spec;
+    }
     privileged |= spec.is(CommandFlag.ADMIN) || spec.is(CommandFlag.PUBSUB);
     if (spec.singleKey > 0) {
       addKey(args, spec.singleKey);

@@ -4,6 +4,7 @@ import io.miniredis.backport.MoreMath;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.keyspace.Dataset;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.disk.KeyDelay;
@@ -29,6 +30,10 @@ import org.slf4j.LoggerFactory;
 /** Loads a snapshot into the dataset. Expired keys are skipped. */
 final class RdbLoader implements RdbVisitor {
   private static final Logger LOG = LoggerFactory.getLogger(RdbLoader.class);
+
+  /** The auxiliary field with the feature version of a snapshot of the Raft log. */
+  static final String FEATURE_VERSION = "mini-redis-feature-version";
+
   private static final int MIN_KEY_LENGTH = 4; // bytes
   private static final int MAX_COPIED_LENGTH = 1 << 20;
   private static final int KEYS_PER_CHECK = 1 << 10;
@@ -144,7 +149,13 @@ final class RdbLoader implements RdbVisitor {
   }
 
   @Override
-  public void aux(Slice name, Slice text) {
+  public void aux(Slice name, Slice text) throws IOException {
+    if (name.toString().equals(FEATURE_VERSION) && text.toString().matches("\\d{1,9}")) {
+      int version = Integer.parseInt(text.toString());
+      if (version > FeatureVersion.newest()) { // its keys would seem damaged, or be skipped
+        throw new IOException(FeatureVersion.incompatibility(version));
+      }
+    }
     if (name.toString().endsWith("-ver")) { // redis-ver, valkey-ver
       LOG.info("Loading RDB produced by version {}", text);
     }

@@ -64,6 +64,7 @@ final class SnapshotFile implements AppendOnlyFile.Base {
   private long dataVersion;
   private long appendedBytes;
   private String group = "";
+  private int featureVersion; // of a snapshot for the Raft log
   private long checksum;
   private long unforced;
   private int database = NONE;
@@ -103,6 +104,7 @@ final class SnapshotFile implements AppendOnlyFile.Base {
               changes = engine.changes();
               ClusterRouting cluster = engine.cluster();
               group = cluster == null ? "" : cluster.groupId();
+              featureVersion = cluster != null && isBase ? cluster.featureVersion() : 0;
               dataVersion = engine.config().get(Settings.APPENDONLY) ? 0 : engine.clock().millis();
               moment.run();
             });
@@ -319,6 +321,9 @@ final class SnapshotFile implements AppendOnlyFile.Base {
     }
     if (!group.isEmpty()) {
       writer.writeAux(SnapshotHead.GROUP, group);
+    }
+    if (featureVersion != 0) {
+      writer.writeAux(RdbLoader.FEATURE_VERSION, Integer.toString(featureVersion));
     }
     if (streamDatabase != NONE) {
       writer.writeAux(SyncFileCheck.STREAM_DATABASE, Integer.toString(streamDatabase));

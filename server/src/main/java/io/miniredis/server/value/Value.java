@@ -17,6 +17,11 @@ public abstract class Value {
   /** The current encoding, as in OBJECT ENCODING. */
   public abstract String encoding();
 
+  /** The feature version that a member of a group needs to read this type in this encoding. */
+  public int featureVersion() {
+    return 1;
+  }
+
   /** The heap size. Kept up to date by every change: O(1). */
   public abstract long bytes();
 

@@ -27,13 +27,19 @@ public final class ClusterMembership {
   private final ClusterView view;
   private final GroupMember member;
   private final Heartbeats heartbeats;
+  private final FeatureNegotiation features;
   private final ClusterRpc rpc;
 
   public ClusterMembership(
-      ClusterView view, GroupMember member, Heartbeats heartbeats, ClusterRpc rpc) {
+      ClusterView view,
+      GroupMember member,
+      Heartbeats heartbeats,
+      FeatureNegotiation features,
+      ClusterRpc rpc) {
     this.view = view;
     this.member = member;
     this.heartbeats = heartbeats;
+    this.features = features;
     this.rpc = rpc;
     rpc.handle(
         ClusterRpc.Request.DESCRIBE,
@@ -54,6 +60,7 @@ public final class ClusterMembership {
   /** Adds a node to this group if it regards itself as a member; otherwise connects its group. */
   public void meet(NodeAddress address) {
     member.awaitElection();
+    features.requireCompatible(address);
     WireReader in = rpc.call(address, ClusterRpc.Request.DESCRIBE, out -> {});
     NodeAddress other = in.address();
     SlotSet assigned = SlotSet.read(in);

@@ -90,7 +90,7 @@ public final class ClusterUsers {
     List<String> rules =
         Stream.concat(Stream.of("reset"), Stream.of(line.split(" ")).skip(2)).toList();
     try {
-      access.endForbiddenSubscribers(users.change(name, rules));
+      access.endForbiddenSubscribers(users.adopt(name, rules));
     } catch (AclRuleException e) {
       LOG.error(
           "The rules of the user {} are invalid on this node: {}",

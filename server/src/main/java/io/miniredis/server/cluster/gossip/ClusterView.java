@@ -5,6 +5,7 @@ import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.cluster.topology.Topology;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,11 @@ public final class ClusterView {
    */
   public long slotVersion() {
     return copy.slotVersion();
+  }
+
+  /** The {@link FeatureVersion} in the log of this group, which limits what its leader writes. */
+  public int featureVersion() {
+    return copy.featureVersion();
   }
 
   public ClusterMetadata metadata() {

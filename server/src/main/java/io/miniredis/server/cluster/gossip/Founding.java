@@ -13,6 +13,7 @@ import io.miniredis.server.cluster.topology.ClusterMetadata.Change;
 import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.persistence.InitialData;
 import io.miniredis.server.persistence.InitialData.DataFile;
 import java.io.IOException;
@@ -252,6 +253,8 @@ public final class Founding {
   }
 
   private void checkKeys() {
+    keyspace.requireFeatureVersion(
+        Math.max(FeatureVersion.oldest(), gossip.metadata().featureVersion()));
     if (!layout.hasSlots()) {
       return;
     }

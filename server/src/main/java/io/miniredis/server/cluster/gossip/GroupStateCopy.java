@@ -5,6 +5,8 @@ import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.GroupState;
+import io.miniredis.server.cluster.topology.IncompatibleVersionException;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.engine.tracking.ClientSideCaching;
 import io.miniredis.server.persistence.InitialData;
 import java.io.IOException;
@@ -80,7 +82,12 @@ public final class GroupStateCopy implements ReplicatedState {
 
   @Override
   public void apply(WireReader in) throws IOException {
-    GroupState committed = GroupState.read(in);
+    GroupState committed;
+    try {
+      committed = GroupState.read(in);
+    } catch (IncompatibleVersionException e) {
+      throw new IOException(e.getMessage(), e);
+    }
     if (!committed.form.equals(unfounded.form)) {
       throw new IOException(
           "the members were bootstrapped with '"
@@ -102,6 +109,11 @@ public final class GroupStateCopy implements ReplicatedState {
   public void restore(WireReader in) throws IOException {
     apply(in);
     onSlotsLost.run(); // the state before the snapshot is unknown
+  }
+
+  @Override
+  public int featureVersion() {
+    return Math.max(FeatureVersion.oldest(), state.metadata.featureVersion());
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.miniredis.server.cluster.gossip;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReplicatedKeyspace;
 import io.miniredis.server.cluster.rpc.WireWriter;
@@ -11,6 +13,7 @@ import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.engine.client.CommitBarrier;
 import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -89,8 +92,17 @@ public final class GroupStateEditor {
     update(state -> state.group = state.group.withMembers(layout.self(), member.members()));
   }
 
+  private int foundingVersion() {
+    return layout.seeds().size() == 1
+        ? requireNonNull(heartbeats.report(layout.self())).features().allowed()
+        : FeatureVersion.oldest();
+  }
+
   private void found() throws IOException {
     String id = ClusterIds.next(clock);
+    if (!layout.slots().isEmpty()) { // otherwise it takes the version of the cluster that it joins
+      gossip.learn(ClusterMetadata.ofFeatureVersion(foundingVersion()));
+    }
     gossip.learn(founding.importData(id));
     update(
         state -> {

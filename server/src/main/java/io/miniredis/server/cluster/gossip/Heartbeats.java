@@ -8,23 +8,27 @@ import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
+import io.miniredis.server.cluster.topology.IncompatibleVersionException;
 import io.miniredis.server.cluster.topology.Topology;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.engine.stats.MiniRedisVersion;
-import io.miniredis.server.value.bytes.HashSlot;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Exchanges the {@link ClusterMetadata} with every node, once a second and after each own change,
@@ -32,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * decides about its leader and its slots.
  */
 public final class Heartbeats {
+  private static final Logger LOG = LoggerFactory.getLogger(Heartbeats.class);
   private static final long INTERVAL_NANOS = 1_000_000_000;
 
   /**
@@ -52,6 +57,7 @@ public final class Heartbeats {
     long sentNanos = System.nanoTime() - INTERVAL_NANOS;
     long answeredNanos = System.nanoTime();
     int unanswered;
+    @Nullable String incompatibility; // why this node cannot join that one
 
     Peer(long now) {
       link = new Link(true, now, 0, 0);
@@ -94,11 +100,20 @@ public final class Heartbeats {
     rpc.handle(
         ClusterRpc.Request.HEARTBEAT,
         (in, out) -> {
-          gossip.learn(ClusterMetadata.read(in));
+          learnIfReadable(in);
           gossip.metadata().write(out).number(member.offset());
           Announcement.of(view.self(), config).write(out);
           ownReport().write(out);
         });
+  }
+
+  /** A sender of an incompatible release learns from the response which side is at fault. */
+  private void learnIfReadable(WireReader in) {
+    try {
+      gossip.learn(ClusterMetadata.read(in));
+    } catch (IncompatibleVersionException e) {
+      LOG.debug("Ignoring the metadata of a heartbeat", e);
+    }
   }
 
   public Link link(NodeAddress other) {
@@ -168,6 +183,7 @@ public final class Heartbeats {
   private MemberReport ownReport() {
     return new MemberReport(
         MiniRedisVersion.own(),
+        FeatureSupport.of(config, gossip.metadata()),
         memory.heapLimit(),
         clock.millis(),
         readIndex.isCaughtUp(),
@@ -231,7 +247,7 @@ public final class Heartbeats {
   private void updatePeers() {
     Topology topology = view.topology();
     Set<NodeAddress> wanted = new HashSet<>(topology.nodes());
-    if (topology.assigned().size() < HashSlot.COUNT) {
+    if (!topology.hasAllSlots()) {
       wanted.addAll(seeds);
     }
     wanted.remove(view.self());
@@ -247,15 +263,39 @@ public final class Heartbeats {
         .handleAsync(
             (in, failure) -> {
               peer.unanswered--;
-              if (failure == null) {
-                answered(address, peer, in);
-              } else {
+              boolean understood = failure == null && isUnderstood(address, peer, in);
+              if (!understood) {
                 missed(address, peer, timeoutMillis);
               }
               peer.lagBytes = Math.max(0, ownOffset - peer.link.offset);
-              return failure == null;
+              return understood;
             },
             threads::onTimer);
+  }
+
+  private boolean isUnderstood(NodeAddress address, Peer peer, WireReader in) {
+    try {
+      answered(address, peer, in);
+      peer.incompatibility = null;
+      return true;
+    } catch (IncompatibleVersionException e) {
+      // an older version than the one that this node knows is out of date
+      boolean counts = e.isNewer() || gossip.metadata().featureVersion() == FeatureVersion.NONE;
+      peer.incompatibility = counts ? e.getMessage() : null;
+      return false;
+    } finally {
+      reportIncompatibility();
+    }
+  }
+
+  private void reportIncompatibility() {
+    peers.values().stream()
+        .map(peer -> peer.incompatibility)
+        .filter(Objects::nonNull)
+        .findAny()
+        .ifPresentOrElse(
+            reason -> member.alarms().raise(Alarm.INCOMPATIBLE_VERSION, reason),
+            () -> member.alarms().clear(Alarm.INCOMPATIBLE_VERSION));
   }
 
   private void answered(NodeAddress address, Peer peer, WireReader in) {

@@ -8,18 +8,19 @@ import java.util.List;
  * What a node says about itself when it answers a heartbeat.
  *
  * @param release its {@code mini_redis_version}
+ * @param features the feature versions that it supports
  * @param memoryLimit the bytes of its heap that data may take
  * @param timeMillis its clock, since the epoch
  * @param caughtUp whether it leads, or has had all writes of its leader within the last seconds
  * @param alarms the names of its active alarms; a newer node may have some that this one lacks
  */
 public record MemberReport(
-    String release, long memoryLimit, long timeMillis, boolean caughtUp, List<String> alarms) {
+    String release, FeatureSupport features, long memoryLimit, long timeMillis, boolean caughtUp, List<String> alarms) {
   void write(WireWriter out) {
-    out.text(release).number(memoryLimit).number(timeMillis).flag(caughtUp).list(alarms, out::text);
+    out.text(release).value(features::write).number(memoryLimit).number(timeMillis).flag(caughtUp).list(alarms, out::text);
   }
 
   static MemberReport read(WireReader in) {
-    return new MemberReport(in.text(), in.number(), in.number(), in.flag(), in.list(in::text));
+    return new MemberReport(in.text(), FeatureSupport.read(in), in.number(), in.number(), in.flag(), in.list(in::text));
   }
 }

@@ -4,6 +4,7 @@ import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
+import io.miniredis.server.cluster.topology.IncompatibleVersionException;
 import io.miniredis.server.config.type.FileErrors;
 import java.io.IOException;
 import org.slf4j.Logger;
@@ -29,7 +30,11 @@ public final class MetadataFile {
   public synchronized void load() throws IOException {
     byte[] bytes = log.readMetadata();
     if (bytes != null) {
-      saved = ClusterMetadata.read(new WireReader(bytes));
+      try {
+        saved = ClusterMetadata.read(new WireReader(bytes));
+      } catch (IncompatibleVersionException e) {
+        throw new IOException("Cannot use the Raft log: " + e.getMessage(), e);
+      }
       gossip.learn(saved);
     }
   }

@@ -10,6 +10,7 @@ import io.miniredis.server.cluster.spi.SpillBuffer;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.keyspace.Shards;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.persistence.GroupSnapshot;
 import io.miniredis.server.persistence.InitialData;
 import java.io.IOException;
@@ -43,6 +44,7 @@ public final class ReplicatedData implements CommittedEntry.History {
   private long sequence;
   private volatile long snapshotOffset;
   private volatile long snapshotBytes;
+  private volatile int snapshotVersion = FeatureVersion.oldest();
 
   public ReplicatedData(ReplicatedKeyspace keyspace, ReplicatedState state, Config config) {
     this.keyspace = keyspace;
@@ -186,10 +188,12 @@ public final class ReplicatedData implements CommittedEntry.History {
     keyspace.replaceScripts(trailer.isAtEnd() ? List.of() : trailer.list(trailer::bytes));
     snapshotOffset = offset();
     snapshotBytes = snapshot.size();
+    snapshotVersion = state.featureVersion();
   }
 
+  /** A new feature version needs one at once: a later release may not read the former entries. */
   boolean needsSnapshot() {
-    return offset() - snapshotOffset > snapshotThreshold();
+    return state.featureVersion() > snapshotVersion || offset() - snapshotOffset > snapshotThreshold();
   }
 
   /** The log must also outgrow the last snapshot, which bounds the write amplification. */
@@ -207,6 +211,7 @@ public final class ReplicatedData implements CommittedEntry.History {
   final class Image implements CommittedEntry.SnapshotSource {
     private final GroupSnapshot keys;
     private final Consumer<WireWriter> captured = state.capture();
+    private final int featureVersion = state.featureVersion();
     private final List<byte[]> scripts = keyspace.scripts();
     private final WireWriter trailer = new WireWriter();
 
@@ -217,6 +222,7 @@ public final class ReplicatedData implements CommittedEntry.History {
     /** Hands the image to the log, which has just reached its moment. */
     void saveAt(CommittedEntry entry) {
       snapshotOffset = offset();
+      snapshotVersion = featureVersion;
       captured.accept(trailer.number(leadership).number(sequence).number(offset()));
       trailer.list(scripts, trailer::bytes);
       entry.saveSnapshot(this);

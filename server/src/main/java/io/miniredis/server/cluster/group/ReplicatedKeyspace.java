@@ -7,11 +7,13 @@ import io.miniredis.server.engine.KeyReader;
 import io.miniredis.server.engine.host.CommandReplay;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.persistence.DataReplacer;
 import io.miniredis.server.persistence.GroupSnapshot;
 import io.miniredis.server.persistence.InitialData;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.scripting.LazyScripting;
+import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.HashSlot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -60,6 +62,32 @@ public final class ReplicatedKeyspace {
             0,
             Call.REPLAY_TIME,
             (key, type) -> SlotLinks.requireSameSlot(key, reader.open(key).peek(1)));
+  }
+
+  /** Throws a {@link CommandError} for the first key whose value needs a later feature version. */
+  public void requireFeatureVersion(int active) {
+    if (active >= FeatureVersion.newest()) {
+      return;
+    }
+    KeyReader reader = engine.newKeyReader();
+    for (int database = 0; database < engine.dataset().databases(); database++) {
+      int number = database;
+      engine
+          .databases()
+          .forEach(
+              database,
+              Call.REPLAY_TIME,
+              (key, type) -> {
+                Call call = reader.open(key);
+                call.useDatabase(number);
+                Value value = call.peek(1);
+                if (value != null && value.featureVersion() > active) {
+                  throw CommandError.of(
+                      FeatureVersion.refusal(
+                          "The key '" + key + "'", value.featureVersion(), active));
+                }
+              });
+    }
   }
 
   /** Throws a {@link CommandError} for the first key of a cluster's node outside these slots. */

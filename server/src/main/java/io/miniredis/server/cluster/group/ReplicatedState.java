@@ -20,6 +20,9 @@ public interface ReplicatedState {
   /** Adopts the state of a snapshot. */
   void restore(WireReader state) throws IOException;
 
+  /** The feature version at this point of the log. Needs no lock. */
+  int featureVersion();
+
   /** Returns to the state before the first entry. */
   void clear();
 

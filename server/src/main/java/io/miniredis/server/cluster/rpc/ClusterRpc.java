@@ -3,6 +3,7 @@ package io.miniredis.server.cluster.rpc;
 import io.miniredis.server.cluster.spi.ClusterBus;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,13 +11,17 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
  * Typed requests over the {@link ClusterBus}. A handler's {@link CommandError} reaches the caller.
  */
 public final class ClusterRpc {
-  /** The kinds of requests; messages contain their names. */
+  /**
+   * The kinds of requests; messages contain their names. A reader ignores what follows the fields
+   * that it knows, so a later release may append optional ones.
+   */
   public enum Request {
     HEARTBEAT,
     PUBLISH,
@@ -24,6 +29,7 @@ public final class ClusterRpc {
     READ_INDEX,
     COMMIT_METADATA,
     DESCRIBE,
+    FEATURE_VERSIONS,
     DESCRIBE_FOUNDER,
     REFUSE_FOUNDING,
     FAILOVER,
@@ -43,7 +49,22 @@ public final class ClusterRpc {
     DEFINE,
     DELETE_OWN,
     DEFINITIONS,
-    CATCH_UP
+    CATCH_UP;
+
+    private final int featureVersion;
+
+    Request() {
+      this(FeatureVersion.FIRST);
+    }
+
+    Request(int featureVersion) {
+      this.featureVersion = featureVersion;
+    }
+
+    /** The feature version from which it may be sent. */
+    public int featureVersion() {
+      return featureVersion;
+    }
   }
 
   private final ClusterBus bus;
@@ -52,10 +73,16 @@ public final class ClusterRpc {
       new ConcurrentHashMap<>();
   private final LongAdder sent = new LongAdder();
   private final LongAdder received = new LongAdder();
+  private volatile IntSupplier activeVersion = FeatureVersion::oldest;
 
   public ClusterRpc(ClusterBus bus, ClusterThreads threads) {
     this.bus = bus;
     this.threads = threads;
+  }
+
+  /** Makes requests fail that the active {@link FeatureVersion} lacks. */
+  public void limitTo(IntSupplier activeVersion) {
+    this.activeVersion = activeVersion;
   }
 
   /** The number of requests that this node has sent. */
@@ -116,6 +143,13 @@ public final class ClusterRpc {
 
   public CompletableFuture<WireReader> send(
       NodeAddress node, Request request, Consumer<WireWriter> arguments) {
+    if (request.featureVersion > FeatureVersion.FIRST
+        && request.featureVersion > activeVersion.getAsInt()) {
+      return CompletableFuture.failedFuture(
+          CommandError.of(
+              FeatureVersion.refusal(
+                  "The request " + request, request.featureVersion, activeVersion.getAsInt())));
+    }
     sent.increment();
     WireWriter out = new WireWriter().text(request);
     arguments.accept(out);

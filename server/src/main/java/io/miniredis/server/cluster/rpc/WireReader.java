@@ -36,11 +36,6 @@ public final class WireReader {
     return in.get() != 0;
   }
 
-  /** Reads a set flag, and nothing if the next byte is 0, as the first one of a text is. */
-  public boolean acceptFlag() {
-    return in.get(in.position()) != 0 && flag();
-  }
-
   public byte[] bytes() {
     byte[] value = new byte[count()];
     in.get(value);

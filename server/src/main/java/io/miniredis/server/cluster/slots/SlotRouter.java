@@ -86,6 +86,11 @@ public final class SlotRouter implements ClusterRouting {
   }
 
   @Override
+  public int featureVersion() {
+    return view.featureVersion();
+  }
+
+  @Override
   public String groupId() {
     return view.state().group.id();
   }

@@ -2,6 +2,7 @@ package io.miniredis.server.cluster.topology;
 
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -17,14 +18,26 @@ import org.jspecify.annotations.Nullable;
  * @param users the last change of each ACL user, by name
  * @param settings the last change of each shared setting, by the id of its group, a blank and its
  *     name
+ * @param featureVersion the highest that a leader has announced. It comes first in the encoding,
+ *     which may depend on it
  */
 public record ClusterMetadata(
     Map<String, GroupInfo> groups,
     Set<String> forgotten,
     Map<String, Change> users,
-    Map<String, Change> settings) {
+    Map<String, Change> settings,
+    int featureVersion) {
   public static final ClusterMetadata EMPTY =
       new ClusterMetadata(Map.of(), Set.of(), Map.of(), Map.of());
+
+  /** News that say nothing about the feature version. */
+  public ClusterMetadata(
+      Map<String, GroupInfo> groups,
+      Set<String> forgotten,
+      Map<String, Change> users,
+      Map<String, Change> settings) {
+    this(groups, forgotten, users, settings, FeatureVersion.NONE);
+  }
 
   /** The value of a setting, or a user as a line of ACL LIST, which is empty after its deletion. */
   public record Change(long version, String line) {
@@ -46,6 +59,10 @@ public record ClusterMetadata(
     return new ClusterMetadata(Map.of(group.id(), group), Set.of(), Map.of(), Map.of());
   }
 
+  public static ClusterMetadata ofFeatureVersion(int version) {
+    return new ClusterMetadata(Map.of(), Set.of(), Map.of(), Map.of(), version);
+  }
+
   /** Returns this very object if the other has no news. */
   public ClusterMetadata merge(ClusterMetadata other) {
     ClusterMetadata sum =
@@ -53,7 +70,8 @@ public record ClusterMetadata(
             new HashMap<>(groups),
             new HashSet<>(forgotten),
             new HashMap<>(users),
-            new HashMap<>(settings));
+            new HashMap<>(settings),
+            Math.max(featureVersion, other.featureVersion));
     other.groups.forEach(
         (id, group) -> sum.groups.merge(id, group, (a, b) -> a.version() >= b.version() ? a : b));
     other.users.forEach((name, change) -> sum.users.merge(name, change, Change::newer));
@@ -64,23 +82,29 @@ public record ClusterMetadata(
   }
 
   public WireWriter write(WireWriter out) {
-    return out.map(groups, (id, group) -> group.write(out.text(id)))
+    return out.number(featureVersion)
+        .map(groups, (id, group) -> group.write(out.text(id)))
         .list(forgotten, out::text)
         .map(users, (name, change) -> out.text(name).number(change.version).text(change.line))
         .map(settings, (name, change) -> out.text(name).number(change.version).text(change.line));
   }
 
+  /**
+   * Reads metadata.
+   *
+   * @throws IncompatibleVersionException if this build does not support its feature version
+   */
   public static ClusterMetadata read(WireReader in) {
-    ClusterMetadata first = readWithoutSettings(in);
-    return new ClusterMetadata(first.groups, first.forgotten, first.users, readChanges(in));
-  }
-
-  static ClusterMetadata readWithoutSettings(WireReader in) {
+    long version = in.number();
+    if (!FeatureVersion.isSupported(version)) {
+      throw new IncompatibleVersionException(version);
+    }
     return new ClusterMetadata(
         in.map(in::text, () -> GroupInfo.read(in)),
         Set.copyOf(in.list(in::text)),
         readChanges(in),
-        Map.of());
+        readChanges(in),
+        (int) version);
   }
 
   private static Map<String, Change> readChanges(WireReader in) {

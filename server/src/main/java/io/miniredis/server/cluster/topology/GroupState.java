@@ -76,9 +76,8 @@ public final class GroupState {
   }
 
   public WireWriter write(WireWriter out) {
-    form.write(out.flag(true));
-    group.write(out);
-    metadata
+    form.write(metadata.write(out));
+    group
         .write(out)
         .value(garbage::write)
         .map(taken, (source, attempt) -> out.text(source).text(attempt));
@@ -90,12 +89,11 @@ public final class GroupState {
         : out.text(handoff.attempt).text(handoff.target).value(handoff.slots::write);
   }
 
-  /** Also reads the first format of logs, which has neither a form nor settings. */
+  /** The metadata comes first, since its feature version decides whether the rest is readable. */
   public static GroupState read(WireReader in) {
-    boolean current = in.acceptFlag();
-    GroupForm form = current ? GroupForm.read(in) : new GroupForm(true, 1);
-    GroupState state = new GroupState(form, GroupInfo.read(in));
-    state.metadata = current ? ClusterMetadata.read(in) : ClusterMetadata.readWithoutSettings(in);
+    ClusterMetadata metadata = ClusterMetadata.read(in);
+    GroupState state = new GroupState(GroupForm.read(in), GroupInfo.read(in));
+    state.metadata = metadata;
     state.garbage = SlotSet.read(in);
     state.taken = in.map(in::text, in::text);
     state.migrating = in.map(() -> SlotSet.readSlot(in), in::text);

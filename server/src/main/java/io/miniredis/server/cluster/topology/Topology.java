@@ -130,6 +130,11 @@ public final class Topology {
     return assigned;
   }
 
+  /** Whether every slot has an owner, so that all shards of the founding are known. */
+  public boolean hasAllSlots() {
+    return assigned.size() == HashSlot.COUNT;
+  }
+
   /** The slots that the log of this group names, though another has them and none is moving. */
   public SlotSet contested() {
     return state.handoff == null ? state.group.slots().minus(own.slots()) : SlotSet.EMPTY;

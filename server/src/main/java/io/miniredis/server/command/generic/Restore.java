@@ -120,6 +120,9 @@ final class Restore implements Command {
     require(ttl >= 0, BAD_TTL);
     Slice text = new Slice();
     Value value = read(call, text);
+    if (value != null) {
+      cluster.requireFeatureVersion(call, value.featureVersion(), "This value");
+    }
     call.permissions().requireLinks(1, value);
     if (cluster.hasSlots() && !call.isReplayed()) {
       SlotLinks.requireSameSlot(call.arg(1), value);

@@ -8,6 +8,7 @@ import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.keyspace.ReplicationRole;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.value.bytes.HashSlot;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Collection;
@@ -81,6 +82,18 @@ public final class ClusterMode {
   /** Whether this server is the leader of a group. */
   public boolean leadsGroup() {
     return node != null && node.leads();
+  }
+
+  /**
+   * Refuses an option or a value that not all members of the group can replay yet. A whole command
+   * declares its version in its specification instead.
+   *
+   * @param feature its name in the error
+   */
+  public void requireFeatureVersion(Call call, int needed, String feature) {
+    if (node != null && !call.isReplayed() && needed > node.featureVersion()) {
+      throw CommandError.of(FeatureVersion.refusal(feature, needed, node.featureVersion()));
+    }
   }
 
   /** Throws this error if keys have slots. */

@@ -170,6 +170,10 @@ interface ClusterSettings {
   /** Answer reads on a replica at once, also without a majority; they may miss recent writes. */
   Setting<Boolean> CLUSTER_STALE_READS = CLUSTER.bool("cluster-stale-reads", false).with(EFFECTIVE);
 
+  /** Keeps the feature version from rising, so that an upgrade can be undone; 0 for no limit. */
+  Setting<Integer> CLUSTER_MAX_FEATURE_VERSION =
+      CLUSTER.count("cluster-max-feature-version", 0).with(EFFECTIVE);
+
   /** Join with an empty disk although a majority has lost its data; may lose writes. */
   Setting<Boolean> CLUSTER_FORCE_RECOVERY =
       CLUSTER.bool("cluster-force-recovery", false).with(EFFECTIVE);

@@ -56,6 +56,7 @@ public final class Settings
           CLIENT_OUTPUT_BUFFER_LIMIT,
           TRACKING_TABLE_MAX_KEYS,
           SANITIZE_DUMP_PAYLOAD,
+          CLUSTER_MAX_FEATURE_VERSION,
           CLUSTER_REQUIRE_FULL_COVERAGE);
 
   private Settings() {}

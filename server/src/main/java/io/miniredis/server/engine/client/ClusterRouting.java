@@ -34,6 +34,9 @@ public interface ClusterRouting {
   /** The id of this node's replication group or shard; empty until that is founded. */
   String groupId();
 
+  /** The active feature version: nothing that needs a later one may be written. */
+  int featureVersion();
+
   /**
    * Returns the error line for a command, or null if this node serves it.
    *

@@ -98,6 +98,7 @@ public final class CommandSpec {
 
   private final boolean usesData;
   private final @Nullable Predicate<Arguments> usesDataIf;
+  private final int featureVersion;
 
   /** Whether it runs scripts, which may take long. */
   public final boolean runsScripts;
@@ -151,6 +152,7 @@ public final class CommandSpec {
     followsLinks = b.followsLinks;
     usesData = b.usesData;
     usesDataIf = b.usesDataIf;
+    featureVersion = b.featureVersion;
     refusedOnMisconf = b.refusedOnMisconf;
     readOnly = b.flags.contains(CommandFlag.READONLY);
     writes = b.flags.contains(CommandFlag.WRITE);
@@ -356,6 +358,11 @@ public final class CommandSpec {
     return since;
   }
 
+  /** The {@link FeatureVersion} from which a group accepts it. */
+  public int featureVersion() {
+    return featureVersion;
+  }
+
   public String complexity() {
     return complexity;
   }
@@ -466,6 +473,7 @@ public final class CommandSpec {
     private boolean usesData;
     private @Nullable Predicate<Arguments> usesDataIf;
     private boolean mayReplicate;
+    private int featureVersion = FeatureVersion.FIRST;
     private Channels channels = Channels.NONE;
     private boolean runsScripts;
     private boolean secretReply;
@@ -697,6 +705,12 @@ public final class CommandSpec {
      */
     public Builder gathers() {
       gathers = true;
+      return this;
+    }
+
+    /** A group refuses it until this {@link FeatureVersion} is active, so all can replay it. */
+    public Builder featureVersion(int version) {
+      featureVersion = version;
       return this;
     }
 

@@ -47,6 +47,11 @@ public final class RaftSnapshots {
     public void restore(WireReader state) {}
 
     @Override
+    public int featureVersion() {
+      return 1;
+    }
+
+    @Override
     public void clear() {}
 
     @Override

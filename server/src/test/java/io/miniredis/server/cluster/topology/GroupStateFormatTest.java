@@ -1,32 +1,37 @@
 package io.miniredis.server.cluster.topology;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Logs and snapshots of a group stay readable when its state gains fields. */
+/** The state of a group in its log and its snapshots. */
 class GroupStateFormatTest {
   private static final NodeAddress NODE = NodeAddress.parse("127.0.0.1:7000@17000");
   private static final GroupInfo GROUP =
       new GroupInfo("a".repeat(40), 3, 1, SlotSet.EMPTY, NODE, List.of(NODE));
 
   @Test
-  void aStateOfTheFirstFormatIsThatOfACluster() {
-    WireWriter first = GROUP.write(new WireWriter());
-    first.number(0).number(0); // no other groups, none forgotten
-    first.number(1).text("bob").number(7).text("user bob on");
-    first.value(SlotSet.EMPTY::write).number(0).number(0).number(0).flag(false); // no slot moves
+  void aStateOfALaterFeatureVersionIsRefusedWhateverFollows() {
+    byte[] later = new WireWriter().number(FeatureVersion.newest() + 1).flag(true).toBytes();
 
-    GroupState state = GroupState.read(new WireReader(first.toBytes()));
+    assertThatThrownBy(() -> GroupState.read(new WireReader(later)))
+        .isInstanceOf(IncompatibleVersionException.class)
+        .hasMessageContaining("this release is too old");
+  }
 
-    assertThat(state.form).isEqualTo(new GroupForm(true, 1));
-    assertThat(state.group).isEqualTo(GROUP);
-    assertThat(state.metadata.users()).containsOnlyKeys("bob");
-    assertThat(state.metadata.settings()).isEmpty();
+  @Test
+  void theFeatureVersionNeverFalls() {
+    GroupState state = new GroupState(new GroupForm(true, 1), GROUP);
+    state.metadata =
+        ClusterMetadata.ofFeatureVersion(FeatureVersion.newest()).merge(ClusterMetadata.of(GROUP));
+
+    assertThat(state.copy().metadata.featureVersion()).isEqualTo(FeatureVersion.newest());
   }
 
   @Test

@@ -1,0 +1,230 @@
+package io.miniredis.server.cluster.gossip;
+
+import io.miniredis.server.cluster.rpc.ClusterRpc;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.topology.ClusterMetadata;
+import io.miniredis.server.cluster.topology.Topology;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.ConfigException;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.FeatureVersion;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Raises the {@link FeatureVersion} of a deployment when all its nodes allow that.
+ *
+ * <p>The version is the first field of the {@link ClusterMetadata}, where the higher one wins. So
+ * it is the same for all shards, since keys and users move between them. Any leader may raise it
+ * after it has asked every node; a node that does not answer may return with an old release, and
+ * prevents that. Each leader then commits the metadata as it does all news, and uses the features
+ * from that entry on. A member that cannot read them stops at that entry, before it meets one.
+ */
+public final class FeatureNegotiation {
+  private static final Logger LOG = LoggerFactory.getLogger(FeatureNegotiation.class);
+
+  private final ClusterView view;
+  private final Supplier<List<NodeAddress>> members;
+  private final Heartbeats heartbeats;
+  private final ClusterRpc rpc;
+  private final Config config;
+  private final List<NodeAddress> seeds;
+  private int reported = FeatureVersion.NONE; // for the timer
+
+  /**
+   * @param members of this group, according to its log
+   */
+  public FeatureNegotiation(
+      ClusterView view,
+      Supplier<List<NodeAddress>> members,
+      Heartbeats heartbeats,
+      ClusterRpc rpc,
+      Config config,
+      List<NodeAddress> seeds) {
+    this.view = view;
+    this.members = members;
+    this.heartbeats = heartbeats;
+    this.rpc = rpc;
+    this.config = config;
+    this.seeds = seeds;
+    rpc.limitTo(() -> Math.max(own().active(), FeatureVersion.oldest()));
+    rpc.handle(
+        ClusterRpc.Request.FEATURE_VERSIONS,
+        (in, out) -> {
+          requireAllowed((int) in.number());
+          own().write(out);
+        });
+    config.onChange(Settings.CLUSTER_MAX_FEATURE_VERSION, this::checkLimit);
+  }
+
+  private FeatureSupport own() {
+    return FeatureSupport.of(config, view.metadata());
+  }
+
+  private void checkLimit(int limit) {
+    int active = own().active();
+    if (limit != 0 && limit < active) {
+      throw new ConfigException(
+          "feature version " + active + " is active already, and cannot be lowered");
+    }
+  }
+
+  /** Calls {@link #raise} if the heartbeats say that it would succeed. */
+  public void raiseIfReported() {
+    FeatureSupport own = own();
+    if (own.allowed() > own.active()
+        && lowestReported(nodes(), FeatureSupport::allowed) > own.active()) {
+      raise();
+    }
+  }
+
+  /** Raises the version if every node allows it. For a leader; it waits for the other nodes. */
+  public void raise() {
+    FeatureSupport own = own();
+    // a shard without slots is yet to join a cluster, whose version it takes
+    if (own.allowed() <= own.active() || view.topology().assigned().isEmpty()) {
+      return;
+    }
+    Set<NodeAddress> nodes = nodes();
+    int next = own.allowed();
+    int oldest = own.oldest();
+    for (NodeAddress node : nodes) { // since its last heartbeat, it may have been downgraded
+      try {
+        FeatureSupport support = node.equals(view.self()) ? own() : ask(node, FeatureVersion.NONE);
+        next = Math.min(next, support.allowed());
+        oldest = Math.max(oldest, support.oldest());
+      } catch (CommandError e) {
+        LOG.debug("The feature version stays, since {} does not answer", node, e);
+        return;
+      }
+    }
+    if (next >= oldest && nodes.equals(nodes())) {
+      heartbeats.announce(ClusterMetadata.ofFeatureVersion(next));
+    }
+  }
+
+  /** The nodes of all shards, with those of {@code cluster-nodes} until all shards are known. */
+  private Set<NodeAddress> nodes() {
+    Topology topology = view.topology();
+    Set<NodeAddress> nodes = new LinkedHashSet<>(topology.nodes());
+    nodes.addAll(members.get());
+    if (!topology.hasAllSlots()) {
+      nodes.addAll(seeds);
+    }
+    return nodes;
+  }
+
+  /** The minimum by the last heartbeats; {@code NONE} if a node has not answered. */
+  private int lowestReported(Set<NodeAddress> nodes, ToIntFunction<FeatureSupport> version) {
+    int lowest = Integer.MAX_VALUE;
+    for (NodeAddress node : nodes) {
+      MemberReport report = heartbeats.report(node);
+      if (report == null || !heartbeats.link(node).connected()) {
+        return FeatureVersion.NONE;
+      }
+      lowest = Math.min(lowest, version.applyAsInt(report.features()));
+    }
+    return lowest;
+  }
+
+  private FeatureSupport ask(NodeAddress node, int version) {
+    return FeatureSupport.read(
+        rpc.call(node, ClusterRpc.Request.FEATURE_VERSIONS, out -> out.number(version)));
+  }
+
+  /**
+   * Checks a node before CLUSTER MEET, after which both sides have the higher of their versions.
+   *
+   * @throws CommandError if a node of either side does not support or allow that version
+   */
+  public void requireCompatible(NodeAddress other) {
+    requireAllowed(ask(other, own().active()).active());
+  }
+
+  /** Throws a {@link CommandError} unless this side can meet a deployment at that version. */
+  private void requireAllowed(int version) {
+    FeatureSupport own = own();
+    if (version == FeatureVersion.NONE || version == own.active()) {
+      return;
+    }
+    requireSupported(view.self(), own, version);
+    if (own.active() == FeatureVersion.NONE || version < own.active()) {
+      return;
+    }
+    for (NodeAddress node : nodes()) {
+      MemberReport report = heartbeats.report(node);
+      if (report == null || !heartbeats.link(node).connected()) {
+        throw refusal(node, "does not answer, so it may not support", version, "Start it first");
+      }
+      requireSupported(node, report.features(), version);
+      if (report.features().allowed() < version) {
+        throw refusal(
+            node,
+            "has a cluster-max-feature-version below",
+            version,
+            "Finalize its upgrade first, or start the new shard empty and with cluster-join");
+      }
+    }
+  }
+
+  private static void requireSupported(NodeAddress node, FeatureSupport support, int version) {
+    if (!support.supports(version)) {
+      throw refusal(
+          node,
+          version > support.newest() ? "runs a release too old for" : "runs a release too new for",
+          version,
+          "Run the same release on both sides");
+    }
+  }
+
+  private static CommandError refusal(NodeAddress node, String fault, int version, String remedy) {
+    return CommandError.of(
+        "ERR "
+            + node.endpoint()
+            + " "
+            + fault
+            + " feature version "
+            + version
+            + ", which is active on the other side. "
+            + remedy);
+  }
+
+  /** Logs a change of the version. For the timer. */
+  public void tick() {
+    int active = view.metadata().featureVersion();
+    if (active == reported) {
+      return;
+    }
+    if (reported != FeatureVersion.NONE) {
+      LOG.info(
+          "The feature version has risen from {} to {}. Releases that lack it can no longer join",
+          reported,
+          active);
+    }
+    reported = active;
+    if (own().allowed() < active) {
+      LOG.warn(
+          "cluster-max-feature-version is {}, but feature version {} is active already, and cannot"
+              + " be lowered",
+          own().allowed(),
+          active);
+    }
+  }
+
+  /** Adds the fields of CLUSTER INFO. */
+  public void addStatistics(Map<String, Long> fields) {
+    int active = view.featureVersion();
+    int common = lowestReported(nodes(), FeatureSupport::newest);
+    fields.put("cluster_feature_version", (long) active);
+    fields.put("cluster_feature_version_available", (long) Math.max(active, common));
+    fields.put("cluster_feature_version_min_supported", (long) FeatureVersion.oldest());
+    fields.put("cluster_feature_version_max_supported", (long) FeatureVersion.newest());
+  }
+}

@@ -1,0 +1,41 @@
+package io.miniredis.server.cluster.gossip;
+
+import io.miniredis.server.cluster.rpc.WireReader;
+import io.miniredis.server.cluster.rpc.WireWriter;
+import io.miniredis.server.cluster.topology.ClusterMetadata;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.spec.FeatureVersion;
+
+/**
+ * The {@link FeatureVersion}s of a node. Every release must be able to read this format.
+ *
+ * @param oldest the first that its build supports
+ * @param newest the last that its build supports
+ * @param allowed {@code newest}, or its {@code cluster-max-feature-version} if that is lower
+ * @param active that of its deployment, as far as it knows
+ */
+public record FeatureSupport(int oldest, int newest, int allowed, int active) {
+  static FeatureSupport of(Config config, ClusterMetadata known) {
+    int newest = FeatureVersion.newest();
+    int limit = config.integer(Settings.CLUSTER_MAX_FEATURE_VERSION);
+    return new FeatureSupport(
+        FeatureVersion.oldest(),
+        newest,
+        limit == 0 ? newest : Math.min(limit, newest),
+        known.featureVersion());
+  }
+
+  boolean supports(int version) {
+    return version >= oldest && version <= newest;
+  }
+
+  void write(WireWriter out) {
+    out.number(oldest).number(newest).number(allowed).number(active);
+  }
+
+  static FeatureSupport read(WireReader in) {
+    return new FeatureSupport(
+        (int) in.number(), (int) in.number(), (int) in.number(), (int) in.number());
+  }
+}

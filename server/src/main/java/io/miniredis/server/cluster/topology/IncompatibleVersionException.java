@@ -1,0 +1,20 @@
+package io.miniredis.server.cluster.topology;
+
+import io.miniredis.server.engine.spec.FeatureVersion;
+
+/** Metadata has a {@link FeatureVersion} that this build cannot read. */
+public final class IncompatibleVersionException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  private final long version;
+
+  IncompatibleVersionException(long version) {
+    super(FeatureVersion.incompatibility(version), null, false, false);
+    this.version = version;
+  }
+
+  /** Whether a newer release has written the metadata. */
+  public boolean isNewer() {
+    return version > FeatureVersion.newest();
+  }
+}

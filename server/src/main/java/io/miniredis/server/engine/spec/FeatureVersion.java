@@ -1,0 +1,66 @@
+package io.miniredis.server.engine.spec;
+
+/**
+ * The feature versions that this build reads and writes. A feature version numbers everything that
+ * one node writes and another must understand: log entries, snapshots and messages on the bus.
+ *
+ * <p>A deployment has one active feature version, like Kafka's {@code metadata.version}. It rises
+ * when all nodes support the next, and never falls. A node writes only what the active version
+ * allows, so nodes of different releases can run side by side. A single server has every feature.
+ */
+public final class FeatureVersion {
+  /** The version of the first release, and of everything that declares no other. */
+  public static final int FIRST = 1;
+
+  /** The version of a node that has not been part of a deployment yet. */
+  public static final int NONE = 0;
+
+  // private, since the compiler would copy them into other modules
+  private static final int OLDEST = 1;
+  private static final int NEWEST = 1;
+
+  private FeatureVersion() {}
+
+  public static int oldest() {
+    return OLDEST;
+  }
+
+  public static int newest() {
+    return NEWEST;
+  }
+
+  /** Whether this build reads what was written at a version. */
+  public static boolean isSupported(long version) {
+    return version == NONE || (version >= OLDEST && version <= NEWEST);
+  }
+
+  /** The line for a version that is not {@linkplain #isSupported supported}, with the remedy. */
+  public static String incompatibility(long version) {
+    return version > NEWEST
+        ? "this release is too old: the deployment is at feature version "
+            + version
+            + ", and this release supports up to "
+            + NEWEST
+            + ". Run the release of the other members"
+        : "this release is too new: the data is at feature version "
+            + version
+            + ", and this release needs at least "
+            + OLDEST
+            + ". Upgrade to a release in between first, and finalize that upgrade";
+  }
+
+  /**
+   * The error line for a feature that the active version lacks.
+   *
+   * @param feature what the client has tried to use, such as {@code 'set'}
+   */
+  public static String refusal(String feature, int needed, int active) {
+    return "ERR "
+        + feature
+        + " needs feature version "
+        + needed
+        + ", but the active version is "
+        + active
+        + ". Upgrade all members, and raise cluster-max-feature-version if it is set";
+  }
+}
