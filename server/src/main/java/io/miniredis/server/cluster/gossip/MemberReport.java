@@ -15,12 +15,23 @@ import java.util.List;
  * @param alarms the names of its active alarms; a newer node may have some that this one lacks
  */
 public record MemberReport(
-    String release, FeatureSupport features, long memoryLimit, long timeMillis, boolean caughtUp, List<String> alarms) {
+    String release,
+    FeatureSupport features,
+    long memoryLimit,
+    long timeMillis,
+    boolean caughtUp,
+    List<String> alarms) {
   void write(WireWriter out) {
-    out.text(release).value(features::write).number(memoryLimit).number(timeMillis).flag(caughtUp).list(alarms, out::text);
+    out.text(release)
+        .value(features::write)
+        .number(memoryLimit)
+        .number(timeMillis)
+        .flag(caughtUp)
+        .list(alarms, out::text);
   }
 
   static MemberReport read(WireReader in) {
-    return new MemberReport(in.text(), FeatureSupport.read(in), in.number(), in.number(), in.flag(), in.list(in::text));
+    return new MemberReport(
+        in.text(), FeatureSupport.read(in), in.number(), in.number(), in.flag(), in.list(in::text));
   }
 }

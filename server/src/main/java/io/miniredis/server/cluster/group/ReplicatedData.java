@@ -193,7 +193,8 @@ public final class ReplicatedData implements CommittedEntry.History {
 
   /** A new feature version needs one at once: a later release may not read the former entries. */
   boolean needsSnapshot() {
-    return state.featureVersion() > snapshotVersion || offset() - snapshotOffset > snapshotThreshold();
+    return state.featureVersion() > snapshotVersion
+        || offset() - snapshotOffset > snapshotThreshold();
   }
 
   /** The log must also outgrow the last snapshot, which bounds the write amplification. */
