@@ -114,10 +114,11 @@ final class ClusterBootstrap {
     InitialData data = keepsData ? server.persistence().initialData() : null;
     ClusterLayout layout =
         ClusterLayout.of(
-            config,
-            ConnectionUri.host(config),
-            config.isOn(Settings.TLS_CLUSTER) ? Lists.reversed(ports) : ports,
-            data);
+                config,
+                ConnectionUri.host(config),
+                config.isOn(Settings.TLS_CLUSTER) ? Lists.reversed(ports) : ports,
+                data)
+            .withRestoredSlots();
     InitialData.DataFile file = data == null || data.hasRaftLog() ? null : data.source();
     if (file != null && file.group().isEmpty() && layout.slots().isEmpty()) {
       throw new IOException(Founding.withoutSlots(file));

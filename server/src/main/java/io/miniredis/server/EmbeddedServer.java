@@ -141,6 +141,7 @@ final class EmbeddedServer implements MiniRedis {
               parts.cluster(),
               parts.replication());
       parts.replication().start();
+      persistence.backupScheduler().start(parts.backupSource());
       if (lag != null) {
         lag.catchUp();
       }

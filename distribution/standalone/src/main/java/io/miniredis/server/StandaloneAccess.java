@@ -34,6 +34,11 @@ public final class StandaloneAccess {
     return EmbeddedServer.of(server).shutDown(options);
   }
 
+  /** Whether the settings describe a member of a replication group or a cluster. */
+  public static boolean isMember(Config config) {
+    return ClusterBootstrap.isWanted(config);
+  }
+
   /** The Netty transport: io_uring, epoll or nio. */
   public static String transport(MiniRedis server) {
     return EmbeddedServer.of(server).transport();

@@ -5,6 +5,7 @@ import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.stats.MiniRedisVersion;
 import io.miniredis.server.engine.stats.RedisVersion;
 import io.miniredis.server.settings.ConfigException;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.Security;
 import java.util.List;
@@ -55,6 +56,7 @@ public final class Main {
       Runtime.getRuntime().halt(succeeded ? 0 : FAILURE);
     }
     try {
+      runBackupProgram(List.of(args));
       CommandLine line = CommandLine.parse(List.of(args));
       switch (line.action()) {
         case HELP -> System.out.print(CommandLine.help());
@@ -66,6 +68,28 @@ public final class Main {
     } catch (UncheckedIOException e) {
       fail(FileErrors.describe(e));
     }
+  }
+
+  /** Runs {@code restore} or {@code check-backup} and exits, if the first word names one. */
+  private static void runBackupProgram(List<String> words) {
+    if (words.isEmpty() || !words.get(0).matches("restore|check-backup")) {
+      return;
+    }
+    List<String> args = words.subList(1, words.size());
+    try {
+      if (words.get(0).equals("restore")) {
+        Restore.run(args, System.getenv(), System.out::println);
+      } else {
+        BackupCheck.run(args, System.out::println);
+      }
+    } catch (IOException e) {
+      fail(FileErrors.describe(e));
+    } catch (OutOfMemoryError e) {
+      fail("the heap is too small for this data: give it as much memory as the server has");
+    }
+    ServerProcess.flushLogs();
+    System.out.flush();
+    Runtime.getRuntime().halt(0);
   }
 
   /** The line of redis-server, since test tools compare its version. */

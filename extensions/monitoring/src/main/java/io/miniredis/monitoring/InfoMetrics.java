@@ -60,6 +60,12 @@ final class InfoMetrics {
       counter stalls_total{cause="*"} stall_*.count Latency spikes of at least latency-monitor-threshold, by LATENCY event.
       counter stall_seconds_total{cause="*"} stall_*.seconds Total duration of latency spikes, by LATENCY event.
       counter log_lines_lost_total log_lines_lost Log lines that could not be written.
+      gauge backup_interval_seconds backup_interval_sec Time between scheduled backups (backup-interval); 0 means none.
+      gauge backup_age_seconds backup_age_sec Age of the newest verified backup; without one, the time since the start.
+      gauge backup_last_success_timestamp_seconds backup_last_success_time Time of the newest verified backup; 0 means none.
+      gauge backup_size_bytes backup_last_size Size of the newest verified backup.
+      gauge backup_consecutive_failures backup_consecutive_failures Failed backups since the last good one.
+      counter backup_failures_total backup_failures Failed backups.
       gauge cluster_up cluster_up 1 if cluster_state is ok.
       gauge cluster_nodes cluster_known_nodes Nodes known to this node, including itself.
       gauge cluster_slots cluster_own_slots Hash slots served by this node's shard.

@@ -112,12 +112,12 @@ public final class ClusterNode implements ReplicationRole {
   private final GroupHealth health;
   private final FeatureNegotiation features;
   private final ClientEndpoints endpoints;
-  private final Founding founding;
+  final Founding founding;
   final GroupStateEditor editor;
   private final ClusterMembership membership;
   private final ClusterPubSub pubsub;
   private final ClusterUsers users;
-  private final SharedSettings settings;
+  final SharedSettings settings;
   private final MetadataFile metadataFile;
   private final MetadataCommit metadataCommit;
 
@@ -202,7 +202,8 @@ public final class ClusterNode implements ReplicationRole {
     features =
         new FeatureNegotiation(view, member::members, heartbeats, rpc, config, layout.seeds());
     endpoints = new ClientEndpoints(self, heartbeats, config);
-    founding = new Founding(layout, member, state, gossip, rpc, keyspace, engine.users(), clock);
+    founding =
+        new Founding(layout, member, state, gossip, rpc, keyspace, engine.users(), config, clock);
     editor =
         new GroupStateEditor(layout, member, state, gossip, heartbeats, keyspace, founding, clock);
     membership = new ClusterMembership(view, member, heartbeats, features, rpc);

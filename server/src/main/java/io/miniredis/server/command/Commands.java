@@ -26,6 +26,7 @@ import io.miniredis.server.command.string.StringCommands;
 import io.miniredis.server.command.testing.TestingCommands;
 import io.miniredis.server.command.transaction.TransactionCommands;
 import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.CommandSource;
 import io.miniredis.server.engine.CommandTable;
@@ -135,10 +136,16 @@ public final class Commands {
 
   /** The table of a server that never starts, for tools that need names and specifications. */
   public static CommandTable table() {
-    Engine engine =
-        new Engine(new Config(), Clock.system(), 1, 1, HeapLimits.ofHalfTheHeap(), new NoServer());
-    define(ServerParts.around(engine, Disk.real()));
-    return engine.commands();
+    return offline(new Config(), HeapLimits.ofHalfTheHeap()).engine().commands();
+  }
+
+  /** The parts of a server that has no network and loads no files, for programs that read these. */
+  public static ServerParts offline(Config config, HeapLimits heap) {
+    int databases = config.isOn(Settings.CLUSTER_ENABLED) ? 1 : config.integer(Settings.DATABASES);
+    Engine engine = new Engine(config, Clock.system(), 1, databases, heap, new NoServer());
+    ServerParts parts = ServerParts.around(engine, Disk.real());
+    define(parts);
+    return parts;
   }
 
   private static final class NoServer implements ServerControl {

@@ -69,6 +69,8 @@ public record CommandLine(
   public static String help() {
     return """
     Usage: mini-redis [redis.conf] [-] [--setting value ...]
+           mini-redis restore BACKUP [--replace] [--data-only] [redis.conf] [--setting value ...]
+           mini-redis check-backup BACKUP ...
            mini-redis check-rdb FILE
            mini-redis check-aof [--fix] FILE
            mini-redis --help | --version
@@ -77,6 +79,10 @@ public record CommandLine(
       -                  read more settings from the standard input
       MINI_REDIS_SETTING=value  an environment variable for any setting; it overrides the file
       --setting value    any setting of a configuration file; it overrides the file
+      restore BACKUP     puts a backup into the dir of a stopped server; give it that server's settings.
+                         BACKUP may be a backup-dir (its newest one), or a member's directory raft.
+                         --replace moves existing data aside; --data-only leaves users and settings out
+      check-backup       verifies backups, and that those of a cluster have all slots (exit status 1)
       check-rdb FILE     describes a snapshot and where it is damaged (exit status 1)
       check-aof FILE     the same for an append-only file, or for all files of a manifest;
                          --fix writes the intact part of a damaged file to FILE.fixed

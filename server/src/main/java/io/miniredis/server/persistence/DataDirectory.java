@@ -4,6 +4,7 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.persistence.aof.AofTail;
 import io.miniredis.server.persistence.aof.StoredAof;
+import io.miniredis.server.persistence.backup.PendingRestore;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.value.ValueLimits;
@@ -41,6 +42,8 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link InitialData} has the files that the group must then know.
  * </ol>
  *
+ * <p>A member founds its group with a {@link PendingRestore}, if it has no other data.
+ *
  * <p>{@code preload-file} is the operator's choice, and overrides all but a Raft log. Files without
  * any data do not count, nor do those that another running server has locked.
  */
@@ -52,13 +55,14 @@ final class DataDirectory {
     NOTHING,
     SNAPSHOT,
     APPEND_ONLY_FILE,
-    PRELOAD_FILE
+    PRELOAD_FILE,
+    RESTORE
   }
 
   private final Config config;
   private final Disk disk;
   private final DataFileLocks locks;
-  private final Path directory;
+  final Path directory;
   private final Path raft;
   private final Path aofDirectory;
   private final String aofLock;
@@ -78,6 +82,11 @@ final class DataDirectory {
     snapshotFile = locks.snapshot();
     directory = locks.directory();
     raft = directory.resolve("raft");
+    if (disk.exists(directory.resolve(PendingRestore.INCOMPLETE))) {
+      throw new DataException(
+          directory.resolve(PendingRestore.INCOMPLETE),
+          "mini-redis restore was interrupted. Run it again");
+    }
     aofDirectory = directory.resolve(config.get(Settings.APPENDDIRNAME)).normalize();
     String aofName = config.get(Settings.APPENDFILENAME);
     aofLock = DataFileLocks.appendOnlyName(config.get(Settings.APPENDDIRNAME), aofName);
@@ -110,6 +119,12 @@ final class DataDirectory {
               + " is not set. Set it again. To move to a single server, take a snapshot from the"
               + " running leader, and start in a new directory: see 'Back to one server' in"
               + " docs/high-availability.md");
+    }
+    if (PendingRestore.isIn(disk, directory)) {
+      throw new DataException(
+          directory.resolve(PendingRestore.DIRECTORY),
+          "this backup was restored for a member of a replication group or a cluster, but"
+              + " cluster-nodes is not set. Set it, or run mini-redis restore again without it");
     }
     if (preloads()) {
       return Source.PRELOAD_FILE;
@@ -160,7 +175,7 @@ final class DataDirectory {
           isAofInUse ? aofDirectory : snapshotFile,
           "another server is still writing this. Stop it, so that its last writes are imported too");
     }
-    if (isNew) {
+    if (isNew && !PendingRestore.isIn(disk, directory)) {
       chooseForFounder(appends);
     }
   }
@@ -179,6 +194,15 @@ final class DataDirectory {
   }
 
   private Source chooseForFounder(boolean appends) throws DataException {
+    if (PendingRestore.isIn(disk, directory)) {
+      if (preloads() || hasSnapshotData() || hasAppendOnlyData()) {
+        throw new DataException(
+            directory.resolve(PendingRestore.DIRECTORY),
+            "there is other data beside this restored backup. Keep only one of them in "
+                + directory);
+      }
+      return Source.RESTORE;
+    }
     if (preloads()) {
       return Source.PRELOAD_FILE;
     }

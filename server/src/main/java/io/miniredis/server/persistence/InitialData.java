@@ -5,6 +5,8 @@ import io.miniredis.server.persistence.DataDirectory.Source;
 import io.miniredis.server.persistence.aof.AofImport;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
 import io.miniredis.server.persistence.aof.StoredAof;
+import io.miniredis.server.persistence.backup.BackupManifest.Origin;
+import io.miniredis.server.persistence.backup.PendingRestore;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
@@ -12,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +45,7 @@ public final class InitialData {
   private final Disk disk;
   private final boolean hasRaftLog;
   private final Map<Source, DataFile> files = new EnumMap<>(Source.class);
+  private final @Nullable PendingRestore restore;
   private Source source = Source.NOTHING;
   private String problem = "";
 
@@ -62,6 +66,15 @@ public final class InitialData {
     Path preload = persistence.backups().preloadFile();
     if (preload != null) {
       add(Source.PRELOAD_FILE, preload, partsOf(preload), "");
+    }
+    restore = PendingRestore.find(disk, found.directory);
+    if (restore != null) {
+      Path snapshot = restore.backup().snapshot();
+      add(
+          Source.RESTORE,
+          snapshot,
+          List.of(snapshot),
+          restore.backup().manifest().origin().lineage());
     }
     try {
       source = found.forFounder(appends);
@@ -114,7 +127,23 @@ public final class InitialData {
 
   /** All files that have data. */
   public List<DataFile> files() {
-    return List.copyOf(files.values());
+    List<DataFile> all = new ArrayList<>(files.values());
+    if (restore != null) {
+      all.add(0, new DataFile(restore.backup().directory(), restore.id(), ""));
+    }
+    return all;
+  }
+
+  /** The backup that this member would found its group with, or null. */
+  public @Nullable PendingRestore restore() {
+    return source == Source.RESTORE ? restore : null;
+  }
+
+  /** The shard that {@link #restore} is of; null if there is none, or it has no slots. */
+  public @Nullable Origin restoredShard() {
+    PendingRestore pending = restore();
+    Origin origin = pending == null ? null : pending.backup().manifest().origin();
+    return origin != null && origin.isShard() ? origin : null;
   }
 
   /** The file that this member would found its group with, or null. */
@@ -141,9 +170,12 @@ public final class InitialData {
       return;
     }
     LOG.info("Importing {}", file.path);
+    if (source == Source.RESTORE && restore != null) {
+      restore.backup().verifyChecksums();
+    }
     if (source == Source.PRELOAD_FILE) {
       persistence.backups().preload(bases);
-    } else if (source == Source.SNAPSHOT) {
+    } else if (source == Source.SNAPSHOT || source == Source.RESTORE) {
       persistence.loaded(
           RdbLoader.load(engine, persistence.functionStore, disk, file.path, RdbLoader.Kind.BASE));
     } else if (AofImport.isManifest(file.path.toString())) {

@@ -40,6 +40,7 @@ public final class Persistence {
   private final SnapshotJobs snapshots;
   private final DataVersions versions;
   private final Backups backups;
+  private final BackupScheduler backupScheduler;
   private final DataReplacer replacer;
   final FunctionStore functionStore;
   final PersistenceJobs jobs = new PersistenceJobs();
@@ -63,6 +64,7 @@ public final class Persistence {
   public Persistence(Engine engine, Disk disk, FunctionStore functionStore) {
     this.functionStore = functionStore;
     backups = new Backups(engine);
+    backupScheduler = new BackupScheduler(engine, this, disk);
     replacer = new DataReplacer(engine, functionStore, backups);
     this.engine = engine;
     this.disk = disk;
@@ -81,6 +83,11 @@ public final class Persistence {
   /** The online backups. */
   public Backups backups() {
     return backups;
+  }
+
+  /** The verified backups in {@code backup-dir}. */
+  public BackupScheduler backupScheduler() {
+    return backupScheduler;
   }
 
   /** The operation that replaces all data. */
@@ -140,7 +147,7 @@ public final class Persistence {
     if (hasDirectory && !engine.config().get(Settings.SAVE).isEmpty()) {
       String message =
           "save {} writes no snapshots on a member of a replication group or a cluster: the"
-              + " Raft log has every write. For backups, schedule BGSAVE";
+              + " Raft log has every write. For backups, set backup-interval";
       if (isDefault(Settings.SAVE)) { // not atLevel: the program may bring SLF4J 1.7
         LOG.info(message, engine.config().text(Settings.SAVE));
       } else {
@@ -185,7 +192,7 @@ public final class Persistence {
             ? "ERR this server keeps its data in memory only"
             : "ERR "
                 + command
-                + " is not supported on a node of a cluster or a replication group, which keeps its data in the Raft log. For a backup, use SAVE, BGSAVE or redis-cli --rdb");
+                + " is not supported on a node of a cluster or a replication group, which keeps its data in the Raft log. For a backup, use BACKUP CREATE, or set backup-interval");
   }
 
   /**
@@ -304,6 +311,7 @@ public final class Persistence {
     switch (source) {
       case NOTHING -> LOG.debug("There is no snapshot at {}", file());
       case SNAPSHOT -> load(RdbLoader.Kind.WHOLE);
+      case RESTORE -> throw new IllegalStateException("only a member has a pending restore");
       case PRELOAD_FILE -> backups.preload(bases());
       case APPEND_ONLY_FILE -> {
         aof.load();

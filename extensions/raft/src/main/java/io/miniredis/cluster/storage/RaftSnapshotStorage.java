@@ -68,12 +68,7 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
   public synchronized boolean init(@Nullable Void none) {
     try {
       disk.makeDirectory(directory);
-      List<Long> indexes =
-          disk.list(directory).stream()
-              .filter(name -> name.matches(JRAFT_SNAPSHOT_PREFIX + "[1-9]\\d{0,17}"))
-              .map(name -> Long.valueOf(name.substring(JRAFT_SNAPSHOT_PREFIX.length())))
-              .sorted()
-              .toList();
+      List<Long> indexes = indexes();
       if (!indexes.isEmpty()) {
         newest = indexes.get(indexes.size() - 1);
         verify(path(newest));
@@ -86,6 +81,15 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
       fail(e);
       return false;
     }
+  }
+
+  /** The snapshots on the disk, the oldest first. */
+  List<Long> indexes() throws IOException {
+    return disk.list(directory).stream()
+        .filter(name -> name.matches(JRAFT_SNAPSHOT_PREFIX + "[1-9]\\d{0,17}"))
+        .map(name -> Long.valueOf(name.substring(JRAFT_SNAPSHOT_PREFIX.length())))
+        .sorted()
+        .toList();
   }
 
   /** Checks all files of a snapshot; the one-line message of a failure names the file. */
@@ -267,7 +271,7 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
     Files.deleteIfExists(snapshot);
   }
 
-  private Path path(long index) {
+  Path path(long index) {
     return directory.resolve(JRAFT_SNAPSHOT_PREFIX + index);
   }
 

@@ -10,14 +10,19 @@ import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.ClusterMetadata.Change;
+import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.cluster.topology.GroupState;
+import io.miniredis.server.config.Config;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.persistence.InitialData;
 import io.miniredis.server.persistence.InitialData.DataFile;
+import io.miniredis.server.persistence.backup.BackupManifest.Origin;
+import io.miniredis.server.persistence.backup.PendingRestore;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +61,7 @@ public final class Founding {
   private final ReplicatedKeyspace keyspace;
   private final Clock clock;
   private final Founder self;
+  private final @Nullable RestoredState restored;
   private volatile @Nullable FoundingPlan plan;
   private volatile boolean otherShardsHaveFile;
   private volatile long warnedNanos = System.nanoTime() - WARNING_NANOS;
@@ -71,6 +77,7 @@ public final class Founding {
       ClusterRpc rpc,
       ReplicatedKeyspace keyspace,
       Users users,
+      Config config,
       Clock clock) {
     this.layout = layout;
     this.member = member;
@@ -80,6 +87,10 @@ public final class Founding {
     this.keyspace = keyspace;
     this.clock = clock;
     self = describe(layout, users);
+    InitialData data = layout.initialData();
+    PendingRestore restore = data == null ? null : data.restore();
+    restored = restore == null ? null : new RestoredState(restore, users, config);
+    gossip.admitOnly(this::admits);
     rpc.handle(ClusterRpc.Request.DESCRIBE_FOUNDER, (in, out) -> self.write(out));
     rpc.handle(
         ClusterRpc.Request.REFUSE_FOUNDING,
@@ -101,7 +112,9 @@ public final class Founding {
         source == null ? "" : source.path().toString(),
         source == null ? "" : source.fingerprint(),
         data.files().stream().map(DataFile::fingerprint).toList(),
-        source != null && layout.slots().isEmpty() ? withoutSlots(source) : data.problem(),
+        source != null && layout.slots().isEmpty() && data.restoredShard() == null
+            ? withoutSlots(source)
+            : data.problem(),
         users.all().stream()
             .filter(user -> !users.isUnconfigured(user))
             .collect(Collectors.toMap(User::name, User::toLine)));
@@ -113,6 +126,45 @@ public final class Founding {
         + ": a shard that starts without slots cannot load this data. To found a cluster with it,"
         + " set cluster-nodes and no cluster-join. Otherwise move it away, and add its keys with"
         + " redis-cli --cluster import";
+  }
+
+  /** This group as a backup records it. All shards are locked. */
+  public Origin origin() {
+    GroupState state = copy.get();
+    return new Origin(
+        state.metadata.lineage(state.group.id()),
+        layout.hasSlots(),
+        state.group.slots().toString(),
+        state.group.epoch());
+  }
+
+  /**
+   * Keeps a restored group and the one that it replaces apart. Raft refuses the entries of the old
+   * members anyway, but their heartbeats would bring back users and claims to slots. They exit.
+   */
+  private boolean admits(ClusterMetadata news) {
+    ClusterMetadata known = gossip.metadata();
+    String own = groupOfLog(known);
+    if (!own.isEmpty() && known.merge(news).isReplaced(own)) {
+      member.failed(
+          "a restore from a backup has replaced the group of this member, so its data is out of"
+              + " date. To join the restored group, move the directory raft away, and start again");
+      return false;
+    }
+    return news.groups().keySet().stream().noneMatch(known::isReplaced);
+  }
+
+  /** The id of the group whose data this node has; empty if it has none. */
+  private String groupOfLog(ClusterMetadata known) {
+    InitialData data = layout.initialData();
+    if (copy.get().isFounded() || data == null || !data.hasRaftLog()) {
+      return copy.get().group.id();
+    }
+    return known.groups().values().stream() // a restarted node applies nothing without a leader
+        .filter(group -> group.members().contains(layout.self()))
+        .map(GroupInfo::id)
+        .max(Comparator.naturalOrder())
+        .orElse("");
   }
 
   /** Whether an elected leader may serve. All shards are locked. */
@@ -242,6 +294,9 @@ public final class Founding {
     Map<String, Change> users = new HashMap<>();
     agreed.users().forEach((name, line) -> users.put(name, new Change(clock.micros(), line)));
     users.keySet().removeAll(gossip.metadata().users().keySet());
+    ClusterMetadata ofBackup =
+        restored == null ? ClusterMetadata.EMPTY : restored.of(group, gossip.metadata());
+    users.keySet().removeAll(ofBackup.users().keySet());
     if (!users.isEmpty()) {
       LOG.warn(
           "Replicating {} users, which only some members have in their configuration. From now"
@@ -249,7 +304,8 @@ public final class Founding {
           users.size());
     }
     Change record = new Change(0, String.join(" ", agreed.fingerprints()));
-    return new ClusterMetadata(Map.of(), Set.of(), users, Map.of(group + RECORD, record));
+    return new ClusterMetadata(Map.of(), Set.of(), users, Map.of(group + RECORD, record))
+        .merge(ofBackup);
   }
 
   private void checkKeys() {
@@ -259,7 +315,10 @@ public final class Founding {
       return;
     }
     keyspace.requireLinksWithinSlots();
-    if (!otherShardsHaveFile) {
+    InitialData data = layout.initialData();
+    if (data != null && data.restoredShard() != null) {
+      LOG.info("This shard takes the slots of its backup: {}", layout.slots());
+    } else if (!otherShardsHaveFile) {
       keyspace.requireSlots(layout.slots()::contains);
     } else if (!layout.cofounders().isEmpty()) {
       LOG.info("Every shard has this file; this one keeps the slots {}", layout.slots());

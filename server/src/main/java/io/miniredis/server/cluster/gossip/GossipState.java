@@ -7,6 +7,7 @@ import io.miniredis.server.cluster.topology.ClusterMetadata;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +18,7 @@ public final class GossipState {
   private final Runnable onChange;
   private final AtomicReference<ClusterMetadata> metadata =
       new AtomicReference<>(ClusterMetadata.EMPTY);
+  private volatile Predicate<ClusterMetadata> admission = news -> true;
   private volatile Set<NodeAddress> failed = Set.of();
 
   /**
@@ -42,6 +44,18 @@ public final class GossipState {
       onChange.run();
     }
     return changed;
+  }
+
+  /** Sets the check of {@link #learnFromPeer}, before the bus starts. */
+  void admitOnly(Predicate<ClusterMetadata> check) {
+    admission = check;
+  }
+
+  /** Merges all that another node knows, unless one of the two is of a replaced group. */
+  void learnFromPeer(ClusterMetadata news) {
+    if (admission.test(news)) {
+      learn(news);
+    }
   }
 
   /** For the timer. */

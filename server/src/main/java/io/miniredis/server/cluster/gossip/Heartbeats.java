@@ -110,7 +110,7 @@ public final class Heartbeats {
   /** A sender of an incompatible release learns from the response which side is at fault. */
   private void learnIfReadable(WireReader in) {
     try {
-      gossip.learn(ClusterMetadata.read(in));
+      gossip.learnFromPeer(ClusterMetadata.read(in));
     } catch (IncompatibleVersionException e) {
       LOG.debug("Ignoring the metadata of a heartbeat", e);
     }
@@ -192,7 +192,7 @@ public final class Heartbeats {
 
   /** Merges metadata that came with another response. */
   public void learn(ClusterMetadata news) {
-    gossip.learn(news);
+    gossip.learnFromPeer(news);
   }
 
   /** Merges a change of this node, and sends it to all others. */
@@ -239,7 +239,7 @@ public final class Heartbeats {
 
   /** Exchanges a heartbeat with a node, which may be unknown, and waits for that. */
   public void exchange(NodeAddress other) {
-    gossip.learn(
+    gossip.learnFromPeer(
         ClusterMetadata.read(
             rpc.call(other, ClusterRpc.Request.HEARTBEAT, gossip.metadata()::write)));
   }
@@ -299,7 +299,7 @@ public final class Heartbeats {
   }
 
   private void answered(NodeAddress address, Peer peer, WireReader in) {
-    gossip.learn(ClusterMetadata.read(in));
+    gossip.learnFromPeer(ClusterMetadata.read(in));
     peer.answeredNanos = System.nanoTime();
     peer.link = new Link(true, peer.link.createdMillis, clock.millis(), in.number());
     peer.announcement = Announcement.read(in);

@@ -2,6 +2,7 @@ package io.miniredis.server.cluster.spi;
 
 import io.miniredis.server.config.Config;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -22,4 +23,14 @@ public interface ClusterProvider {
    * @throws IOException with one line for the operator
    */
   Services open(Config config, NodeAddress self, List<NodeAddress> members) throws IOException;
+
+  /**
+   * Reads the files of a member that does not run, without changing them: its last snapshot, and
+   * all entries after it, committed or not.
+   *
+   * @throws IOException with one line for the operator
+   */
+  default void readLog(Path directory, CommittedEntry.History reader) throws IOException {
+    throw new IOException(directory + " cannot be read: this provider has no files");
+  }
 }

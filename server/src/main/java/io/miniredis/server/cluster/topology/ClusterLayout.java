@@ -5,6 +5,7 @@ import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.persistence.InitialData;
+import io.miniredis.server.persistence.backup.BackupManifest.Origin;
 import io.miniredis.server.settings.ConfigException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -115,6 +116,17 @@ public record ClusterLayout(
         groups.stream().filter(group -> !group.contains(self)).toList();
     return new ClusterLayout(
         self, layout.members, layout.slots, layout.epoch, layout.seeds, others, initialData, true);
+  }
+
+  /** This place with the slots of a shard's backup, if the node is to found its shard with one. */
+  public ClusterLayout withRestoredSlots() {
+    Origin shard = initialData == null || !hasSlots ? null : initialData.restoredShard();
+    if (shard == null) {
+      return this;
+    }
+    SlotSet restored = SlotSet.parse(shard.slots());
+    return new ClusterLayout(
+        self, members, restored, Math.max(1, shard.epoch()), seeds, List.of(), initialData, true);
   }
 
   /** Whether a node is known by its TLS port, unless {@code cluster-nodes} names its other one. */

@@ -30,6 +30,11 @@ public record ClusterMetadata(
   public static final ClusterMetadata EMPTY =
       new ClusterMetadata(Map.of(), Set.of(), Map.of(), Map.of());
 
+  /**
+   * A restored group records its lineage as a shared setting, under this name that no setting has.
+   */
+  public static final String LINEAGE = " restored-from";
+
   /** News that say nothing about the feature version. */
   public ClusterMetadata(
       Map<String, GroupInfo> groups,
@@ -63,6 +68,21 @@ public record ClusterMetadata(
     return new ClusterMetadata(Map.of(), Set.of(), Map.of(), Map.of(), version);
   }
 
+  /** The id of the first group that a group descends from by restores; its own without any. */
+  public String lineage(String group) {
+    Change first = settings.get(group + LINEAGE);
+    return first == null ? group : first.line;
+  }
+
+  /** Whether a later group has been restored from a backup of the same lineage. */
+  public boolean isReplaced(String group) {
+    String lineage = lineage(group);
+    String own = group + LINEAGE;
+    return settings.entrySet().stream()
+        .filter(entry -> entry.getKey().endsWith(LINEAGE) && entry.getValue().line.equals(lineage))
+        .anyMatch(entry -> lineage.equals(group) || entry.getKey().compareTo(own) > 0);
+  }
+
   /** Returns this very object if the other has no news. */
   public ClusterMetadata merge(ClusterMetadata other) {
     ClusterMetadata sum =
@@ -78,6 +98,7 @@ public record ClusterMetadata(
     other.settings.forEach((name, change) -> sum.settings.merge(name, change, Change::newer));
     sum.forgotten.addAll(other.forgotten);
     sum.groups.keySet().removeAll(sum.forgotten);
+    sum.groups.keySet().removeIf(sum::isReplaced);
     return sum.equals(this) ? this : sum;
   }
 

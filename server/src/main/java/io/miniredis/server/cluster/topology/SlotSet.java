@@ -47,6 +47,16 @@ public final class SlotSet {
     return range((int) Math.round(index * each), (int) Math.round((index + 1) * each) - 1);
   }
 
+  /** The reverse of {@link #toString}. */
+  public static SlotSet parse(String ranges) {
+    SlotSet slots = EMPTY;
+    for (String range : ranges.isEmpty() ? new String[0] : ranges.split(" ", -1)) {
+      String[] ends = range.split("-", 2);
+      slots = slots.plus(range(Integer.parseInt(ends[0]), Integer.parseInt(ends[1])));
+    }
+    return slots;
+  }
+
   public boolean contains(int slot) {
     return bits.get(slot);
   }

@@ -13,13 +13,18 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.persistence.Backup;
+import io.miniredis.server.persistence.BackupScheduler;
 import io.miniredis.server.persistence.Backups;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Callable;
 
-/** BACKUP: writes the data as an append-only file that can be copied while the server runs. */
+/**
+ * BACKUP CREATE writes a verified backup. The other subcommands are Redis's: they write the data as
+ * an append-only file that can be copied while the server runs.
+ */
 final class BackupCommands {
   private static final String SINCE = "8.10.0";
   private static final int MILLIS = 1000;
@@ -29,19 +34,23 @@ final class BackupCommands {
   }
 
   private final Backups backups;
+  private final BackupScheduler scheduler;
 
-  private BackupCommands(Backups backups) {
+  private BackupCommands(Backups backups, BackupScheduler scheduler) {
+    this.scheduler = scheduler;
     this.backups = backups;
   }
 
   static CommandDefinition all(ServerParts server) {
-    BackupCommands backupCommands = new BackupCommands(server.persistence().backups());
+    BackupCommands backupCommands =
+        new BackupCommands(server.persistence().backups(), server.persistence().backupScheduler());
     return container(
         CommandSpec.server("BACKUP", 2, "")
             .acl()
             .docs(SINCE, "Depends on the subcommand", "Commands for online backups."),
         command(BACKUP_ABORT, backupCommands::abort),
         command(BACKUP_CLEANUP, backupCommands::cleanUp),
+        command(BACKUP_CREATE, backupCommands::create),
         help(CommandSpec.server("BACKUP HELP", 2, ""), SINCE),
         command(BACKUP_LIST, backupCommands::list),
         command(BACKUP_SEAL, backupCommands::seal),
@@ -69,6 +78,15 @@ final class BackupCommands {
     apply(call, Backups::cleanUp);
   }
 
+  private static final CommandSpec BACKUP_CREATE =
+      spec("BACKUP CREATE", CommandFlag.NOSCRIPT)
+          .usesData()
+          .docs("1.0.0", "O(N) for N keys", "Writes and verifies a backup, and returns its path.");
+
+  private void create(Call call) {
+    call.reply().bulk(offload(call, scheduler::create).toString().getBytes(UTF_8));
+  }
+
   private static final CommandSpec BACKUP_SEAL =
       spec("BACKUP SEAL", CommandFlag.NOSCRIPT)
           .usesData()
@@ -85,22 +103,30 @@ final class BackupCommands {
     apply(call, Backups::start);
   }
 
-  /** Replies when the disk has done its part. A transaction cannot wait for that with its locks. */
   private void apply(Call call, Transition transition) {
+    String reply =
+        offload(
+            call,
+            () -> {
+              transition.applyTo(backups);
+              return "OK";
+            });
+    call.reply().simple(reply);
+  }
+
+  /** Returns when the disk has done its part. A transaction cannot wait for that with its locks. */
+  private static <T> T offload(Call call, Callable<T> work) {
     if (call.isNested()) {
       throw CommandError.of("ERR Command not allowed inside a transaction");
     }
-    String reply =
-        call.offload(
-            () -> {
-              try {
-                transition.applyTo(backups);
-                return "OK";
-              } catch (IOException e) {
-                throw CommandError.of("ERR Backup failed: " + FileErrors.describe(e));
-              }
-            });
-    call.reply().simple(reply);
+    return call.offload(
+        () -> {
+          try {
+            return work.call();
+          } catch (IOException e) {
+            throw CommandError.of("ERR Backup failed: " + FileErrors.describe(e));
+          }
+        });
   }
 
   private static final CommandSpec BACKUP_LIST =

@@ -3,6 +3,7 @@ package io.miniredis.server.command.server;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.keyspace.SnapshotProgress;
+import io.miniredis.server.persistence.BackupScheduler;
 import io.miniredis.server.persistence.Backups;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.persistence.PersistenceInfo;
@@ -21,6 +22,8 @@ final class InfoPersistence {
       Persistence persistence,
       Backups backups) {
     PersistenceInfo info = persistence.info();
+    BackupScheduler scheduler = persistence.backupScheduler();
+    BackupScheduler.Figures scheduled = scheduler.figures();
     text.section("Persistence")
         .put("loading", loading.isOn() ? 1 : 0)
         .zeros("async_loading")
@@ -51,7 +54,13 @@ final class InfoPersistence {
         .put("aof_rewrites_consecutive_failures", info.failedRewrites())
         .put("aof_last_write_status", status(info.appendingFailed()))
         .put("aof_last_cow_size", snapshotProgress.lastBasePeak())
-        .put("backup_in_progress", backups.status().isRunning() ? 1 : 0)
+        .put("backup_in_progress", backups.status().isRunning() || scheduler.isWriting() ? 1 : 0)
+        .put("backup_interval_sec", scheduled.intervalSeconds())
+        .put("backup_last_success_time", scheduled.lastSuccessSeconds())
+        .put("backup_age_sec", scheduled.ageSeconds())
+        .put("backup_last_size", scheduled.bytes())
+        .put("backup_consecutive_failures", scheduled.consecutiveFailures())
+        .put("backup_failures", scheduled.failures())
         .zeros("module_fork_in_progress", "module_fork_last_cow_size");
     if (info.isAppending()) {
       text.put("aof_current_size", info.appendedBytes())

@@ -1,10 +1,12 @@
 package io.miniredis.server.command.shared;
 
 import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.ServerBackupSource;
 import io.miniredis.server.cluster.spi.ClusterProvider;
 import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.outbound.RespConnectionCache;
+import io.miniredis.server.persistence.BackupSource;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.replication.Replication;
@@ -33,6 +35,11 @@ public record ServerParts(
     Replication replication = new Replication(engine, persistence, scripting);
     return new ServerParts(
         engine, persistence, scripting, new ClusterMode(replication), replication, outbound);
+  }
+
+  /** What backups need to know of this server. */
+  public BackupSource backupSource() {
+    return new ServerBackupSource(replication, cluster::node);
   }
 
   /**

@@ -155,7 +155,20 @@ public interface PersistenceSettings {
   Setting<Boolean> AOF_DISABLE_AUTO_GC =
       PERSISTENCE.bool("aof-disable-auto-gc", false).with(HIDDEN, EFFECTIVE);
 
-  /** Directory of the files of BACKUP, inside dir. */
+  /** Seconds between scheduled backups; 0 is never. */
+  Setting<Integer> BACKUP_INTERVAL = PERSISTENCE.count("backup-interval", 0).with(EFFECTIVE);
+
+  /** Number of verified backups to keep in backup-dir. */
+  Setting<Integer> BACKUP_KEEP =
+      PERSISTENCE.integer("backup-keep", 24, 1, Integer.MAX_VALUE).with(EFFECTIVE);
+
+  /** Directory of scheduled backups and of BACKUP CREATE; a relative path starts from dir. */
+  Setting<String> BACKUP_DIR =
+      PERSISTENCE
+          .text("backup-dir", "backups", "a directory", SettingValidators::directory)
+          .with(IMMUTABLE, HIDDEN, EFFECTIVE);
+
+  /** Directory of the files of BACKUP START, inside dir. */
   Setting<String> BACKUPDIRNAME =
       PERSISTENCE
           .text(

@@ -56,6 +56,8 @@ public final class Settings
           CLIENT_OUTPUT_BUFFER_LIMIT,
           TRACKING_TABLE_MAX_KEYS,
           SANITIZE_DUMP_PAYLOAD,
+          BACKUP_INTERVAL,
+          BACKUP_KEEP,
           CLUSTER_MAX_FEATURE_VERSION,
           CLUSTER_REQUIRE_FULL_COVERAGE);
 

@@ -199,4 +199,12 @@ public final class SettingValidators {
     }
     return text;
   }
+
+  /** The path of a directory, which need not exist yet. */
+  public static String directory(String path) {
+    if (path.isEmpty() || path.indexOf(0) >= 0) {
+      throw new ConfigException("argument must be the path of a directory");
+    }
+    return path;
+  }
 }

@@ -44,6 +44,11 @@ public interface Disk {
 
   boolean exists(Path file);
 
+  /** The free bytes on the file system of an existing directory. */
+  default long usableBytes(Path directory) {
+    return directory.toFile().getUsableSpace();
+  }
+
   /** A number that changes with each completed write, fsync and rename: a stuck disk has none. */
   long completedOperations();
 

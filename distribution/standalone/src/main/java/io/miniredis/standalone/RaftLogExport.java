@@ -1,0 +1,50 @@
+package io.miniredis.standalone;
+
+import io.miniredis.server.acl.InitialUsers;
+import io.miniredis.server.cluster.local.ReplayedLog;
+import io.miniredis.server.cluster.spi.ClusterProvider;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.topology.ClusterLayout;
+import io.miniredis.server.command.Commands;
+import io.miniredis.server.command.shared.ServerParts;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.memory.HeapLimits;
+import io.miniredis.server.persistence.BackupCapture;
+import io.miniredis.server.persistence.backup.BackupWriter;
+import io.miniredis.server.persistence.backup.StoredBackup;
+import io.miniredis.server.persistence.disk.DataException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.ServiceLoader;
+
+/** Makes a backup of a stopped member: replays its Raft log in a node that has no network. */
+final class RaftLogExport {
+  private RaftLogExport() {}
+
+  /**
+   * @param config of that member, since the log has only the users and settings that commands have
+   *     changed
+   */
+  static StoredBackup write(Path raft, Config config, BackupWriter files) throws IOException {
+    ServerParts server = Commands.offline(config.copy(), HeapLimits.ofWholeHeap());
+    try {
+      InitialUsers.load(config, server.engine().users());
+      NodeAddress self = new NodeAddress("127.0.0.1", 1);
+      ClusterLayout layout =
+          config.isOn(Settings.CLUSTER_ENABLED)
+              ? ClusterLayout.founding(self, List.of(List.of(self)), null)
+              : ClusterLayout.withoutSlots(self, List.of(self), null);
+      ClusterProvider provider = ServiceLoader.load(ClusterProvider.class).iterator().next();
+      server.join(layout, ReplayedLog.provider(provider, raft));
+      if (server.backupSource().origin().lineage().isEmpty()) {
+        throw new DataException(raft, "this member has never received the data of its group");
+      }
+      return new BackupCapture(server.engine(), server.persistence(), server.backupSource())
+          .writeReplayed(files);
+    } finally {
+      server.engine().end();
+    }
+  }
+}

@@ -1,0 +1,145 @@
+package io.miniredis.standalone;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.miniredis.server.acl.AclRuleException;
+import io.miniredis.server.acl.InitialUsers;
+import io.miniredis.server.acl.Users;
+import io.miniredis.server.command.Commands;
+import io.miniredis.server.config.AtomicFileWriter;
+import io.miniredis.server.config.CommandLine;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.EnvironmentSettings;
+import io.miniredis.server.config.table.Setting;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.SurrogateEscape;
+import io.miniredis.server.engine.memory.HeapLimits;
+import io.miniredis.server.persistence.backup.PendingRestore;
+import io.miniredis.server.persistence.backup.StoredBackup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The users and settings of a backup, compared with those of the server to restore. A group keeps
+ * the difference in its log. A single server has only its {@code aclfile} and its configuration
+ * file, so the difference must go there.
+ */
+final class RestoredConfiguration {
+  private static final String WAY_OUT = ", or restore the keys alone with --data-only";
+
+  private final Config config;
+  private final Map<String, String> users;
+  private final boolean usersDiffer;
+  private final Map<Setting<?>, String> settings; // those that differ
+
+  RestoredConfiguration(StoredBackup backup, Config config) throws IOException {
+    this.config = config;
+    Users configured = Commands.offline(config.copy(), HeapLimits.ofWholeHeap()).engine().users();
+    if (aclFile() == null || Files.exists(aclFile())) {
+      InitialUsers.load(config, configured);
+    }
+    users = PendingRestore.usersAfter(backup.users(), configured);
+    usersDiffer = !users.equals(PendingRestore.linesOf(configured));
+    for (String line : users.values()) {
+      try {
+        configured.copyOf(line);
+      } catch (AclRuleException e) {
+        throw new IOException("a user of the backup is invalid here: " + e.getMessage(), e);
+      }
+    }
+    settings = new LinkedHashMap<>(backup.settings());
+    settings.entrySet().removeIf(each -> each.getValue().equals(config.text(each.getKey())));
+  }
+
+  private @Nullable Path aclFile() {
+    String file = config.path(Settings.ACLFILE);
+    return file.isEmpty() ? null : Path.of(file);
+  }
+
+  /** Says what will be other than in the server's configuration. */
+  void describe(Consumer<String> out) {
+    if (usersDiffer) {
+      out.accept("The backup's users replace the configured ones: " + users.keySet());
+    }
+    if (!settings.isEmpty()) {
+      out.accept("The backup's settings replace the configured ones: " + options(settings));
+    }
+  }
+
+  private static String options(Map<Setting<?>, String> settings) {
+    return lines(settings).map(line -> "--" + line).collect(Collectors.joining(" "));
+  }
+
+  private static Stream<String> lines(Map<Setting<?>, String> settings) {
+    return settings.entrySet().stream()
+        .map(each -> StoredBackup.line(each.getKey(), each.getValue()));
+  }
+
+  /** Checks that a single server with this command line would read what {@link #write} writes. */
+  void requirePlace(CommandLine line, Map<String, String> environment) throws IOException {
+    if (usersDiffer && aclFile() == null) {
+      throw new IOException(
+          "the backup has other users than this configuration, and a single server keeps them in"
+              + " a file. Add --aclfile FILE here and to the server"
+              + WAY_OUT);
+    }
+    Map<Setting<?>, String> stuck = new LinkedHashMap<>(settings);
+    if (config.file() != null) {
+      List<Setting<?>> overridden = new ArrayList<>();
+      Stream.concat(line.options().stream(), EnvironmentSettings.of(environment).stream())
+          .forEach(option -> overridden.add(Settings.find(option.name())));
+      stuck.keySet().retainAll(overridden);
+    }
+    if (!stuck.isEmpty()) {
+      throw new IOException(
+          "the backup has settings that this server would not start with. Add "
+              + options(stuck)
+              + " here and to the server"
+              + (config.file() == null ? ", name a configuration file for them" : "")
+              + WAY_OUT);
+    }
+  }
+
+  /** The existing files that {@link #write} changes. */
+  List<Path> changedFiles() {
+    List<Path> files = new ArrayList<>();
+    Path aclFile = aclFile();
+    if (usersDiffer && aclFile != null && Files.exists(aclFile)) {
+      files.add(aclFile);
+    }
+    if (!settings.isEmpty() && config.file() != null) {
+      files.add(config.file());
+    }
+    return files;
+  }
+
+  /** Writes the files of a single server, and keeps copies of the old ones with this suffix. */
+  void write(String suffix, Consumer<String> out) throws IOException {
+    for (Path file : changedFiles()) {
+      Path copy = Path.of(file + "." + suffix);
+      Files.copy(file, copy, StandardCopyOption.COPY_ATTRIBUTES);
+      out.accept("Kept a copy of " + file + " as " + copy);
+    }
+    Path aclFile = aclFile();
+    if (aclFile != null && (usersDiffer || !Files.exists(aclFile))) {
+      AtomicFileWriter.replace(
+          aclFile, (String.join("\n", users.values()) + "\n").getBytes(ISO_8859_1));
+    }
+    Path file = config.file();
+    if (!settings.isEmpty() && file != null) {
+      String added = lines(settings).collect(Collectors.joining("\n", "\n# Restored\n", "\n"));
+      AtomicFileWriter.replace(
+          file, SurrogateEscape.encode(SurrogateEscape.decode(Files.readAllBytes(file)) + added));
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.miniredis.server.persistence.backup;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.miniredis.server.acl.User;
+import io.miniredis.server.acl.Users;
+import io.miniredis.server.config.table.Setting;
+import io.miniredis.server.persistence.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The copy of a backup that {@code mini-redis restore} has left in a member's directory. The member
+ * founds a new group with it.
+ *
+ * @param id of that run of the program. A group that has begun with an earlier restore of the same
+ *     backup is not the result of this one
+ * @param users lines of ACL LIST by name; empty to keep those of the configuration
+ */
+public record PendingRestore(
+    StoredBackup backup, String id, Map<String, String> users, Map<Setting<?>, String> settings) {
+  /** The name of the copy in {@code dir}. */
+  public static final String DIRECTORY = "restore";
+
+  /** Its name while the old data is being moved away. No server starts beside it. */
+  public static final String INCOMPLETE = "restore.incomplete";
+
+  private static final String ID = "id";
+
+  /** Makes a copy of a backup a restore, before it is finished. */
+  public static void mark(BackupWriter copy) throws IOException {
+    copy.write(ID, ("restore-" + UUID.randomUUID()).getBytes(US_ASCII));
+  }
+
+  /**
+   * The users after a restore, as lines of ACL LIST by name: those of the backup, if it has any. A
+   * default user that needs no password does not replace one that needs it.
+   */
+  public static Map<String, String> usersAfter(Map<String, String> ofBackup, Users configured) {
+    Map<String, String> users = new TreeMap<>(ofBackup.isEmpty() ? linesOf(configured) : ofBackup);
+    List<String> rules = List.of(users.getOrDefault(Users.DEFAULT, "").split(" "));
+    if (configured.needPassword() && rules.contains("on") && rules.contains("nopass")) {
+      users.put(Users.DEFAULT, configured.defaultUser().toLine());
+    }
+    return users;
+  }
+
+  /** The lines of ACL LIST, by name. */
+  public static Map<String, String> linesOf(Users users) {
+    return users.all().stream().collect(Collectors.toMap(User::name, User::toLine));
+  }
+
+  /** Whether a server's directory has a restore. */
+  public static boolean isIn(Disk disk, Path dir) {
+    return disk.exists(dir.resolve(DIRECTORY).resolve(ID));
+  }
+
+  /** The restore in a server's directory, or null. */
+  public static @Nullable PendingRestore find(Disk disk, Path dir) throws IOException {
+    if (!isIn(disk, dir)) {
+      return null;
+    }
+    StoredBackup backup = StoredBackup.open(disk, dir.resolve(DIRECTORY));
+    String id = new String(StoredBackup.readAll(disk, backup.directory().resolve(ID)), US_ASCII);
+    return new PendingRestore(backup, id, backup.users(), backup.settings());
+  }
+}
