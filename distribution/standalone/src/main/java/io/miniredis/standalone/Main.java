@@ -78,7 +78,7 @@ public final class Main {
     List<String> args = words.subList(1, words.size());
     try {
       if (words.get(0).equals("restore")) {
-        Restore.run(args, System.getenv(), System.out::println);
+        BackupRestore.run(args, System.getenv(), System.out::println);
       } else {
         BackupCheck.run(args, System.out::println);
       }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The programs {@code restore} and {@code check-backup}, with servers in this JVM. */
-class RestoreTest {
+class BackupRestoreTest {
   private static final String SECRET = UUID.randomUUID().toString();
   private static final List<String> CONTENTS =
       List.of(
@@ -79,7 +79,7 @@ class RestoreTest {
       List<String> args = new ArrayList<>(List.of(backup.toString()));
       args.addAll(List.of(options));
       settings.forEach((name, value) -> args.addAll(List.of("--" + name, value)));
-      Restore.run(args, Map.of(), output::add);
+      BackupRestore.run(args, Map.of(), output::add);
     }
 
     /** Repeats a command until the server is ready for it. */

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * passed. It deletes no data, but moves it aside. During those moves the copy has a name beside
  * which no server starts, so a crash never leaves a server that starts empty.
  */
-final class Restore {
+final class BackupRestore {
   private static final String USAGE =
       "usage: mini-redis restore BACKUP [--replace] [--data-only] [redis.conf] [--setting value ...]";
   private static final String RAFT = "raft";
@@ -46,7 +46,7 @@ final class Restore {
   private final Path dir;
   private final List<Closeable> locks = new ArrayList<>();
 
-  private Restore(List<String> args, Map<String, String> environment, Consumer<String> out)
+  private BackupRestore(List<String> args, Map<String, String> environment, Consumer<String> out)
       throws IOException {
     this.out = out;
     this.environment = environment;
@@ -74,7 +74,7 @@ final class Restore {
    */
   static void run(List<String> args, Map<String, String> environment, Consumer<String> out)
       throws IOException {
-    new Restore(args, environment, out).run();
+    new BackupRestore(args, environment, out).run();
   }
 
   private void run() throws IOException {
