@@ -11,6 +11,10 @@ x-node: &node
   environment:
     MINI_REDIS_CLUSTER_ENABLED: "yes"
     MINI_REDIS_CLUSTER_NODES: 127.0.0.1:7000,127.0.0.1:7001,127.0.0.1:7002
+    # From your environment, if set. A password or an ACL user needs the secret: docs/cluster-security.md
+    MINI_REDIS_REQUIREPASS:
+    MINI_REDIS_CLUSTER_SECRET:
+    MINI_REDIS_CLUSTER_PREVIOUS_SECRET:
   mem_limit: 1g
   read_only: true
   tmpfs: /tmp

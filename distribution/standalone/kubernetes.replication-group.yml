@@ -1,6 +1,6 @@
 # A replication group of three pods (docs/high-availability-deployment.md). Clients use redis://:PASSWORD@mini-redis:6379.
 #
-#   kubectl create secret generic mini-redis --from-literal password=... --from-literal cluster-secret=...
+#   kubectl create secret generic mini-redis --from-literal password=... --from-literal cluster-secret="$(openssl rand -hex 32)"
 #   kubectl apply -f kubernetes.replication-group.yml        after you have set the image
 apiVersion: v1
 kind: Service
@@ -87,6 +87,8 @@ spec:
               valueFrom: { secretKeyRef: { name: mini-redis, key: password } }
             - name: MINI_REDIS_CLUSTER_SECRET
               valueFrom: { secretKeyRef: { name: mini-redis, key: cluster-secret } }
+            - name: MINI_REDIS_CLUSTER_PREVIOUS_SECRET # during a rotation: docs/cluster-security.md
+              valueFrom: { secretKeyRef: { name: mini-redis, key: cluster-previous-secret, optional: true } }
           ports:
             - { name: redis, containerPort: 6379 }
             - { name: leader, containerPort: 6380 }

@@ -159,6 +159,7 @@ final class NodeOptions {
       case "cluster-port",
           "cluster-announce-bus-port",
           "cluster-secret",
+          "cluster-previous-secret",
           "cluster-election-timeout",
           "cluster-lease-reads",
           "cluster-force-recovery" ->

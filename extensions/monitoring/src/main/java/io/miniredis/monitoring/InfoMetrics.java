@@ -97,6 +97,9 @@ final class InfoMetrics {
       gauge cluster_feature_version_supported{bound="max"} cluster_feature_version_max_supported
       counter cluster_reloads_total cluster_reloads Reloads of the data after this node lost leadership.
       counter cluster_bus_refused_total cluster_bus_refused_connections Unauthorized connections refused by the cluster bus.
+      gauge cluster_bus_open cluster_bus_open Whether the cluster bus accepts peers without a secret.
+      gauge cluster_bus_previous_secret cluster_bus_previous_secret Whether the cluster bus accepts a second secret, as during a rotation.
+      gauge cluster_bus_previous_secret_connections cluster_bus_previous_secret_connections Connections whose peers know only the previous secret.
       """;
 
   /**

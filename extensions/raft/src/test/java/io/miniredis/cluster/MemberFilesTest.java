@@ -110,6 +110,7 @@ class MemberFilesTest {
         .port(SELF.port())
         .config("io-threads", "1")
         .config("dir", directory.toString())
+        .config("cluster-secret", "of the bus")
         .config("cluster-nodes", SELF.toString())
         .config("cluster-snapshot-log-size", "64kb")
         .start();

@@ -221,6 +221,7 @@ class RaftClusterProviderTest {
             .port(node.port())
             .config("dir", files(node).toString())
             .config("cluster-enabled", "yes")
+            .config("cluster-secret", "of the bus")
             .config("cluster-nodes", nodes)
             .config("cluster-join", join)
             .config("cluster-election-timeout", "400")

@@ -104,6 +104,7 @@ class ReplicationGroupOnRaftTest {
               .tlsPort(member.port())
               .config("leader-port", "" + leaderPorts.get(running.size()))
               .config("requirepass", "secret")
+              .config("cluster-secret", "of the bus")
               .config("tls-auth-clients", "no")
               .config("tls-cert-file", file(own.getCertificatePEM()))
               .config("tls-key-file", file(own.getPrivateKeyPEM()))

@@ -50,6 +50,8 @@ public final class InitialUsers {
         throw new ConfigException(String.join("; ", contents.errors()));
       }
       users.replace(contents);
+    } catch (AclRuleException e) {
+      throw new ConfigException("aclfile: " + e.reason());
     } catch (IOException e) {
       throw new ConfigException("aclfile cannot be read: " + FileErrors.describe(e));
     }

@@ -2,7 +2,9 @@ package io.miniredis.server.acl;
 
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A user, whose permissions may change at any time. Thread-safe. */
@@ -45,6 +47,12 @@ public final class User {
   public boolean needsNoPassword() {
     UserPermissions r = userPermissions();
     return r.on() && r.noPassword();
+  }
+
+  /** Returns a test for users, enabled or not, that have one of these passwords. */
+  public static Predicate<User> hasPasswordAmong(List<byte[]> passwords) {
+    List<String> hashes = passwords.stream().map(PasswordHash::hash).toList();
+    return user -> !Collections.disjoint(user.userPermissions().passwords(), hashes);
   }
 
   /** Whether a command may read every key, as SORT needs for BY and GET. */

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.SurrogateEscape;
+import io.miniredis.server.settings.ConfigException;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,12 +29,20 @@ public final class Users {
 
   private static final List<String> ALL = List.of("on", "nopass", "~*", "&*", "+@all");
 
+  /** Decides whether a command may change the users. */
+  @FunctionalInterface
+  public interface Guard {
+    /** Returns why the server must not have just these users, or null if it may. */
+    @Nullable String refusal(Collection<User> users);
+  }
+
   private final Config config;
   private final AclCommandCatalog catalog;
   private final ConcurrentSkipListMap<String, User> byName = new ConcurrentSkipListMap<>();
   private final User defaultUser;
   private final UserPermissions all;
   private volatile long heapBytes;
+  private volatile @Nullable Guard guard;
 
   public Users(Config config, AclCommandCatalog catalog) {
     this.config = config;
@@ -54,11 +63,29 @@ public final class Users {
     try {
       List<String> rules =
           password.isEmpty() ? List.of("nopass") : List.of("resetpass", ">" + bytes);
-      long before = bytesOf(defaultUser);
-      defaultUser.setPermissions(withRules(defaultUser.userPermissions(), rules));
-      count(bytesOf(defaultUser) - before);
+      change(DEFAULT, rules);
     } catch (AclRuleException e) {
-      throw new IllegalStateException("the default user's password", e);
+      throw new ConfigException(e.reason());
+    }
+  }
+
+  /** Sets the guard of {@link #change}, {@link #replace} and {@code requirepass}. */
+  public void guard(Guard next) {
+    guard = next;
+  }
+
+  /** Asks the guard about some changed users, together with those that stay. */
+  private void requireAllowed(Collection<User> changed, Collection<User> others)
+      throws AclRuleException {
+    Guard current = guard;
+    if (current != null) {
+      Map<String, User> next = new HashMap<>();
+      others.forEach(user -> next.put(user.name(), user));
+      changed.forEach(user -> next.put(user.name(), user));
+      String refusal = current.refusal(next.values());
+      if (refusal != null) {
+        throw new AclRuleException(refusal);
+      }
     }
   }
 
@@ -104,28 +131,34 @@ public final class Users {
   /**
    * Applies the rules of ACL SETUSER to a user, which is created if necessary; all rules or none.
    *
-   * @throws AclRuleException if the name or a rule is invalid; the message contains the first
-   *     invalid rule
+   * @throws AclRuleException if the name or a rule is invalid, or the guard refuses; the message
+   *     contains the first invalid rule
    */
   public User change(String name, List<String> rules) throws AclRuleException {
-    return change(name, rules, /* keepsUnknown= */ false);
+    UserPermissions next = changed(name, rules, /* keepsUnknown= */ false);
+    requireAllowed(List.of(new User(name, next)), byName.values());
+    return put(name, next);
   }
 
   /**
-   * As {@link #change}, for the rules of another node. That may run a newer release, so rules for
-   * unknown commands and categories are kept, and have no effect here.
+   * As {@link #change}, for a change that another node has made, so the guard has no say. That node
+   * may run a newer release: rules for unknown commands and categories are kept, and have no effect
+   * here.
    */
   public User adopt(String name, List<String> rules) throws AclRuleException {
-    return change(name, rules, /* keepsUnknown= */ true);
+    return put(name, changed(name, rules, /* keepsUnknown= */ true));
   }
 
-  private User change(String name, List<String> rules, boolean keepsUnknown)
+  private UserPermissions changed(String name, List<String> rules, boolean keepsUnknown)
       throws AclRuleException {
     checkName(name);
     User user = byName.get(name);
-    UserPermissions userPermissions =
-        withRules(
-            user == null ? newUserPermissions() : user.userPermissions(), rules, keepsUnknown);
+    return withRules(
+        user == null ? newUserPermissions() : user.userPermissions(), rules, keepsUnknown);
+  }
+
+  private User put(String name, UserPermissions userPermissions) {
+    User user = byName.get(name);
     long before = user == null ? 0 : bytesOf(user);
     if (user == null) {
       user = new User(name, userPermissions);
@@ -216,7 +249,12 @@ public final class Users {
 
   /** Whether this is the default user, with all permissions and no password. */
   public boolean isUnconfigured(User user) {
-    return user == defaultUser && user.userPermissions().toString().equals(all.toString());
+    return user.name().equals(DEFAULT) && isUnconfigured(DEFAULT, user.toLine());
+  }
+
+  /** The same for a user as a line of ACL LIST. */
+  public boolean isUnconfigured(String name, String line) {
+    return name.equals(DEFAULT) && line.equals(new User(DEFAULT, all).toLine());
   }
 
   /** The default user's permissions if only {@code requirepass} is set. */
@@ -279,8 +317,10 @@ public final class Users {
    * requirepass} if the file does not define it.
    *
    * @return the removed users
+   * @throws AclRuleException if the guard refuses; then nothing changes
    */
-  public List<User> replace(AclFile.Contents contents) {
+  public List<User> replace(AclFile.Contents contents) throws AclRuleException {
+    requireAllowed(contents.users(), List.of(new User(DEFAULT, configured())));
     return replace(contents.users());
   }
 

@@ -7,6 +7,7 @@ import io.miniredis.server.cluster.gather.SharedDefinitions;
 import io.miniredis.server.cluster.gather.StrayKeys;
 import io.miniredis.server.cluster.gossip.AlarmHandover;
 import io.miniredis.server.cluster.gossip.Announcement;
+import io.miniredis.server.cluster.gossip.BusGuard;
 import io.miniredis.server.cluster.gossip.ClientEndpoints;
 import io.miniredis.server.cluster.gossip.ClusterMembership;
 import io.miniredis.server.cluster.gossip.ClusterPubSub;
@@ -117,6 +118,7 @@ public final class ClusterNode implements ReplicationRole {
   private final ClusterMembership membership;
   private final ClusterPubSub pubsub;
   private final ClusterUsers users;
+  private final BusGuard busGuard;
   final SharedSettings settings;
   private final MetadataFile metadataFile;
   private final MetadataCommit metadataCommit;
@@ -209,6 +211,7 @@ public final class ClusterNode implements ReplicationRole {
     membership = new ClusterMembership(view, member, heartbeats, features, rpc);
     pubsub = new ClusterPubSub(view, rpc, threads, engine.pubsub(), engine.sessionRegistry());
     users = new ClusterUsers(view, heartbeats, engine.users(), engine.access(), config, clock);
+    busGuard = new BusGuard(services.bus().access(), config, engine.users(), gossip, member, clock);
     settings = new SharedSettings(view, heartbeats, config, clock);
     metadataFile = new MetadataFile(gossip, services.log());
     metadataCommit =
@@ -305,6 +308,7 @@ public final class ClusterNode implements ReplicationRole {
     ClusterNode node = new ClusterNode(engine, layout, services, persistence, scripting);
     engine.atEnd(node::close);
     NodeSettings.follow(engine.config(), layout.self(), services.log());
+    node.busGuard.start();
     onBuilt.accept(node);
     engine.joinCluster(node.router, node.coordinator);
     engine.settingReplication().join(node::settingsChanged);
@@ -312,6 +316,7 @@ public final class ClusterNode implements ReplicationRole {
     engine.pubsub().eventGate(node.messages);
     node.metadataFile.load();
     node.member.exclusively(node::adoptMetadata);
+    node.busGuard.checkStoredUsers();
     services.bus().start(node.rpc::receive);
     services.log().start(node.member);
     try {
@@ -737,6 +742,9 @@ public final class ClusterNode implements ReplicationRole {
     health.tick();
     features.tick();
     alarmHandover.tick();
+    if (isCaughtUp()) {
+      busGuard.checkReplicatedUsers();
+    }
     countGoodReplicas();
     reportLeader();
     keys.tick();

@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Changes must not overlap: the engine runs {@code CONFIG SET} exclusively.
  */
 public final class Config {
+  /** What {@code CONFIG GET} shows in place of a value that no client may learn. */
+  public static final String REDACTED = "(redacted)";
+
   /**
    * Applies the new value of a setting during {@code CONFIG SET}. All new values can be read here
    * already.

@@ -35,11 +35,15 @@ final class ConfigLookup {
       for (String name : names(pattern)) {
         Setting<?> setting = Settings.find(name);
         if (setting != null && shown.add(name.toLowerCase(Locale.ROOT))) {
-          found.add(new Pair(name, values.text(setting)));
+          found.add(new Pair(name, shownValue(setting, values.text(setting))));
         }
       }
     }
     return found;
+  }
+
+  private static String shownValue(Setting<?> setting, String value) {
+    return setting.has(Setting.Trait.WRITE_ONLY) && !value.isEmpty() ? Config.REDACTED : value;
   }
 
   private static List<String> names(String pattern) {

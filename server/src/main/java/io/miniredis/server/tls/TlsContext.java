@@ -8,7 +8,11 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Security;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -18,8 +22,11 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
 
 /**
  * The state of the settings {@code tls-*} with the contents of their files at one time. Immutable,
@@ -28,11 +35,13 @@ import javax.net.ssl.SSLSocket;
 public final class TlsContext {
   private static final List<String> USUAL_PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
   private static final Set<String> PROTOCOLS = Set.of("TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3");
+  private static final String ANY_KEY_EXCHANGE = "UNKNOWN"; // as the JDK names that of TLS 1.3
   // longer than a TLS 1.3 session may live
   private static final int NO_TICKETS_SECONDS = 8 * 24 * 60 * 60;
 
   private final SSLContext server;
   private final SSLContext client;
+  private final TrustManager[] trusted;
   private final SSLParameters parameters;
   private final boolean resumes;
 
@@ -60,7 +69,7 @@ public final class TlsContext {
         selfSigned
             ? SelfSignedCertificate.ofThisJvm().keyManagers()
             : TlsKeyMaterial.load(cert, key, config.get(Settings.TLS_KEY_FILE_PASS));
-    var trusted = TrustedCertificates.load(caFile, caDirectory);
+    trusted = TrustedCertificates.load(caFile, caDirectory);
     try {
       server = SSLContext.getInstance("TLS");
       server.init(own, trusted, null);
@@ -208,6 +217,25 @@ public final class TlsContext {
     engine.setUseClientMode(true);
     engine.setSSLParameters(parameters);
     return engine;
+  }
+
+  /** Whether this context trusts the peer of a connection, which an older one may have made. */
+  public boolean trusts(SSLEngine connection) {
+    if (trusted.length == 0 || !(trusted[0] instanceof X509TrustManager authorities)) {
+      return false;
+    }
+    try {
+      Certificate[] shown = connection.getSession().getPeerCertificates();
+      X509Certificate[] chain = Arrays.copyOf(shown, shown.length, X509Certificate[].class);
+      if (connection.getUseClientMode()) {
+        authorities.checkServerTrusted(chain, ANY_KEY_EXCHANGE);
+      } else {
+        authorities.checkClientTrusted(chain, ANY_KEY_EXCHANGE);
+      }
+      return true;
+    } catch (SSLPeerUnverifiedException | CertificateException e) {
+      return false;
+    }
   }
 
   /** Whether clients may resume sessions; if not, each session must be invalidated. */

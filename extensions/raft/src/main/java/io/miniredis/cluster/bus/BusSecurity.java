@@ -1,8 +1,9 @@
 package io.miniredis.cluster.bus;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.miniredis.server.cluster.spi.BusAccess;
+import io.miniredis.server.cluster.spi.BusSecrets;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.settings.ConfigException;
@@ -13,28 +14,37 @@ import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Recognizes the nodes of the cluster: by certificate if the server has TLS, and by a shared secret
- * if there is one. With neither, only hosts that this node connects to may connect to it.
+ * if there is one. With neither, only hosts that this node connects to may connect to it. {@link
+ * PeerTrust} applies this to one connection.
  */
-final class BusSecurity {
-  private static final String HMAC = "HmacSHA256";
+final class BusSecurity implements BusAccess {
+  private static final Logger LOG = LoggerFactory.getLogger(BusSecurity.class);
 
-  private final String secret;
   private final @Nullable TlsContextHolder tls;
+  private final Runnable reviewLinks;
   private final Set<InetAddress> knownHosts = ConcurrentHashMap.newKeySet();
+  private final Set<PeerTrust> peers = ConcurrentHashMap.newKeySet();
+  private volatile BusSecrets secrets;
+  private volatile BooleanSupplier refusesOpenPeers = () -> false;
 
-  BusSecurity(Config config) throws IOException {
-    String own = config.get(Settings.CLUSTER_SECRET);
-    secret = own.isEmpty() ? config.get(Settings.REQUIREPASS) : own;
+  /**
+   * @param reviewLinks applies changed secrets to the open connections
+   */
+  BusSecurity(Config config, Runnable reviewLinks) throws IOException {
+    this.reviewLinks = reviewLinks;
+    secrets = BusSecrets.of(config);
     boolean hasTls =
         config.isOn(Settings.TLS_CLUSTER)
             || config.isOn(Settings.TLS_REPLICATION)
@@ -72,15 +82,15 @@ final class BusSecurity {
   }
 
   boolean authenticates() {
-    return tls != null || !secret.isEmpty();
+    return tls != null || !secrets.isOpen();
   }
 
   void addKnownHost(InetAddress host) {
     knownHosts.add(host);
   }
 
-  boolean admits(InetAddress host) {
-    return authenticates() || host.isLoopbackAddress() || knownHosts.contains(host);
+  boolean admitsWithoutSecret(InetAddress host) {
+    return tls != null || host.isLoopbackAddress() || knownHosts.contains(host);
   }
 
   void addTls(Channel channel, boolean inbound) {
@@ -92,15 +102,63 @@ final class BusSecurity {
     }
   }
 
-  /** Proves knowledge of the secret, for one side of one handshake. */
-  byte[] proof(boolean inbound, String transcript) {
-    try {
-      Mac mac = Mac.getInstance(HMAC);
-      mac.init(
-          new SecretKeySpec(((inbound ? "accept " : "connect ") + secret).getBytes(UTF_8), HMAC));
-      return mac.doFinal(transcript.getBytes(UTF_8));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JVM has " + HMAC, e);
+  /** The context of new connections; null without TLS. */
+  @Nullable TlsContext tlsContext() {
+    return tls == null ? null : tls.context();
+  }
+
+  BusSecrets secrets() {
+    return secrets;
+  }
+
+  @Override
+  public void accept(BusSecrets next) {
+    secrets = next;
+    LOG.info("The secrets of the cluster bus have changed: it accepts {}", describe(next));
+    reviewLinks.run();
+  }
+
+  private static String describe(BusSecrets secrets) {
+    if (secrets.isOpen()) {
+      return "peers without a secret";
     }
+    return secrets.accepted().size() == 1
+        ? "cluster-secret only"
+        : "cluster-secret and cluster-previous-secret";
+  }
+
+  @Override
+  public void refuseOpenPeersWhile(BooleanSupplier condition) {
+    refusesOpenPeers = condition;
+  }
+
+  boolean refusesOpenPeers() {
+    return refusesOpenPeers.getAsBoolean();
+  }
+
+  /** Registers an authenticated connection, until it closes. */
+  void add(PeerTrust peer, Channel channel) {
+    peers.add(peer);
+    channel.closeFuture().addListener(closed -> peers.remove(peer));
+  }
+
+  @Override
+  public List<String> openPeers() {
+    return peers.stream()
+        .filter(PeerTrust::peerIsOpen)
+        .map(PeerTrust::peer)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /** Adds the fields of CLUSTER INFO. */
+  void addStatistics(Map<String, Long> fields) {
+    BusSecrets current = secrets;
+    fields.put("cluster_bus_open", current.isOpen() ? 1L : 0L);
+    fields.put("cluster_bus_previous_secret", current.accepted().size() - 1L);
+    fields.put(
+        "cluster_bus_previous_secret_connections",
+        peers.stream().filter(PeerTrust::needsPreviousSecret).count());
   }
 }

@@ -6,21 +6,26 @@ import static java.util.Objects.requireNonNull;
 import io.netty.channel.Channel;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.security.MessageDigest;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A connection from another node, which carries its requests for one service. */
 final class InboundLink extends Link {
+  private static final Pattern SENDER = Pattern.compile(" ([\\w.:\\[\\]%-]+:\\d+)@\\d+ ");
+
   private final TcpBus bus;
   private final InetAddress host;
   private @Nullable BusService service;
   private String transcript = "";
+  private String name; // as the peer claims
 
   InboundLink(TcpBus bus, InetAddress host) {
     this.bus = bus;
     this.host = host;
+    this.name = host.getHostAddress();
   }
 
   @Override
@@ -29,23 +34,24 @@ final class InboundLink extends Link {
       challenge(channel, new String(payload, UTF_8));
       return false;
     }
-    if (!MessageDigest.isEqual(payload, bus.security.proof(false, transcript))) {
-      throw new IOException(WRONG_SECRET);
-    }
+    PeerTrust peer = new PeerTrust(bus.security, channel, transcript, name);
+    peer.receive(payload);
+    trust = peer;
+    bus.security.add(peer, channel);
     bus.authenticated(channel);
-    send(channel, 0, bus.security.proof(true, transcript));
     return true;
   }
 
   private void challenge(Channel channel, String greeting) throws IOException {
-    if (!bus.security.admits(host)) {
-      throw new IOException("the host is unknown, and there is no cluster-secret");
-    }
     service =
         Stream.of(BusService.values())
             .filter(candidate -> greeting.startsWith(PROTOCOL + " " + candidate + " "))
             .findAny()
             .orElseThrow(() -> new IOException(STRANGER));
+    Matcher sender = SENDER.matcher(greeting);
+    if (sender.find()) {
+      name = sender.group(1);
+    }
     String challenge = UUID.randomUUID() + " " + bus.self.endpoint();
     transcript = greeting + challenge;
     send(channel, 0, challenge.getBytes(UTF_8));
@@ -67,7 +73,21 @@ final class InboundLink extends Link {
   @Override
   void handshakeFailed(String reason) {
     bus.refused.incrementAndGet();
+    String address = host.getHostAddress();
     bus.warnings.warn(
-        "Refused a connection to the cluster bus from " + host.getHostAddress() + ": " + reason);
+        "Refused a connection to the cluster bus from "
+            + (name.equals(address) ? address : address + ", which claims to be " + name)
+            + ": "
+            + reason);
+  }
+
+  @Override
+  void renew(Channel channel) {
+    send(channel, 0, new byte[0]);
+  }
+
+  @Override
+  void distrusted(String peer, String reason) {
+    bus.warnings.warn("Closed the connection to the cluster bus from " + peer + ": " + reason);
   }
 }

@@ -1,5 +1,6 @@
 package io.miniredis.cluster.bus;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.netty.buffer.ByteBuf;
@@ -9,14 +10,16 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import java.io.IOException;
 import java.net.SocketException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One end of a connection. A frame is the length of its payload (int), a request id (long; negated
  * in the response to a failed request) and the payload.
  *
  * <p>Four frames are the handshake: the greeting (protocol, service, sender, nonce), the acceptor's
- * nonce and name, and a proof of the secret from each side. The acceptor's proof is last, so a
- * stranger gets nothing to guess the secret from.
+ * nonce and name, and the proofs of the secrets from each side, the acceptor's last. Later frames
+ * with the id 0 have new proofs (see {@link PeerTrust}), or are empty: the acceptor has new
+ * certificates, and asks for a new connection.
  */
 abstract class Link extends ByteToMessageDecoder {
   static final String PROTOCOL = "mini-redis-bus/1";
@@ -28,6 +31,7 @@ abstract class Link extends ByteToMessageDecoder {
   private static final int HANDSHAKE_SECONDS = 10;
 
   boolean authenticated;
+  @Nullable PeerTrust trust;
   private boolean failed;
 
   /** Takes a frame of the handshake, and returns whether it was the last. */
@@ -36,6 +40,46 @@ abstract class Link extends ByteToMessageDecoder {
   abstract void receive(Channel channel, long id, byte[] payload);
 
   abstract void handshakeFailed(String reason);
+
+  /** Replaces the connection when no request is open, since it has outdated certificates. */
+  abstract void renew(Channel channel);
+
+  /** Ends an authenticated connection whose peer is no longer trusted. */
+  abstract void distrusted(String peer, String reason);
+
+  /** Whether this side has refused the peer. */
+  final boolean hasFailed() {
+    return failed;
+  }
+
+  /** Closes the connection if its peer is no longer trusted. */
+  final void review(Channel channel) {
+    if (authenticated && !failed) {
+      try {
+        requireNonNull(trust).review();
+      } catch (IOException e) {
+        distrust(channel, e);
+      }
+    }
+  }
+
+  private void receiveControl(Channel channel, byte[] payload) {
+    try {
+      if (payload.length == 0) {
+        renew(channel);
+      } else {
+        requireNonNull(trust).receive(payload);
+      }
+    } catch (IOException e) {
+      distrust(channel, e);
+    }
+  }
+
+  private void distrust(Channel channel, IOException reason) {
+    failed = true;
+    distrusted(requireNonNull(trust).peer(), TcpBus.reason(reason));
+    channel.close();
+  }
 
   static void send(Channel channel, long id, byte[] payload) {
     ByteBuf frame = channel.alloc().buffer(HEADER_BYTES + payload.length);
@@ -85,7 +129,9 @@ abstract class Link extends ByteToMessageDecoder {
     long id = in.skipBytes(Integer.BYTES).readLong();
     byte[] payload = new byte[length];
     in.readBytes(payload);
-    if (authenticated) {
+    if (authenticated && id == 0) {
+      receiveControl(channel, payload);
+    } else if (authenticated) {
       receive(channel, id, payload);
     } else {
       authenticated = handshake(channel, payload);

@@ -8,7 +8,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.netty.channel.Channel;
 import java.io.IOException;
-import java.security.MessageDigest;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +34,8 @@ final class OutboundLink extends Link {
   private String transcript;
   private boolean challenged;
   private boolean reachesOtherNode;
+  private boolean outdated;
+  private boolean renewed;
   private long lastId;
   private long pendingBytes;
   private long lastEvent = System.nanoTime();
@@ -48,12 +49,24 @@ final class OutboundLink extends Link {
 
   void connected(Channel connection) {
     channel = connection;
-    connection.closeFuture().addListener(done -> close("the connection was closed"));
+    connection.closeFuture().addListener(done -> closedByPeer());
     if (closed == null) {
       send(connection, 0, transcript.getBytes(UTF_8));
     } else {
       connection.close();
     }
+  }
+
+  /** An acceptor tells a stranger nothing, so the moment of the end is the only hint. */
+  private void closedByPeer() {
+    if (closed == null && trust != null && !authenticated && !hasFailed()) {
+      bus.warnings.warn(
+          "The cluster bus of "
+              + node
+              + " has refused this node: compare cluster-secret on both, and see its log");
+      close("it has refused this node: compare cluster-secret on both");
+    }
+    close("the connection was closed");
   }
 
   /** Whether a new connection is due. After a failed attempt, requests fail at once for a while. */
@@ -84,12 +97,12 @@ final class OutboundLink extends Link {
       String challenge = new String(payload, UTF_8);
       checkAcceptor(challenge);
       transcript += challenge;
-      send(connection, 0, bus.security.proof(false, transcript));
+      trust = new PeerTrust(bus.security, connection, transcript, node.endpoint());
+      trust.prove();
       return false;
     }
-    if (!MessageDigest.isEqual(payload, bus.security.proof(true, transcript))) {
-      throw new IOException(WRONG_SECRET);
-    }
+    requireNonNull(trust).receive(payload);
+    bus.security.add(trust, connection);
     new LinkedHashMap<>(pending).forEach((id, request) -> send(connection, id, request.message));
     return true;
   }
@@ -114,6 +127,26 @@ final class OutboundLink extends Link {
     } else {
       remove(id).complete(payload);
     }
+    closeIfRenewable();
+  }
+
+  @Override
+  void renew(Channel connection) {
+    outdated = true;
+    closeIfRenewable();
+  }
+
+  private void closeIfRenewable() {
+    if (outdated && pending.isEmpty()) {
+      renewed = true;
+      close("the certificates have changed");
+    }
+  }
+
+  @Override
+  void distrusted(String peer, String reason) {
+    bus.warnings.warn("Closed the connection to the cluster bus of " + peer + ": " + reason);
+    close(reason);
   }
 
   /** Fails overdue requests. A silent connection is closed: TCP would retry it ever more rarely. */
@@ -157,7 +190,7 @@ final class OutboundLink extends Link {
       channel.close();
     }
     List.copyOf(pending.keySet()).forEach(id -> remove(id).completeExceptionally(error));
-    if (authenticated && !reachesOtherNode) {
+    if (authenticated && !reachesOtherNode && !renewed) {
       bus.disconnected(node);
     }
   }

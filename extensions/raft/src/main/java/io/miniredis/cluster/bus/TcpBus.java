@@ -3,12 +3,14 @@ package io.miniredis.cluster.bus;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.miniredis.server.cluster.spi.BusAccess;
 import io.miniredis.server.cluster.spi.ClusterBus;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.net.AcceptFailureHandler;
+import io.miniredis.server.tls.TlsContext;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -43,6 +45,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,6 +77,7 @@ public final class TcpBus implements ClusterBus {
       new ConcurrentHashMap<>();
   private final Map<Route, OutboundLink> links = new HashMap<>();
   private final Set<Channel> handshakes = new LinkedHashSet<>(); // of the bus thread
+  private @Nullable TlsContext certificates; // as of the last review
   private volatile Consumer<NodeAddress> disconnectListener = node -> {};
   private volatile boolean quarantined = true;
   private volatile boolean closed;
@@ -84,7 +88,8 @@ public final class TcpBus implements ClusterBus {
    * @throws IOException if the TLS settings are insufficient
    */
   public TcpBus(Config config, NodeAddress self) throws IOException {
-    this.security = new BusSecurity(config);
+    this.security = new BusSecurity(config, this::awaitReview);
+    this.certificates = security.tlsContext();
     this.self = self;
     this.bind = config.get(Settings.BIND).stream().findFirst().orElse("*").replaceFirst("^-", "");
     this.config = config;
@@ -263,6 +268,17 @@ public final class TcpBus implements ClusterBus {
     return loop;
   }
 
+  @Override
+  public BusAccess access() {
+    return security;
+  }
+
+  /** Adds the fields of CLUSTER INFO. */
+  public void addStatistics(Map<String, Long> fields) {
+    fields.put("cluster_bus_refused_connections", refusedConnections());
+    security.addStatistics(fields);
+  }
+
   /** The number of connections that failed the handshake. */
   public long refusedConnections() {
     return refused.get();
@@ -319,8 +335,35 @@ public final class TcpBus implements ClusterBus {
   private void expire() {
     long now = System.nanoTime();
     security.reloadTlsIfDue(now);
+    reviewLinks();
     links.values().forEach(link -> link.expire(now));
     links.values().removeIf(OutboundLink::isSpent);
+  }
+
+  /** The reply to CONFIG SET promises that a revoked secret opens nothing any more. */
+  private void awaitReview() {
+    if (!closed) {
+      loop.submit(this::reviewLinks).awaitUninterruptibly(REQUEST_MILLIS);
+    }
+  }
+
+  /**
+   * Closes the connections of peers that are no longer trusted. After a change of the certificates
+   * the others are renewed, so that none is left to be cut when the old authority is removed.
+   */
+  private void reviewLinks() {
+    TlsContext current = security.tlsContext();
+    boolean renews = !Objects.equals(current, certificates);
+    certificates = current;
+    for (Channel channel : channels) {
+      Link link = channel.pipeline().get(Link.class);
+      if (link != null && link.authenticated) {
+        link.review(channel);
+        if (renews && channel.isActive()) {
+          link.renew(channel);
+        }
+      }
+    }
   }
 
   static String reason(Throwable error) {

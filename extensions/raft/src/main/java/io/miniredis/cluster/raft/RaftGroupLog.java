@@ -356,7 +356,7 @@ public final class RaftGroupLog implements GroupLog {
   @Override
   public Map<String, Long> statistics() {
     Map<String, Long> fields = new LinkedHashMap<>();
-    fields.put("cluster_bus_refused_connections", bus.refusedConnections());
+    bus.addStatistics(fields);
     fields.put("cluster_raft_caught_up", 0L);
     probe.freeBytes().ifPresent(bytes -> fields.put("cluster_raft_disk_free_bytes", bytes));
     RaftMember running = member;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.cluster.testing.Addresses;
+import io.miniredis.server.cluster.spi.BusSecrets;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
@@ -17,7 +18,9 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,6 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(120)
 class TcpBusTest {
@@ -67,7 +72,7 @@ class TcpBusTest {
 
     Config config = new Config();
     config.put(Settings.TLS_REPLICATION, true);
-    assertThatThrownBy(() -> new BusSecurity(config))
+    assertThatThrownBy(() -> new BusSecurity(config, () -> {}))
         .hasMessageContaining("TLS on the cluster bus needs");
   }
 
@@ -76,20 +81,100 @@ class TcpBusTest {
     assertRefused(secret("ours"), secret("theirs"));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "new old, old, true",
+    "old, new old, true",
+    "new old, new, true",
+    "new old, newer new, true",
+    "new none, '', true",
+    "'', new none, true",
+    "new old, older, false",
+    "new old, '', false",
+    "'', new, false"
+  })
+  void nodesTalkIfTheyHaveASecretInCommon(String acceptor, String connector, boolean talk)
+      throws IOException {
+    if (talk) {
+      echo(address, secret(acceptor));
+      assertThat(ask(secret(connector), MESSAGE)).isEqualTo(MESSAGE);
+    } else {
+      assertRefused(secret(acceptor), secret(connector));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"old, old, 0", "old, old, 1", "'', none, 0", "'', none, 1"})
+  void aRotationKeepsTheConnectionsOfNodesAndClosesTheOthers(String old, String previous, int first)
+      throws IOException {
+    TcpBus acceptor = echo(address, secret(old));
+    TcpBus connector = echo(Addresses.next(), secret(old));
+    TcpBus thief = echo(Addresses.next(), secret(old));
+    List<TcpBus> nodes = first == 0 ? List.of(acceptor, connector) : List.of(connector, acceptor);
+    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    CompletableFuture<byte[]> ofNode = hold(connector, acceptor, answer);
+    CompletableFuture<byte[]> ofThief = hold(thief, acceptor, answer);
+
+    nodes.forEach(node -> node.access().accept(BusSecrets.of(secret("new " + previous))));
+    until("the thief's is left", () -> needPrevious(acceptor) == 1 && needPrevious(connector) == 0);
+    nodes.forEach(node -> node.access().accept(BusSecrets.of(secret("new"))));
+
+    assertThat(needPrevious(acceptor)).isZero();
+    answer.complete(MESSAGE);
+    assertThat(ofNode.join()).isEqualTo(MESSAGE);
+    assertThatThrownBy(ofThief::join).hasMessageContaining("closed");
+    assertThatThrownBy(thief.request(address, MESSAGE)::join)
+        .hasMessageContaining("compare cluster-secret");
+  }
+
   @Test
-  void requirepassIsTheDefaultSecret() throws IOException {
-    Config config = new Config();
-    config.put(Settings.REQUIREPASS, "password");
-    assertRefused(config, new Config());
-    assertThat(ask(secret("password"), MESSAGE)).isEqualTo(MESSAGE);
+  void aNodeWithPasswordsRefusesAPeerThatIsOpenItself() throws IOException {
+    TcpBus bus = echo(address, secret("new"));
+    assertThat(ask(secret("new none"), MESSAGE)).isEqualTo(MESSAGE);
+    assertThat(bus.access().openPeers()).containsExactly(buses.get(1).self.endpoint());
+
+    bus.access().refuseOpenPeersWhile(() -> true);
+
+    until("its connection is closed", () -> bus.access().openPeers().isEmpty());
+    assertThatThrownBy(() -> ask(secret("new none"), MESSAGE)).hasMessageContaining("refused");
+    assertThat(ask(secret("new old"), MESSAGE)).isEqualTo(MESSAGE);
+  }
+
+  @Test
+  void aNewAuthorityFailsNoRequestAndClosesTheConnectionsOfTheOldOne() throws Exception {
+    X509Bundle old = authority("old");
+    X509Bundle next = authority("next");
+    List<Config> nodes = List.of(tls(old, old), tls(old, old));
+    TcpBus acceptor = echo(address, nodes.get(0));
+    TcpBus connector = echo(Addresses.next(), nodes.get(1));
+    Config both = tls(old, old);
+    String bothAuthorities = file(old.getCertificatePEM() + next.getCertificatePEM());
+    both.put(Settings.TLS_CA_CERT_FILE, bothAuthorities);
+    CompletableFuture<byte[]> ofThief =
+        hold(echo(Addresses.next(), both), acceptor, new CompletableFuture<>());
+    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    CompletableFuture<byte[]> ofNode = hold(connector, acceptor, answer);
+    Config renewed = tls(next, next);
+
+    nodes.forEach(node -> node.put(Settings.TLS_CA_CERT_FILE, bothAuthorities));
+    nodes.forEach(
+        node -> node.restore(renewed, setting -> !setting.equals(Settings.TLS_CA_CERT_FILE)));
+    answer.complete(MESSAGE);
+    assertThat(ofNode.join()).isEqualTo(MESSAGE);
+    until("the old connection has ended", () -> connector.channels.size() == 1); // its listener
+    assertThat(ofThief).isNotDone();
+
+    nodes.forEach(node -> node.restore(renewed, setting -> true));
+    assertThatThrownBy(ofThief::join).hasMessageContaining("closed");
+    assertThat(connector.request(address, MESSAGE).join()).isEqualTo(MESSAGE);
   }
 
   @Test
   void withoutASecretOnlyKnownHostsAreAdmitted() throws IOException {
-    BusSecurity security = new BusSecurity(new Config());
+    BusSecurity security = new BusSecurity(new Config(), () -> {});
     security.addKnownHost(InetAddress.getByName("192.0.2.1"));
-    assertThat(security.admits(InetAddress.getByName("192.0.2.1"))).isTrue();
-    assertThat(security.admits(InetAddress.getByName("192.0.2.2"))).isFalse();
+    assertThat(security.admitsWithoutSecret(InetAddress.getByName("192.0.2.1"))).isTrue();
+    assertThat(security.admitsWithoutSecret(InetAddress.getByName("192.0.2.2"))).isFalse();
   }
 
   @Test
@@ -193,9 +278,33 @@ class TcpBusTest {
     return bus;
   }
 
-  private static Config secret(String secret) {
+  /** Sends a request that stays open until its answer is complete. */
+  private CompletableFuture<byte[]> hold(TcpBus from, TcpBus to, CompletableFuture<byte[]> answer) {
+    CompletableFuture<byte[]> arrived = new CompletableFuture<>();
+    to.serve(
+        BusService.RAFT,
+        message -> {
+          arrived.complete(message);
+          return answer;
+        });
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
+    from.send(to.self, BusService.RAFT, MESSAGE, 600_000, response);
+    arrived.join();
+    return response;
+  }
+
+  private static long needPrevious(TcpBus bus) {
+    Map<String, Long> fields = new HashMap<>();
+    bus.addStatistics(fields);
+    return fields.getOrDefault("cluster_bus_previous_secret_connections", -1L);
+  }
+
+  /** The secret, and after a blank the previous one. */
+  private static Config secret(String secrets) {
+    String[] words = (secrets + " ").split(" ", -1);
     Config config = new Config();
-    config.put(Settings.CLUSTER_SECRET, secret);
+    config.put(Settings.CLUSTER_SECRET, words[0]);
+    config.put(Settings.CLUSTER_PREVIOUS_SECRET, words[1]);
     return config;
   }
 

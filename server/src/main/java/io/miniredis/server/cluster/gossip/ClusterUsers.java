@@ -31,6 +31,7 @@ public final class ClusterUsers {
   private final Config config;
   private final Clock clock;
   private final Map<String, Change> applied = new HashMap<>();
+  private boolean hasReadStored; // the first update precedes the start of the bus
 
   public ClusterUsers(
       ClusterView view,
@@ -66,36 +67,52 @@ public final class ClusterUsers {
    *     clients of a changed user are then disconnected
    */
   public void update(boolean starting) {
+    String source = hasReadStored ? "arrived by the cluster bus" : "was stored in dir";
+    hasReadStored = true;
     view.metadata()
         .users()
         .forEach(
             (name, change) -> {
               if (!change.equals(applied.put(name, change))) {
-                apply(name, change.line(), starting);
+                apply(name, change.line(), starting, source);
               }
             });
   }
 
-  private void apply(String name, String line, boolean starting) {
+  private void apply(String name, String line, boolean starting, String source) {
     User user = users.find(name);
     if (line.isEmpty()) {
       if (user != null && users.delete(name)) {
         access.endClientsOf(user, null);
+        LOG.info("Deleted the user '{}': the change {}", loggable(config, name), source);
       }
       return;
     }
-    if (starting && user != null && !user.toLine().equals(line)) {
+    boolean differs = user == null || !user.toLine().equals(line);
+    if (starting && user != null && differs) {
       access.endClientsOf(user, null);
     }
     List<String> rules =
         Stream.concat(Stream.of("reset"), Stream.of(line.split(" ")).skip(2)).toList();
     try {
       access.endForbiddenSubscribers(users.adopt(name, rules));
+      if (differs) {
+        LOG.info(
+            "{} the user '{}': the change {}",
+            user == null ? "Created" : "Changed",
+            loggable(config, name),
+            source);
+      }
     } catch (AclRuleException e) {
       LOG.error(
           "The rules of the user {} are invalid on this node: {}",
-          config.loggable(name),
+          loggable(config, name),
           config.loggable(String.valueOf(e.getMessage())));
     }
+  }
+
+  /** A name from another node, which must not forge lines of the log. */
+  static String loggable(Config config, String name) {
+    return config.loggable(name.replaceAll("\\p{Cntrl}", "?"));
   }
 }

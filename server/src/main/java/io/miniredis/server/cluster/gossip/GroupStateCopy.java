@@ -100,7 +100,7 @@ public final class GroupStateCopy implements ReplicatedState {
       Founding.requireKnown(unchecked, committed);
       unchecked = null;
     }
-    gossip.learn(committed.metadata.merge(ClusterMetadata.of(committed.group)));
+    gossip.learnStored(committed.metadata.merge(ClusterMetadata.of(committed.group)));
     set(committed);
     onCommitted.run();
   }

@@ -35,7 +35,7 @@ public final class MetadataFile {
       } catch (IncompatibleVersionException e) {
         throw new IOException("Cannot use the Raft log: " + e.getMessage(), e);
       }
-      gossip.learn(saved);
+      gossip.learnStored(saved);
     }
   }
 

@@ -52,7 +52,10 @@ public final class SharedSettings {
     Map<String, Change> changes = view.metadata().settings();
     return changes.isEmpty()
         ? List.of()
-        : Settings.all().stream().filter(setting -> changes.containsKey(keyOf(setting))).toList();
+        : Settings.all().stream()
+            .filter(Settings::isShared)
+            .filter(setting -> changes.containsKey(keyOf(setting)))
+            .toList();
   }
 
   /** Applies the changes of other members. */

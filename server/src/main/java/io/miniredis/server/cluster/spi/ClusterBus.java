@@ -3,6 +3,7 @@ package io.miniredis.server.cluster.spi;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Requests between the nodes of all groups. Only nodes of the cluster can send them. */
 public interface ClusterBus extends AutoCloseable {
@@ -20,6 +21,11 @@ public interface ClusterBus extends AutoCloseable {
    * Messages have about 1 MB at most, unless a client publishes a larger one.
    */
   CompletableFuture<byte[]> request(NodeAddress node, byte[] message);
+
+  /** The access control of this bus; null if only nodes of the same JVM can reach it. */
+  default @Nullable BusAccess access() {
+    return null;
+  }
 
   @Override
   void close();

@@ -165,13 +165,21 @@ final class AclSubcommands {
       throw CommandError.of("ERR " + String.join(" ", contents.errors()) + WARNING);
     }
     cluster.requireCurrent();
-    for (User user : users.replace(contents)) {
+    for (User user : replaceUsers(contents)) {
       access.endClientsOf(user, call.session());
       cluster.usersChanged(call, List.of(user));
     }
     users.all().forEach(access::endForbiddenSubscribers);
     cluster.usersChanged(call, users.all());
     call.reply().simple(SharedReplies.OK);
+  }
+
+  private List<User> replaceUsers(AclFile.Contents contents) {
+    try {
+      return users.replace(contents);
+    } catch (AclRuleException e) {
+      throw of(e);
+    }
   }
 
   private static AclFile.Contents read(AclFile file) {

@@ -1,6 +1,7 @@
 package io.miniredis.server.command.server;
 
 import io.miniredis.protocol.SharedReplies;
+import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
 import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.config.Config;
@@ -80,9 +81,13 @@ final class ConfigSet implements Command {
       cluster.beforeSharedChange(call);
     }
     boolean local = call.session().clientConnection().isLocal();
+    List<User> before = setsPassword ? users.save() : List.of();
     try {
       config.set(pairs, local, loading.isOn()).forEach(LOG::warn);
     } catch (ConfigException e) {
+      if (setsPassword) { // the old requirepass lacks the passwords that ACL has set
+        users.restore(before);
+      }
       throw ConfigSubcommands.of(e);
     }
     replication.changed(call, shared);

@@ -4,6 +4,7 @@ import static io.miniredis.server.config.table.Setting.Trait.EFFECTIVE;
 import static io.miniredis.server.config.table.Setting.Trait.HIDDEN;
 import static io.miniredis.server.config.table.Setting.Trait.IMMUTABLE;
 import static io.miniredis.server.config.table.Setting.Trait.SECRET;
+import static io.miniredis.server.config.table.Setting.Trait.WRITE_ONLY;
 
 import io.miniredis.server.config.type.SettingValidators;
 import io.miniredis.server.config.type.StringListType;
@@ -150,9 +151,13 @@ interface ClusterSettings {
   Setting<Long> CLUSTER_PING_INTERVAL =
       CLUSTER.number("cluster-ping-interval", 0, 0).with(HIDDEN, EFFECTIVE);
 
-  /** Secret that nodes prove to each other on the cluster bus; requirepass if empty. */
+  /** Secret that nodes prove to each other on the cluster bus; required with a password or ACL. */
   Setting<String> CLUSTER_SECRET =
-      CLUSTER.text("cluster-secret", "").with(SECRET, IMMUTABLE, HIDDEN, EFFECTIVE);
+      CLUSTER.text("cluster-secret", "").with(SECRET, WRITE_ONLY, HIDDEN, EFFECTIVE);
+
+  /** A second secret that the cluster bus accepts during a rotation; none accepts peers without. */
+  Setting<String> CLUSTER_PREVIOUS_SECRET =
+      CLUSTER.text("cluster-previous-secret", "").with(SECRET, WRITE_ONLY, HIDDEN, EFFECTIVE);
 
   /** Milliseconds without a message from the leader before an election. */
   Setting<Integer> CLUSTER_ELECTION_TIMEOUT =

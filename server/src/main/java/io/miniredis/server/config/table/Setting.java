@@ -28,6 +28,8 @@ public final class Setting<T> {
     HIDDEN,
     /** The value is never logged, nor shown by MONITOR or SLOWLOG. */
     SECRET,
+    /** {@code CONFIG GET} shows only whether there is a value, since no client may learn it. */
+    WRITE_ONLY,
     /** Cannot be changed while a dataset is being loaded. */
     DENY_LOADING,
     /**

@@ -227,7 +227,6 @@ class SettingsTest {
             "unixsocketgroup",
             "cluster-nodes",
             "cluster-join",
-            "cluster-secret",
             "cluster-election-timeout",
             "leader-port",
             "sentinel-port",
@@ -253,6 +252,7 @@ class SettingsTest {
         .filteredOn(Setting::secret)
         .extracting(Setting::name)
         .containsExactlyInAnyOrder(
+            "cluster-previous-secret",
             "cluster-secret",
             "masterauth",
             "masteruser",

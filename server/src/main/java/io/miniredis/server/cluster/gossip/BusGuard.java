@@ -1,0 +1,215 @@
+package io.miniredis.server.cluster.gossip;
+
+import io.miniredis.server.acl.User;
+import io.miniredis.server.acl.Users;
+import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.spi.BusAccess;
+import io.miniredis.server.cluster.spi.BusSecrets;
+import io.miniredis.server.cluster.topology.ClusterMetadata;
+import io.miniredis.server.cluster.topology.ClusterMetadata.Change;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.SurrogateEscape;
+import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.settings.ConfigException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the cluster bus from bypassing passwords and ACL. A peer on the bus can read all data and
+ * create users, so a node with a password or an ACL user must demand a secret of its peers, and no
+ * client's password may be that secret.
+ *
+ * <p>Whatever would break this rule is refused: the start, a change of users or of the secrets, and
+ * users in a heartbeat. Only the Raft log cannot be refused. A node that replays it may pass
+ * through passwords that were removed later, so it is judged once it has caught up, and then exits.
+ *
+ * <p>The rule extends to the peers, since an open node passes on what a stranger tells it. The
+ * first password is refused while a connected peer is open, and afterwards such a peer is refused.
+ */
+public final class BusGuard {
+  private static final Logger LOG = LoggerFactory.getLogger(BusGuard.class);
+  private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final @Nullable BusAccess bus;
+  private final Config config;
+  private final Users users;
+  private final GossipState gossip;
+  private final GroupMember member;
+  private final Clock clock;
+  private volatile BusSecrets secrets;
+  private volatile Predicate<User> hasSecretAsPassword;
+  private volatile long warnedNanos;
+
+  /**
+   * @param bus null for a bus within one JVM, which needs no guard
+   */
+  public BusGuard(
+      @Nullable BusAccess bus,
+      Config config,
+      Users users,
+      GossipState gossip,
+      GroupMember member,
+      Clock clock) {
+    this.bus = bus;
+    this.config = config;
+    this.users = users;
+    this.gossip = gossip;
+    this.member = member;
+    this.clock = clock;
+    secrets = BusSecrets.of(config);
+    hasSecretAsPassword = hasPasswordAmong(secrets);
+    warnedNanos = clock.nanos() - WARNING_NANOS;
+  }
+
+  /**
+   * Begins to guard, before the bus listens.
+   *
+   * @throws ConfigException if the node must not start
+   */
+  public void start() {
+    BusAccess access = bus;
+    if (access == null) {
+      return;
+    }
+    requireCompliance(secrets);
+    Config.Listener<Object> listener = value -> changeSecrets(access);
+    config.onChange(Settings.CLUSTER_SECRET, listener);
+    config.onChange(Settings.CLUSTER_PREVIOUS_SECRET, listener);
+    users.guard(next -> refusal(next, access));
+    gossip.screen(this::screen);
+    access.refuseOpenPeersWhile(() -> !secrets.isOpen() && restricts(users.all()));
+  }
+
+  /**
+   * Checks the users that the node had stored before its restart.
+   *
+   * @throws ConfigException if the node must not start
+   */
+  public void checkStoredUsers() {
+    String violation = violation();
+    if (violation != null) {
+      throw new ConfigException(ofStoredUsers(violation));
+    }
+  }
+
+  /** Makes the node exit if its log has brought users that break the rule. It has caught up. */
+  public void checkReplicatedUsers() {
+    if (violation() != null) {
+      member.exclusively( // a CONFIG SET may have been half done
+          () -> {
+            String violation = violation();
+            if (violation != null) {
+              member.failed(ofStoredUsers(violation));
+            }
+          });
+    }
+  }
+
+  private static String ofStoredUsers(String violation) {
+    return "the group has stored users or a password, and " + violation;
+  }
+
+  private void changeSecrets(BusAccess access) {
+    BusSecrets next = BusSecrets.of(config);
+    requireCompliance(next);
+    secrets = next;
+    hasSecretAsPassword = hasPasswordAmong(next);
+    access.accept(next);
+  }
+
+  private void requireCompliance(BusSecrets next) {
+    String violation = violation(next, hasPasswordAmong(next), users.all());
+    if (violation != null) {
+      throw new ConfigException(violation);
+    }
+  }
+
+  private @Nullable String refusal(Collection<User> next, BusAccess access) {
+    BusSecrets configured = BusSecrets.of(config); // the same CONFIG SET may change them
+    String violation = violation(configured, hasPasswordAmong(configured), next);
+    if (violation != null || !restricts(next) || restricts(users.all())) {
+      return violation;
+    }
+    List<String> open = access.openPeers();
+    return open.isEmpty()
+        ? null
+        : "a password or an ACL user needs cluster-secret on all nodes, but the cluster bus of "
+            + String.join(", ", open)
+            + " is open: set cluster-secret there, and clear cluster-previous-secret";
+  }
+
+  private @Nullable String violation() {
+    return bus == null ? null : violation(secrets, hasSecretAsPassword, users.all());
+  }
+
+  private @Nullable String violation(
+      BusSecrets accepted, Predicate<User> sharesSecret, Collection<User> all) {
+    if (accepted.isOpen() && restricts(all)) {
+      return "a node with a password or an ACL user needs cluster-secret, since an open cluster bus"
+          + " bypasses them: "
+          + (accepted.accepted().get(0).isEmpty()
+              ? "set the same long random cluster-secret on all nodes"
+              : "clear cluster-previous-secret, whose value 'none' keeps the bus open")
+          + " (docs/cluster-security.md)";
+    }
+    String sentinelPassword = config.get(Settings.SENTINEL_PASSWORD);
+    if (all.stream().anyMatch(sharesSecret)
+        || (!sentinelPassword.isEmpty() && accepted.accepted().contains(sentinelPassword))) {
+      return "cluster-secret and cluster-previous-secret must differ from the password of every"
+          + " client, which would open the cluster bus otherwise: choose another value";
+    }
+    return null;
+  }
+
+  private static Predicate<User> hasPasswordAmong(BusSecrets secrets) {
+    return User.hasPasswordAmong(
+        secrets.accepted().stream()
+            .filter(secret -> !secret.isEmpty())
+            .map(SurrogateEscape::encode)
+            .toList());
+  }
+
+  private boolean restricts(Collection<User> all) {
+    return !config.get(Settings.SENTINEL_PASSWORD).isEmpty()
+        || !all.stream().allMatch(users::isUnconfigured);
+  }
+
+  /** Drops the users that arrive by an open bus: no node sends them, so a stranger has. */
+  private ClusterMetadata screen(ClusterMetadata news) {
+    if (!secrets.isOpen() || news.users().isEmpty()) {
+      return news;
+    }
+    Map<String, Change> known = gossip.metadata().users();
+    Map<String, Change> harmless = new HashMap<>();
+    news.users()
+        .forEach(
+            (name, change) -> {
+              Change last = known.get(name);
+              if (change.line().isEmpty() || users.isUnconfigured(name, change.line())) {
+                harmless.put(name, change);
+              } else if (last == null
+                  || (!change.equals(last) && change.version() >= last.version())) {
+                warnOfUser(name);
+              }
+            });
+    return new ClusterMetadata(news.groups(), news.forgotten(), harmless, news.settings());
+  }
+
+  private void warnOfUser(String name) {
+    if (clock.nanos() - warnedNanos >= WARNING_NANOS) {
+      warnedNanos = clock.nanos();
+      LOG.warn(
+          "Refused the user '{}', which arrived by the cluster bus while it is open. Find the"
+              + " program that sent it, and set cluster-secret",
+          ClusterUsers.loggable(config, name));
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package io.miniredis.server.cluster.spi;
+
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.settings.ConfigException;
+import java.util.List;
+
+/**
+ * The secrets that a node accepts on the cluster bus. Two nodes talk if they have one in common. A
+ * node that needs no secret has the empty one, which everybody knows. Immutable.
+ */
+public final class BusSecrets {
+  /** The value of {@code cluster-previous-secret} for nodes that had no secret. */
+  private static final String NONE = "none";
+
+  private final List<String> accepted;
+
+  private BusSecrets(List<String> accepted) {
+    this.accepted = accepted;
+  }
+
+  /**
+   * Reads {@code cluster-secret} and {@code cluster-previous-secret}.
+   *
+   * @throws ConfigException if a value is a placeholder
+   */
+  public static BusSecrets of(Config config) {
+    String current = config.get(Settings.CLUSTER_SECRET);
+    String previous = config.get(Settings.CLUSTER_PREVIOUS_SECRET);
+    if (current.equals(NONE)
+        || current.equals(Config.REDACTED)
+        || previous.equals(Config.REDACTED)) {
+      throw new ConfigException(
+          "'none' and '(redacted)' are placeholders: set cluster-secret to a long random value");
+    }
+    String other = previous.equals(NONE) ? "" : previous;
+    return new BusSecrets(
+        previous.isEmpty() || other.equals(current) ? List.of(current) : List.of(current, other));
+  }
+
+  /** One or two secrets; the first is {@code cluster-secret}. */
+  public List<String> accepted() {
+    return accepted;
+  }
+
+  /** Whether a peer needs no secret. */
+  public boolean isOpen() {
+    return accepted.contains("");
+  }
+}
