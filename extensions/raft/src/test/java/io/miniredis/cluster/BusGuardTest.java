@@ -169,6 +169,18 @@ class BusGuardTest {
     patiently("the user is accepted", () -> send(closed, "ACL SETUSER app").equals("+OK"));
   }
 
+  @Test
+  void requirepassRevokesAPasswordThatTheSettingDoesNotShow() throws IOException {
+    MiniRedis node = start(node(self, "cluster-secret bus"));
+    node.execute("CONFIG", "SET", "requirepass", "good");
+    node.execute("ACL", "SETUSER", "default", "resetpass", ">leaked"); // as by another member
+
+    node.execute("CONFIG", "SET", "requirepass", "good");
+
+    assertThat(send(node, "AUTH leaked")).startsWith("-WRONGPASS");
+    assertThat(send(node, "AUTH good")).isEqualTo("+OK");
+  }
+
   /** Sends a heartbeat that names an administrator, and has the node commit what it knows. */
   private void sendIntruder(String secret) throws IOException {
     Config config = new Config();

@@ -69,6 +69,15 @@ public final class Users {
     }
   }
 
+  /**
+   * Gives the default user the password of {@code requirepass} again.
+   *
+   * @throws ConfigException if the guard refuses
+   */
+  public void reapplyRequirepass() {
+    defaultPassword(config.get(Settings.REQUIREPASS));
+  }
+
   /** Sets the guard of {@link #change}, {@link #replace} and {@code requirepass}. */
   public void guard(Guard next) {
     guard = next;

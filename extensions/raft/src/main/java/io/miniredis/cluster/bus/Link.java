@@ -3,6 +3,7 @@ package io.miniredis.cluster.bus;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.miniredis.server.tls.TlsContext;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -32,6 +33,7 @@ abstract class Link extends ByteToMessageDecoder {
 
   boolean authenticated;
   @Nullable PeerTrust trust;
+  @Nullable TlsContext certificates; // this side's, when the connection was made
   private boolean failed;
 
   /** Takes a frame of the handshake, and returns whether it was the last. */
@@ -138,9 +140,14 @@ abstract class Link extends ByteToMessageDecoder {
     }
   }
 
+  /** A peer that exits during the handshake has not been refused. TLS tells it by an alert. */
+  private static boolean hasPeerLeft(Throwable error) {
+    return error instanceof SocketException || TcpBus.reason(error).endsWith("user_canceled");
+  }
+
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable error) {
-    if (!authenticated && !failed && !(error instanceof SocketException)) {
+    if (!authenticated && !failed && !hasPeerLeft(error)) {
       failed = true;
       handshakeFailed(TcpBus.reason(error));
     }

@@ -45,7 +45,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,7 +76,6 @@ public final class TcpBus implements ClusterBus {
       new ConcurrentHashMap<>();
   private final Map<Route, OutboundLink> links = new HashMap<>();
   private final Set<Channel> handshakes = new LinkedHashSet<>(); // of the bus thread
-  private @Nullable TlsContext certificates; // as of the last review
   private volatile Consumer<NodeAddress> disconnectListener = node -> {};
   private volatile boolean quarantined = true;
   private volatile boolean closed;
@@ -89,7 +87,6 @@ public final class TcpBus implements ClusterBus {
    */
   public TcpBus(Config config, NodeAddress self) throws IOException {
     this.security = new BusSecurity(config, this::awaitReview);
-    this.certificates = security.tlsContext();
     this.self = self;
     this.bind = config.get(Settings.BIND).stream().findFirst().orElse("*").replaceFirst("^-", "");
     this.config = config;
@@ -196,13 +193,15 @@ public final class TcpBus implements ClusterBus {
       @Override
       protected void initChannel(NioSocketChannel channel) {
         channels.add(channel);
+        Link end = link.apply(channel);
+        end.certificates = security.tlsContext();
         security.addTls(channel, channel.parent() != null);
         channel
             .pipeline()
             .addLast(
                 new FlushConsolidationHandler(
                     FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true),
-                link.apply(channel));
+                end);
       }
     };
   }
@@ -353,13 +352,12 @@ public final class TcpBus implements ClusterBus {
    */
   private void reviewLinks() {
     TlsContext current = security.tlsContext();
-    boolean renews = !Objects.equals(current, certificates);
-    certificates = current;
     for (Channel channel : channels) {
       Link link = channel.pipeline().get(Link.class);
       if (link != null && link.authenticated) {
         link.review(channel);
-        if (renews && channel.isActive()) {
+        if (!Objects.equals(link.certificates, current) && channel.isActive()) {
+          link.certificates = current; // it is asked once
           link.renew(channel);
         }
       }

@@ -83,6 +83,9 @@ final class ConfigSet implements Command {
     boolean local = call.session().clientConnection().isLocal();
     List<User> before = setsPassword ? users.save() : List.of();
     try {
+      if (cluster.hasLog() && pairs.stream().anyMatch(this::repeatsRequirepass)) {
+        reapplyRequirepass();
+      }
       config.set(pairs, local, loading.isOn()).forEach(LOG::warn);
     } catch (ConfigException e) {
       if (setsPassword) { // the old requirepass lacks the passwords that ACL has set
@@ -95,6 +98,20 @@ final class ConfigSet implements Command {
       cluster.usersChanged(call, List.of(users.defaultUser()));
     }
     call.reply().simple(SharedReplies.OK);
+  }
+
+  private boolean repeatsRequirepass(Config.Pair pair) {
+    return Settings.REQUIREPASS.equals(Settings.find(pair.name()))
+        && pair.value().equals(config.get(Settings.REQUIREPASS));
+  }
+
+  /** The setting stays as it is, but another member may have changed the password meanwhile. */
+  private void reapplyRequirepass() {
+    try {
+      users.reapplyRequirepass();
+    } catch (ConfigException e) {
+      throw CommandError.of("ERR " + e.getMessage());
+    }
   }
 
   private static String text(Call call, int arg) {
