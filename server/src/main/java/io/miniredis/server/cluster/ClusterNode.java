@@ -13,6 +13,7 @@ import io.miniredis.server.cluster.gossip.ClusterMembership;
 import io.miniredis.server.cluster.gossip.ClusterPubSub;
 import io.miniredis.server.cluster.gossip.ClusterUsers;
 import io.miniredis.server.cluster.gossip.ClusterView;
+import io.miniredis.server.cluster.gossip.Exclusion;
 import io.miniredis.server.cluster.gossip.FeatureNegotiation;
 import io.miniredis.server.cluster.gossip.Founding;
 import io.miniredis.server.cluster.gossip.GossipState;
@@ -20,6 +21,8 @@ import io.miniredis.server.cluster.gossip.GroupHealth;
 import io.miniredis.server.cluster.gossip.GroupStateCopy;
 import io.miniredis.server.cluster.gossip.GroupStateEditor;
 import io.miniredis.server.cluster.gossip.Heartbeats;
+import io.miniredis.server.cluster.gossip.MemberChanges;
+import io.miniredis.server.cluster.gossip.MemberList;
 import io.miniredis.server.cluster.gossip.MetadataCommit;
 import io.miniredis.server.cluster.gossip.MetadataFile;
 import io.miniredis.server.cluster.gossip.SharedSettings;
@@ -115,6 +118,8 @@ public final class ClusterNode implements ReplicationRole {
   private final ClientEndpoints endpoints;
   final Founding founding;
   final GroupStateEditor editor;
+  private final Exclusion exclusion;
+  private final MemberList memberList;
   private final ClusterMembership membership;
   private final ClusterPubSub pubsub;
   private final ClusterUsers users;
@@ -208,7 +213,15 @@ public final class ClusterNode implements ReplicationRole {
         new Founding(layout, member, state, gossip, rpc, keyspace, engine.users(), config, clock);
     editor =
         new GroupStateEditor(layout, member, state, gossip, heartbeats, keyspace, founding, clock);
-    membership = new ClusterMembership(view, member, heartbeats, features, rpc);
+    exclusion = new Exclusion(view, member);
+    memberList =
+        new MemberList(
+            view, exclusion, member, heartbeats, rpc, services.bus(), this::isCaughtUp, clock);
+    MemberChanges changes =
+        new MemberChanges(view, member, failover, memberList, heartbeats, rpc, threads);
+    membership =
+        new ClusterMembership(
+            view, exclusion, member, changes, heartbeats, features, rpc, services.log());
     pubsub = new ClusterPubSub(view, rpc, threads, engine.pubsub(), engine.sessionRegistry());
     users = new ClusterUsers(view, heartbeats, engine.users(), engine.access(), config, clock);
     busGuard = new BusGuard(services.bus().access(), config, engine.users(), gossip, member, clock);
@@ -236,6 +249,7 @@ public final class ClusterNode implements ReplicationRole {
     router =
         new SlotRouter(
             view,
+            exclusion,
             endpoints,
             member,
             readIndex,
@@ -279,7 +293,7 @@ public final class ClusterNode implements ReplicationRole {
         new SlotAssignment(
             layout, view, member, editor, heartbeats, rpc, migrations, importer, keyspace);
 
-    leaderWatch = new LeaderWatch(self, member, router::lacksMajority, threads);
+    leaderWatch = new LeaderWatch(self, member, router::lacksMajority, router::noLeader, threads);
     sentinel = new Sentinel(leaderWatch, member, heartbeats, failover, rpc, engine.users(), config);
 
     updateClients = threads.coalescing(this::updateClients);
@@ -442,7 +456,7 @@ public final class ClusterNode implements ReplicationRole {
   /** The address that clients know a node by. */
   private Announcement announced(NodeAddress node) {
     Announcement known = hasSlots() ? null : heartbeats.announcement(node);
-    return known != null ? known : new Announcement(node.host(), node.port(), 0, true, "", true);
+    return known != null ? known : Announcement.presumed(node);
   }
 
   @Override
@@ -494,6 +508,10 @@ public final class ClusterNode implements ReplicationRole {
 
   public SlotAssignment slots() {
     return slots;
+  }
+
+  public MemberList memberList() {
+    return memberList;
   }
 
   public ClusterMembership membership() {
@@ -702,6 +720,7 @@ public final class ClusterNode implements ReplicationRole {
   }
 
   private void reportLeader() {
+    exclusion.update();
     leaderWatch.update();
     sentinel.update();
   }

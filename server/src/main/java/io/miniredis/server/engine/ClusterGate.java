@@ -107,8 +107,8 @@ public final class ClusterGate {
 
   private @Nullable String refuse(Session session, @Nullable String refusal) {
     if (!hasSlots
-        && (ClusterRouting.READ_ONLY.equals(refusal)
-            || ClusterRouting.NO_MAJORITY.equals(refusal))) {
+        && refusal != null
+        && (ClusterRouting.READ_ONLY.equals(refusal) || cluster.noLeader().equals(refusal))) {
       session.closeAfterReply();
     }
     return refusal;

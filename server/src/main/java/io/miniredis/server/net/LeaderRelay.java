@@ -2,7 +2,6 @@ package io.miniredis.server.net;
 
 import io.miniredis.server.cluster.group.LeaderWatch;
 import io.miniredis.server.cluster.spi.NodeAddress;
-import io.miniredis.server.engine.client.ClusterRouting;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -137,7 +136,7 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
       NodeAddress leader = watch.leader();
       refuse.accept(
           leader == null
-              ? "-" + ClusterRouting.NO_MAJORITY
+              ? "-" + watch.refusal()
               : "-MASTERDOWN This node cannot connect to the master " + leader.endpoint());
     }
   }

@@ -226,6 +226,10 @@ public final class TcpBus implements ClusterBus {
     quarantined = false;
   }
 
+  public boolean isQuarantined() {
+    return quarantined;
+  }
+
   /** Sets the listener for the end of an established connection to a node. */
   public void onDisconnect(Consumer<NodeAddress> listener) {
     disconnectListener = listener;
@@ -246,6 +250,13 @@ public final class TcpBus implements ClusterBus {
     CompletableFuture<byte[]> response = new CompletableFuture<>();
     send(node, BusService.NODE, message, REQUEST_MILLIS, response);
     return response.whenCompleteAsync((result, error) -> {}, nodeThread);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> probe(NodeAddress node) {
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
+    send(node, BusService.STATUS, new byte[0], REQUEST_MILLIS, response);
+    return response.handle((status, error) -> error == null);
   }
 
   /** Sends a request at most once. The bus thread completes the response, unless it has ended. */

@@ -53,10 +53,17 @@ final class Admission {
     this.members = newest.map(MemberStatus::members).orElse(configured);
   }
 
-  /** The nodes whose reports are needed. */
+  /** The nodes to ask: the members according to the newest log, or else to the settings. */
   List<NodeAddress> witnesses() {
-    return (members.contains(self) ? members : configured)
-        .stream().filter(node -> !node.equals(self)).toList();
+    return members.stream().filter(node -> !node.equals(self)).toList();
+  }
+
+  /**
+   * A node that is yet to be added needs only a majority, of which one would know if it had been
+   * added before. So it waits neither for a dead member nor for other new nodes.
+   */
+  private boolean mayIgnore(List<NodeAddress> silent) {
+    return silent.isEmpty() || (!members.contains(self) && 2 * silent.size() < members.size());
   }
 
   Decision decide(boolean forceRecovery) {
@@ -83,7 +90,7 @@ final class Admission {
     }
     List<NodeAddress> silent =
         witnesses().stream().filter(node -> !reports.containsKey(node)).toList();
-    if (!silent.isEmpty()) {
+    if (!mayIgnore(silent)) {
       return new Wait("no response from " + silent);
     }
     List<String> groups =

@@ -50,6 +50,7 @@ public final class RaftGroupLog implements GroupLog {
   private static final Logger LOG = LoggerFactory.getLogger(RaftGroupLog.class);
   private static final int POLL_MILLIS = 100;
   private static final int PROBES_PER_TIMEOUT = 4;
+  private static final int RECOGNITION_MILLIS = 250;
   private static final int QUIET_POLLS = 10; // nodes never start at the same moment
 
   private final Config config;
@@ -70,6 +71,7 @@ public final class RaftGroupLog implements GroupLog {
   private final CompletableFuture<String> failure = new CompletableFuture<>();
   private @Nullable Closeable lock;
   private volatile @Nullable RaftMember member;
+  private volatile String obstacle = "it is starting";
   private volatile boolean closed;
 
   /** Creates the log of {@code self}, whose settings name the {@code configured} members. */
@@ -95,6 +97,7 @@ public final class RaftGroupLog implements GroupLog {
     config.onChange(Settings.CLUSTER_FORCE_RECOVERY, on -> resetForceRecovery());
     if (disk.exists(memberFile)) {
       startMember(readMemberFile(), machine);
+      workers.execute(this::recognizeGroup);
     } else {
       createDirectories();
       bus.endQuarantine();
@@ -158,13 +161,42 @@ public final class RaftGroupLog implements GroupLog {
           enter(admitted, machine);
           return;
         }
-        if (decision instanceof Admission.Wait wait && polls >= QUIET_POLLS) {
-          warnings.warn("This node has no data and cannot join yet: " + wait.reason());
+        if (decision instanceof Admission.Wait wait) {
+          obstacle = wait.reason();
+        }
+        if (polls >= QUIET_POLLS) {
+          warnings.warn("This node has no data and cannot join yet: " + obstacle);
         }
         Thread.sleep(POLL_MILLIS);
       }
     } catch (IOException | InterruptedException | RuntimeException e) {
       fail(e);
+    }
+  }
+
+  /**
+   * A leader's first message shows that this node belongs here, but a node that was removed never
+   * gets one. A majority with the same log shows it too, and heartbeats then bring the news.
+   */
+  private void recognizeGroup() {
+    try {
+      RaftMember running;
+      while (bus.isQuarantined() && (running = member) != null) {
+        MemberStatus own = running.status();
+        Set<NodeAddress> others = new LinkedHashSet<>(own.members());
+        long same = others.remove(self) ? 1 : 0;
+        same +=
+            poll(others).values().stream()
+                .filter(status -> status.groupId().equals(own.groupId()))
+                .count();
+        if (2 * same > own.members().size()) {
+          bus.endQuarantine();
+        } else {
+          Thread.sleep(RECOGNITION_MILLIS);
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
@@ -189,7 +221,7 @@ public final class RaftGroupLog implements GroupLog {
     if (identity.initialMembers().isEmpty()) {
       LOG.warn(
           "The other nodes in cluster-nodes do not list this node as a"
-              + " member. To add it, send their leader CLUSTER MEET {} {} {}",
+              + " member. To add it, send one of them CLUSTER MEET {} {} {}",
           self.host(),
           self.port(),
           self.busPort());
@@ -317,6 +349,12 @@ public final class RaftGroupLog implements GroupLog {
               + " knows only the users of its configuration");
     }
     return contents;
+  }
+
+  @Override
+  public @Nullable String obstacle() {
+    RaftMember running = member;
+    return running != null && running.isStarted() ? null : obstacle;
   }
 
   @Override

@@ -32,6 +32,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +50,7 @@ final class RaftMember {
   private final RaftStateMachine machine;
   private final ReadIndexRequest readIndex;
   private final AtomicBoolean announcing = new AtomicBoolean();
+  private volatile boolean started;
 
   RaftMember(
       MemberOptions options, StateMachine server, Executor workers, Consumer<IOException> failed) {
@@ -89,7 +91,13 @@ final class RaftMember {
     options.bus.serve(
         BusService.STATUS,
         request -> CompletableFuture.supplyAsync(() -> status().encode(), workers));
+    started = true;
     return true;
+  }
+
+  /** Whether this member takes requests. */
+  boolean isStarted() {
+    return started;
   }
 
   /**
@@ -216,12 +224,42 @@ final class RaftMember {
     silent.removeAll(node.listAlivePeers());
     silent.retainAll(next.getPeers());
     if (2 * silent.size() >= members.size()) {
-      done.run(new Status(RaftError.EPERM, "no majority of the remaining members is reachable"));
+      done.run(
+          new Status(
+              RaftError.EPERM,
+              "The change would cost the majority, since the leader does not reach %s. Repair or"
+                  + " remove such members first",
+              endpoints(silent)));
     } else {
-      node.changePeers(next, done);
+      List<PeerId> added = next.listPeers();
+      added.removeAll(node.listPeers());
+      node.changePeers(next, status -> done.run(explain(status, added)));
       // SOFAJRaft may notice only with the next entry that a new member has caught up.
       propose(options.file.getTerm(), new byte[0], () -> {});
     }
+  }
+
+  /** SOFAJRaft's messages have its own names of the nodes, and no advice. */
+  private static Status explain(Status outcome, List<PeerId> added) {
+    if (outcome.isOk()) {
+      return outcome;
+    }
+    return outcome.getRaftError() == RaftError.ECATCHUP
+        ? new Status(
+            RaftError.ECATCHUP,
+            "%s was not added, since it has stopped answering the leader while it copied the data."
+                + " Its log has the reason. Correct that, and repeat the command",
+            endpoints(added))
+        : new Status(
+            outcome.getRaftError(),
+            "The change of the members was interrupted (%s). Repeat the command",
+            outcome.getRaftError());
+  }
+
+  private static String endpoints(List<PeerId> peers) {
+    return peers.stream()
+        .map(peer -> Peers.address(peer.getEndpoint()).endpoint())
+        .collect(Collectors.joining(", "));
   }
 
   private static Status unreachable(NodeAddress member) {

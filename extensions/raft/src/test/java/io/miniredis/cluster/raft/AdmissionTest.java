@@ -58,6 +58,16 @@ class AdmissionTest {
   }
 
   @Test
+  void aNodeThatIsYetToBeAddedNeedsOnlyAMajorityOfTheMembers() {
+    List<NodeAddress> five = List.of(A, B, C, D, new NodeAddress("e", 7000));
+
+    assertWaits(new Admission(D, five, FORM, Map.of(A, CURRENT)).decide(false), "no response");
+    assertThat(new Admission(D, five, FORM, Map.of(A, CURRENT, B, CURRENT)).decide(false))
+        .isEqualTo(
+            new Admission.Enter(new MemberIdentity(D, "g", List.of(), CURRENT.lastEntry()), 4));
+  }
+
+  @Test
   void aLostMajorityNeedsTheOperator() {
     var catchingUp = new MemberStatus("g", 4, new LogId(7, 1), new LogId(95, 4), GROUP, "");
     for (MemberStatus lost : List.of(EMPTY, catchingUp)) {

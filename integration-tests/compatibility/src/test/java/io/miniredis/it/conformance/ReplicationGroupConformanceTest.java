@@ -39,7 +39,7 @@ class ReplicationGroupConformanceTest {
       Map.ofEntries(
           Map.entry(
               "cluster/disabled: every command replies that cluster support is disabled",
-              "CLUSTER FAILOVER, FORGET, MEET and MYID manage the members"),
+              "CLUSTER FAILOVER, FORGET, MEET, MEMBERS and MYID manage the members"),
           Map.entry("generic/wait: WAIT where there are no replicas", HAS_REPLICAS),
           Map.entry("generic/wait: WAIT for ever", HAS_REPLICAS),
           Map.entry(

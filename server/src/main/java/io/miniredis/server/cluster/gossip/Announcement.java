@@ -35,6 +35,11 @@ public record Announcement(
         isPromotable(config));
   }
 
+  /** The announcement of a node that has not made one. */
+  public static Announcement presumed(NodeAddress node) {
+    return new Announcement(node.host(), node.port(), 0, true, "", true);
+  }
+
   /** {@code replica-priority} is a setting for Sentinel, so a cluster ignores it as Redis does. */
   private static boolean isPromotable(Config config) {
     return !config.isOn(Settings.CLUSTER_REPLICA_NO_FAILOVER)

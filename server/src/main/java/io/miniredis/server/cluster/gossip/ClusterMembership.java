@@ -1,8 +1,12 @@
 package io.miniredis.server.cluster.gossip;
 
+import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
+import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.rpc.WireReader;
+import io.miniredis.server.cluster.rpc.WireWriter;
+import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.GroupInfo;
@@ -11,9 +15,11 @@ import io.miniredis.server.cluster.topology.Topology;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,101 +29,259 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterMembership {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMembership.class);
+  private static final int ADMISSION_POLLS = 50;
+  private static final long CONNECT_NANOS = 500_000_000;
+  private static final long POLL_MILLIS = 100;
+
+  /**
+   * What a node says about itself when it is met.
+   *
+   * @param group according to its log, or else its settings
+   * @param obstacle why its log has not started; empty if it has
+   * @param alarm the first one that keeps it from being added, with its reason; or empty
+   */
+  private record Description(
+      NodeAddress address,
+      SlotSet assigned,
+      GroupInfo group,
+      ClusterMetadata metadata,
+      String form,
+      String obstacle,
+      String alarm) {
+    static Description read(WireReader in) {
+      return new Description(
+          in.address(),
+          SlotSet.read(in),
+          GroupInfo.read(in),
+          ClusterMetadata.read(in),
+          in.text(),
+          in.text(),
+          in.text());
+    }
+  }
 
   private final ClusterView view;
+  private final Exclusion exclusion;
   private final GroupMember member;
+  private final MemberChanges changes;
   private final Heartbeats heartbeats;
   private final FeatureNegotiation features;
   private final ClusterRpc rpc;
 
   public ClusterMembership(
       ClusterView view,
+      Exclusion exclusion,
       GroupMember member,
+      MemberChanges changes,
       Heartbeats heartbeats,
       FeatureNegotiation features,
-      ClusterRpc rpc) {
+      ClusterRpc rpc,
+      GroupLog log) {
     this.view = view;
+    this.exclusion = exclusion;
     this.member = member;
+    this.changes = changes;
     this.heartbeats = heartbeats;
     this.features = features;
     this.rpc = rpc;
-    rpc.handle(
-        ClusterRpc.Request.DESCRIBE,
-        (in, out) -> {
-          out.text(view.self()).value(view.topology().assigned()::write);
-          view.metadata().write(view.state().group.write(out));
-        });
-
-    rpc.handleBlocking(
-        ClusterRpc.Request.REMOVE_MEMBER,
-        (in, out) -> {
-          String id = in.text();
-          member.changeMembers(
-              member.members().stream().filter(each -> !each.id().equals(id)).toList());
-        });
+    rpc.handle(ClusterRpc.Request.DESCRIBE, (in, out) -> describeSelf(out, log));
   }
 
-  /** Adds a node to this group if it regards itself as a member; otherwise connects its group. */
+  private void describeSelf(WireWriter out, GroupLog log) {
+    out.text(view.self()).value(view.topology().assigned()::write);
+    view.metadata().write(view.state().group.write(out));
+    out.text(view.state().form).text(Objects.requireNonNullElse(log.obstacle(), ""));
+    out.text(
+        member.alarms().active().entrySet().stream()
+            .filter(alarm -> alarm.getKey() != Alarm.REMOVED)
+            .map(alarm -> alarm.getKey() + ": " + alarm.getValue())
+            .findFirst()
+            .orElse(""));
+  }
+
+  /** The command that adds a node. */
+  static String meeting(NodeAddress node) {
+    String command = "CLUSTER MEET " + node.host() + " " + node.port();
+    return node.busPort() == node.port() + 10_000 ? command : command + " " + node.busPort();
+  }
+
+  /** Adds a node to the group whose members it names; otherwise connects its own group. */
   public void meet(NodeAddress address) {
+    requireMember();
     member.awaitElection();
-    features.requireCompatible(address);
-    WireReader in = rpc.call(address, ClusterRpc.Request.DESCRIBE, out -> {});
-    NodeAddress other = in.address();
-    SlotSet assigned = SlotSet.read(in);
-    GroupInfo group = GroupInfo.read(in);
-    ClusterMetadata theirs = ClusterMetadata.read(in);
-    ClusterMetadata ours = view.metadata();
-    if (group.members().contains(view.self())) {
-      if (!member.members().contains(other)) {
-        member.changeMembers(Stream.concat(member.members().stream(), Stream.of(other)).toList());
-      }
+    WireReader answer = askToDescribe(address);
+    features.requireCompatible(address); // else the answer may be unreadable
+    Description other = Description.read(answer);
+    GroupInfo wanted = wantedGroup(other);
+    if (wanted != null) {
+      add(other, wanted, address);
       return;
     }
     if (!view.hasSlots()) {
-      throw CommandError.of(
-          "ERR cluster-nodes of " + other.endpoint() + " does not name this node");
+      throw refusal(
+          other,
+          "its cluster-nodes names none of the members. Start it with an empty directory, and"
+              + " with the members and itself in cluster-nodes");
     }
-    if (ours.forgotten().contains(group.id())
-        || theirs.forgotten().contains(view.state().group.id())) {
+    ClusterMetadata ours = view.metadata();
+    if (ours.forgotten().contains(other.group.id())
+        || other.metadata.forgotten().contains(view.state().group.id())) {
       throw CommandError.of("ERR A forgotten shard can only join again with empty directories");
     }
-    if (Collections.disjoint(ours.groups().keySet(), theirs.groups().keySet())
-        && !assigned.intersection(view.topology().assigned()).isEmpty()) {
+    if (Collections.disjoint(ours.groups().keySet(), other.metadata.groups().keySet())
+        && !other.assigned.intersection(view.topology().assigned()).isEmpty()) {
       throw CommandError.of(
           "ERR "
-              + other.endpoint()
+              + other.address.endpoint()
               + " belongs to another cluster that serves the same slots; start a new shard with cluster-join");
     }
-    heartbeats.exchange(other);
-    LOG.info("Met {}", other.endpoint());
+    heartbeats.exchange(other.address);
+    LOG.info("Met {}", other.address.endpoint());
   }
 
-  /** Removes a replica from its group, or a master with its whole group from the cluster. */
-  public void forget(String id) {
+  private void requireMember() {
+    String reason = exclusion.reason();
+    if (reason != null) {
+      throw CommandError.of("ERR " + reason);
+    }
+  }
+
+  /** Tries for a moment, since the bus remembers a failed connection for a while. */
+  private WireReader askToDescribe(NodeAddress address) {
+    long start = System.nanoTime();
+    while (true) {
+      try {
+        return rpc.call(address, ClusterRpc.Request.DESCRIBE, out -> {});
+      } catch (CommandError e) {
+        if (System.nanoTime() - start > CONNECT_NANOS) {
+          throw unreachable(address, e);
+        }
+        ClusterThreads.sleep(POLL_MILLIS);
+      }
+    }
+  }
+
+  private static CommandError unreachable(NodeAddress address, CommandError cause) {
+    return CommandError.of(
+        "ERR "
+            + address.endpoint()
+            + " does not answer on its cluster bus, port "
+            + address.busPort()
+            + " ("
+            + cause.line().replace("ERR ", "").replace(address.endpoint() + ": ", "")
+            + "). Start it first, with an empty directory, and with the cluster-secret and"
+            + " the TLS settings of the members");
+  }
+
+  /** The known group that a node belongs to, or names in its settings. */
+  private @Nullable GroupInfo wantedGroup(Description other) {
+    Topology topology = view.topology();
+    if (other.group.members().contains(view.self())) {
+      return topology.own();
+    }
+    return topology.groups().stream()
+        .filter(group -> !Collections.disjoint(group.members(), other.group.members()))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private void add(Description other, GroupInfo group, NodeAddress address) {
+    if (group.members().contains(other.address)) {
+      return;
+    }
+    GroupInfo owner = view.topology().groupOfNode(other.address.id());
+    if (owner != null) {
+      throw refusal(
+          other,
+          "a member has that address, with another bus port or in another shard. Remove it first"
+              + " by CLUSTER FORGET");
+    }
+    String form = view.state().form.toString();
+    if (!other.form.equals(form)) {
+      throw refusal(
+          other,
+          "it has '" + other.form + "', but the members have '" + form + "'. Correct its settings");
+    }
+    if (!other.group.id().isEmpty() && !other.group.id().equals(group.id())) {
+      throw refusal(other, "it has the data of another group. Start it with an empty directory");
+    }
+    Description started = other;
+    for (int i = 0; i < ADMISSION_POLLS && !started.obstacle.isEmpty(); i++) {
+      ClusterThreads.sleep(POLL_MILLIS);
+      started = Description.read(askToDescribe(address));
+    }
+    if (!started.obstacle.isEmpty()) {
+      throw refusal(
+          other,
+          "it cannot join yet: "
+              + started.obstacle
+              + ". Check its cluster-nodes, and that it reaches the cluster bus of the members");
+    }
+    if (!started.alarm.isEmpty()) {
+      throw refusal(other, "it has the alarm " + started.alarm);
+    }
+    changes.request(group, other.address, true);
+  }
+
+  private static CommandError refusal(Description other, String reason) {
+    return CommandError.of("ERR " + other.address.endpoint() + " was not added, since " + reason);
+  }
+
+  /**
+   * Removes a member from its group. The leader of another group stands for that whole group, if it
+   * has no slots or all its members have failed.
+   *
+   * @param name an id, or an address
+   */
+  public void forget(String name) {
+    String id = idOf(name);
     Topology topology = view.topology();
     GroupInfo group = topology.groupOfNode(id);
-    if (group == null) {
+    if (group == null || (id.equals(view.self().id()) && exclusion.reason() != null)) {
       if (view.metadata().forgotten().contains(id)) {
         return;
       }
-      throw CommandError.of("ERR Unknown node " + id);
+      requireMember();
+      throw CommandError.of(
+          "ERR Unknown node "
+              + name
+              + (id.equals(name) ? "" : ": give an addr or an id of CLUSTER MEMBERS"));
     }
-    if (id.equals(view.self().id())) {
+    requireMember();
+    boolean leadsOtherGroup = group.leader().id().equals(id) && !group.equals(topology.own());
+    if (leadsOtherGroup
+        && (group.slots().isEmpty() || group.members().stream().allMatch(topology::hasFailed))) {
+      forgetShard(group);
+    } else if (group.members().size() > 1) {
+      NodeAddress node =
+          group.members().stream().filter(each -> each.id().equals(id)).findFirst().orElseThrow();
+      changes.request(group, node, false);
+    } else if (leadsOtherGroup) {
+      throw CommandError.of(
+          "ERR Can't forget a master with slots unless all nodes of its shard have failed. Move"
+              + " its slots to other shards first");
+    } else {
       throw CommandError.of("ERR I tried hard but I can't forget myself...");
     }
-    Set<String> ids = new HashSet<>(Set.of(id));
-    if (!group.leader().id().equals(id)) {
-      rpc.call(group.leader(), ClusterRpc.Request.REMOVE_MEMBER, out -> out.text(id));
-    } else if (group.equals(topology.own())) {
-      throw CommandError.of("ERR Can't forget my master!");
-    } else if (group.slots().isEmpty() || group.members().stream().allMatch(topology::hasFailed)) {
-      ids.add(group.id());
-      group.members().forEach(each -> ids.add(each.id()));
-      LOG.info("Forgetting the shard of {}", group.members());
-    } else {
-      throw CommandError.of(
-          "ERR Can't forget a master with slots unless all nodes of its shard have failed");
+  }
+
+  private static String idOf(String name) {
+    try {
+      return NodeAddress.parse(name.contains("@") ? name : name + "@0").id();
+    } catch (IllegalArgumentException noAddress) {
+      return name;
     }
+  }
+
+  private void forgetShard(GroupInfo group) {
+    if (!group.slots().isEmpty() && member.leader() == null) {
+      throw CommandError.of(
+          "CLUSTERDOWN This node has no leader, so it may be the one that is cut off. Send"
+              + " CLUSTER FORGET to a node of a working shard");
+    }
+    Set<String> ids = new HashSet<>(List.of(group.id()));
+    group.members().forEach(each -> ids.add(each.id()));
+    LOG.info("Forgetting the shard of {}", group.members());
     heartbeats.announce(new ClusterMetadata(Map.of(), ids, Map.of(), Map.of()));
   }
 }

@@ -180,7 +180,7 @@ public final class Heartbeats {
     return peer == null ? null : peer.report;
   }
 
-  private MemberReport ownReport() {
+  MemberReport ownReport() {
     return new MemberReport(
         MiniRedisVersion.own(),
         FeatureSupport.of(config, gossip.metadata()),

@@ -13,11 +13,13 @@ public enum Alarm {
   /** The member's data differs from that of the leader and of a majority. */
   DIVERGED,
   /** A write to the member's disk does not complete. */
-  DISK_STALLED;
+  DISK_STALLED,
+  /** CLUSTER FORGET has removed the node, or its shard. */
+  REMOVED;
 
   /** Whether the member's data is still right, so that it may lead if no other member can. */
   public boolean keepsDataIntact() {
-    return this == CLOCK_SKEW || this == DISK_STALLED;
+    return this == CLOCK_SKEW || this == DISK_STALLED || this == REMOVED;
   }
 
   /** The name in replies, logs and metrics, such as {@code clock-skew}. */

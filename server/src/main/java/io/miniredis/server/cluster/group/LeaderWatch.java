@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,16 +19,22 @@ public final class LeaderWatch {
   private final NodeAddress self;
   private final GroupMember member;
   private final BooleanSupplier lacksMajority;
+  private final Supplier<String> refusal;
   private final ClusterThreads threads;
   private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
   private volatile @Nullable NodeAddress leader;
   private volatile boolean down;
 
   public LeaderWatch(
-      NodeAddress self, GroupMember member, BooleanSupplier lacksMajority, ClusterThreads threads) {
+      NodeAddress self,
+      GroupMember member,
+      BooleanSupplier lacksMajority,
+      Supplier<String> refusal,
+      ClusterThreads threads) {
     this.self = self;
     this.member = member;
     this.lacksMajority = lacksMajority;
+    this.refusal = refusal;
     this.threads = threads;
   }
 
@@ -43,6 +50,11 @@ public final class LeaderWatch {
   /** Whether there is no leader, and waiting for one is of no use. */
   public boolean isDown() {
     return down;
+  }
+
+  /** The error line for a client while there is no leader. */
+  public String refusal() {
+    return refusal.get();
   }
 
   /**

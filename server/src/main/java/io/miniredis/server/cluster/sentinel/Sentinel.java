@@ -113,6 +113,11 @@ public final class Sentinel {
     return down;
   }
 
+  /** The error line while {@link #isDown}. */
+  String refusal() {
+    return watch.refusal();
+  }
+
   /** The number of members that can elect a leader. */
   int quorum() {
     return member.members().size() / 2 + 1;
@@ -137,13 +142,18 @@ public final class Sentinel {
         .toList();
   }
 
-  /** The members whose announcements are known. */
+  /**
+   * The members, without those whose first heartbeat is under way. One that has not answered since
+   * this node started has its address of {@code cluster-nodes}, and no known Sentinel port.
+   */
   List<Node> nodes() {
     List<Node> nodes = new ArrayList<>();
     for (NodeAddress address : member.members()) {
       Node node = node(address);
       if (node != null) {
         nodes.add(node);
+      } else if (!heartbeats.link(address).connected()) {
+        nodes.add(new Node(address, Announcement.presumed(address), false, 0));
       }
     }
     return nodes;
@@ -192,6 +202,9 @@ public final class Sentinel {
   }
 
   private void publishHealth(Node replica, Node leader) {
+    if (heartbeats.announcement(replica.address) == null) {
+      return; // its first event is +slave
+    }
     Boolean wasUp = reportedUp.put(replica.address, replica.up);
     if (wasUp == null || wasUp != replica.up) {
       String alive = wasUp == null ? "+slave" : "-sdown";

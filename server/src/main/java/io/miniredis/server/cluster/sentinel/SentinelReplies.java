@@ -79,12 +79,23 @@ final class SentinelReplies {
                 flags(other, "sentinel")));
   }
 
+  /** Whether a failover is possible. The master's own Sentinel would fail with it. */
   void quorum() {
-    long usable = sentinel.nodes().stream().filter(Node::up).count();
-    if (usable < sentinel.quorum()) {
-      throw CommandError.of("NOQUORUM " + usable + " usable Sentinels, which is not a majority");
+    List<Node> nodes = sentinel.nodes();
+    long usable = nodes.stream().filter(Node::up).count();
+    List<String> down =
+        nodes.stream().filter(node -> !node.up()).map(node -> node.address().endpoint()).toList();
+    String silent = down.isEmpty() ? "" : ". Down: " + String.join(", ", down);
+    if (usable - 1 < sentinel.quorum()) {
+      throw CommandError.of(
+          "NOQUORUM "
+              + usable
+              + " usable Sentinels. If the master fails, fewer than the "
+              + sentinel.quorum()
+              + " members remain that a failover needs"
+              + silent);
     }
-    out.simple("OK " + usable + " usable Sentinels, which is a majority");
+    out.simple("OK " + usable + " usable Sentinels, a majority also without the master" + silent);
   }
 
   void role() {

@@ -8,7 +8,6 @@ import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.cluster.sentinel.Sentinel.Node;
 import io.miniredis.server.config.table.Settings;
-import io.miniredis.server.engine.client.ClusterRouting;
 import io.miniredis.server.engine.spec.CommandError;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -151,7 +150,7 @@ public final class SentinelSession {
   private void run() {
     if (sentinel.isDown()) {
       if (keyword(0).equals("PING") || keyword(0).equals("INFO")) {
-        out.error(ClusterRouting.NO_MAJORITY);
+        out.error(sentinel.refusal());
       }
       closing = true;
       return;

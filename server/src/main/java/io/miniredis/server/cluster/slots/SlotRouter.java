@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.miniredis.server.cluster.gossip.ClientEndpoints;
 import io.miniredis.server.cluster.gossip.ClusterView;
+import io.miniredis.server.cluster.gossip.Exclusion;
 import io.miniredis.server.cluster.group.Alarms;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReadIndex;
@@ -41,6 +42,7 @@ public final class SlotRouter implements ClusterRouting {
   private static final long MAX_START_MILLIS = 30_000;
 
   private final ClusterView view;
+  private final Exclusion exclusion;
   private final ClientEndpoints endpoints;
   private final GroupMember member;
   private final ReadIndex readIndex;
@@ -64,6 +66,7 @@ public final class SlotRouter implements ClusterRouting {
    */
   public SlotRouter(
       ClusterView view,
+      Exclusion exclusion,
       ClientEndpoints endpoints,
       GroupMember member,
       ReadIndex readIndex,
@@ -74,6 +77,7 @@ public final class SlotRouter implements ClusterRouting {
       Supplier<ClusterGate> gates,
       Runnable onChange) {
     this.view = view;
+    this.exclusion = exclusion;
     this.endpoints = endpoints;
     this.member = member;
     this.readIndex = readIndex;
@@ -104,6 +108,9 @@ public final class SlotRouter implements ClusterRouting {
   public @Nullable String refusal(int slot, Access access, boolean asking) {
     if (slot < 0) {
       return refusalWithoutKeys(access);
+    }
+    if (exclusion.reason() != null) {
+      return noLeader();
     }
     Topology topology = view.topology();
     if (!topology.assigned().contains(slot)) {
@@ -141,6 +148,9 @@ public final class SlotRouter implements ClusterRouting {
   }
 
   private @Nullable String refusalWithoutKeys(Access access) {
+    if (exclusion.reason() != null) {
+      return noLeader();
+    }
     if (access == Access.CHANNEL) {
       return null;
     }
@@ -259,6 +269,10 @@ public final class SlotRouter implements ClusterRouting {
 
   @Override
   public String noLeader() {
+    String outside = exclusion.reason();
+    if (outside != null) {
+      return (hasSlots() ? "CLUSTERDOWN " : "MASTERDOWN ") + outside;
+    }
     return hasSlots() ? DOWN : NO_MAJORITY;
   }
 
@@ -267,7 +281,7 @@ public final class SlotRouter implements ClusterRouting {
     Topology topology = view.topology();
     long failed = topology.nodes().stream().filter(topology::hasFailed).count();
     boolean isolated = failed > 0 && failed == topology.nodes().size() - 1;
-    return member.leader() == null && (electionOverdue || isolated);
+    return member.leader() == null && (electionOverdue || isolated || exclusion.reason() != null);
   }
 
   private String waitForHandoff() {
@@ -289,6 +303,7 @@ public final class SlotRouter implements ClusterRouting {
   public boolean isUp() {
     Topology topology = view.topology();
     return member.leader() != null
+        && exclusion.reason() == null
         && view.state().isFounded()
         && !topology.assigned().isEmpty()
         && !lacksCoverage(topology);
@@ -357,6 +372,7 @@ public final class SlotRouter implements ClusterRouting {
     // the other nodes of a first start may take a while
     boolean warns =
         election
+            && exclusion.reason() == null
             && (!readIndex.isStarting()
                 || TimeUnit.NANOSECONDS.toMillis(now - leaderSeenNanos) > MAX_START_MILLIS);
     if (warns && !warned) {

@@ -27,6 +27,14 @@ public interface ClusterBus extends AutoCloseable {
     return null;
   }
 
+  /**
+   * Finds out whether a node runs, also if one of the two takes no requests yet. It may take as
+   * long as a request. False on a bus whose nodes always take requests.
+   */
+  default CompletableFuture<Boolean> probe(NodeAddress node) {
+    return CompletableFuture.completedFuture(false);
+  }
+
   @Override
   void close();
 }

@@ -46,8 +46,16 @@ public interface GroupLog extends AutoCloseable {
    */
   default void candidacyChanged() {}
 
-  /** Replaces the members; completes when the change is committed. For the leader. */
+  /**
+   * Replaces the members; completes when the change is committed. For the leader. The message of a
+   * failure is for the operator.
+   */
   CompletableFuture<Void> changeMembers(List<NodeAddress> members);
+
+  /** Why this node cannot receive entries yet, for the operator; null if it can. */
+  default @Nullable String obstacle() {
+    return null;
+  }
 
   /** The bytes of entries that this member holds on the heap until it has applied them. Cheap. */
   default long heapBytes() {

@@ -154,7 +154,7 @@ final class ClusterChanges {
   }
 
   static final CommandSpec CLUSTER_FORGET =
-      ClusterCommands.change("CLUSTER FORGET", 3, "node-id")
+      ClusterCommands.change("CLUSTER FORGET", 3, "<node-id | host:port>")
           .docs("3.0.0", "O(1)", "Removes a node from the table of nodes.");
 
   static void forget(Call call, ClusterNode node) {

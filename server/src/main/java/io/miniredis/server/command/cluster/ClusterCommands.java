@@ -77,6 +77,9 @@ public final class ClusterCommands {
                 TopologyReplies.CLUSTER_LINKS, onNode(TopologyReplies::links, server.cluster())),
             command(ClusterChanges.CLUSTER_MEET, onMember(ClusterChanges::meet, server.cluster())),
             command(
+                ClusterMembers.CLUSTER_MEMBERS,
+                onMember(ClusterMembers::execute, server.cluster())),
+            command(
                 ClusterMigration.CLUSTER_MIGRATION,
                 onNode(ClusterMigration::execute, server.cluster())),
             command(

@@ -38,6 +38,7 @@ class SentinelTest {
     group = fixture.start("sentinel-master-name shop");
     TestClient events = sentinel(0);
     events.send("SUBSCRIBE", "+sdown");
+    assertThat(sentinel(0).send("SENTINEL", "CKQUORUM", "shop")).startsWith("+OK 3 usable");
     group.node(2).takeDown();
 
     assertThat(ask(0, "SENTINEL MASTERS").toString())
@@ -53,7 +54,9 @@ class SentinelTest {
     assertThat(events.read()).contains("slave 127.0.0.1:" + port(2), "@ shop 127.0.0.1 " + port(0));
     assertThat(ask(0, "ROLE")).isEqualTo(List.of("sentinel", List.of("shop")));
     assertThat(sentinel(0).send("INFO")).contains("redis_mode:sentinel", "name=shop,status=ok");
-    assertThat(sentinel(0).send("SENTINEL", "CKQUORUM", "shop")).startsWith("+OK 2 usable");
+    assertThat(sentinel(0).send("SENTINEL", "CKQUORUM", "shop"))
+        .startsWith("-NOQUORUM 2 usable")
+        .endsWith("Down: 127.0.0.1:" + port(2));
     assertThat(sentinel(0).send(ADDRESS.split(" "))).contains("nil");
   }
 

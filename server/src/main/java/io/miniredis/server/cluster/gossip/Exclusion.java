@@ -1,0 +1,93 @@
+package io.miniredis.server.cluster.gossip;
+
+import io.miniredis.server.cluster.group.Alarm;
+import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.topology.ClusterMetadata;
+import io.miniredis.server.cluster.topology.GroupInfo;
+import io.miniredis.server.cluster.topology.GroupState;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out whether this node is outside its group: removed, or not added yet.
+ *
+ * <p>Its own log cannot tell, since a leader stops replicating to a member that it removes. The
+ * heartbeats bring the committed members, and the {@link MetadataFile} keeps them over a restart.
+ * Thread-safe.
+ */
+public final class Exclusion {
+  private final ClusterView view;
+  private final GroupMember member;
+  private volatile @Nullable String reason;
+
+  public Exclusion(ClusterView view, GroupMember member) {
+    this.view = view;
+    this.member = member;
+  }
+
+  /** Why this node is no member, and what the operator can do; null if it is one. */
+  public @Nullable String reason() {
+    return reason;
+  }
+
+  /** Adopts the newest metadata. For the timer. */
+  public void update() {
+    NodeAddress self = view.self();
+    ClusterMetadata metadata = view.metadata();
+    GroupInfo group = groupWithoutSelf();
+    String removal = null;
+    String next = null;
+    if (metadata.forgotten().contains(view.state().group.id())) {
+      removal = "The shard of this node was removed from the cluster by CLUSTER FORGET. Stop it";
+    } else if (group != null) {
+      String kind = view.hasSlots() ? "shard" : "replication group";
+      String meet = "send " + group.leader().endpoint() + " " + ClusterMembership.meeting(self);
+      if (metadata.forgotten().contains(self.id())) {
+        removal =
+            "This node was removed from its "
+                + kind
+                + " by CLUSTER FORGET. Stop it, or to add it again, "
+                + meet;
+      } else {
+        next = "This node is not a member of its " + kind + " yet. To add it, " + meet;
+      }
+    }
+    reason = removal != null ? removal : next;
+    if (removal != null) {
+      member.alarms().raise(Alarm.REMOVED, removal);
+    } else {
+      member.alarms().clear(Alarm.REMOVED);
+    }
+  }
+
+  /** The groups with their committed members, to which the topology always adds this node. */
+  List<GroupInfo> knownGroups() {
+    List<GroupInfo> groups = new ArrayList<>(view.topology().groups());
+    GroupInfo without = groupWithoutSelf();
+    if (without != null) {
+      groups.removeIf(
+          group -> group.members().contains(view.self()) || group.id().equals(without.id()));
+      groups.add(without);
+    }
+    return groups;
+  }
+
+  /** The group to which this node has belonged or wants to belong, if it is not a member. */
+  private @Nullable GroupInfo groupWithoutSelf() {
+    GroupState state = view.state();
+    GroupInfo group =
+        state.isFounded()
+            ? view.metadata().groups().get(state.group.id())
+            : view.metadata().groups().values().stream()
+                .filter(each -> !Collections.disjoint(each.members(), member.members()))
+                .max(Comparator.comparing(GroupInfo::id))
+                .orElse(null);
+    boolean isMember =
+        group == null || group.members().contains(view.self()) || member.serving() != null;
+    return isMember ? null : group;
+  }
+}

@@ -1,0 +1,237 @@
+package io.miniredis.server.cluster.gossip;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.rpc.ClusterRpc;
+import io.miniredis.server.cluster.rpc.ClusterThreads;
+import io.miniredis.server.cluster.rpc.WireReader;
+import io.miniredis.server.cluster.rpc.WireWriter;
+import io.miniredis.server.cluster.spi.ClusterBus;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.topology.GroupInfo;
+import io.miniredis.server.engine.clock.Clock;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of all groups, for CLUSTER MEMBERS and for the checks before a change of members.
+ *
+ * <p>It asks all nodes at once. The last heartbeats would show a node that has just died as well,
+ * and a second of writes as lag. They supply only what is known of a node that does not answer.
+ */
+public final class MemberList {
+  /** The longest wait for a node. */
+  private static final long PATIENCE_MILLIS = 1000;
+
+  private static final String OK = "ok";
+  private static final String CATCHING_UP = "catching-up";
+  private static final String NO_LEADER = "no-leader";
+  private static final String DOWN = "down";
+  private static final String UNKNOWN = "unknown";
+  private static final String NOT_ADDED = "not-added";
+
+  /** The role of a node that has a leader. */
+  public enum Role {
+    LEADER,
+    FOLLOWER
+  }
+
+  /**
+   * A member as this node sees it. Null stands for what is not known.
+   *
+   * @param groupId empty before the founding
+   * @param state one word, or the names of its alarms with commas between them
+   * @param lag the bytes of committed changes that its leader has and it lacks
+   * @param silentMillis the time since it has last answered this node
+   */
+  public record Row(
+      NodeAddress address,
+      String groupId,
+      @Nullable Role role,
+      String state,
+      @Nullable Long lag,
+      @Nullable String release,
+      @Nullable Long silentMillis) {
+    /** Whether the member can be relied on for a majority. */
+    boolean isUsable() {
+      return state.equals(OK) || state.equals(CATCHING_UP);
+    }
+
+    /** Whether the member could take over as the leader now. */
+    boolean isCurrent() {
+      return state.equals(OK);
+    }
+
+    /** For errors: {@code host:port is down}. */
+    String describe() {
+      return address.endpoint() + (state.equals(DOWN) ? " is " : " has the state ") + state;
+    }
+  }
+
+  private record Status(
+      @Nullable Role role,
+      String state,
+      @Nullable Long offset,
+      @Nullable String release,
+      @Nullable Long silentMillis) {}
+
+  private final ClusterView view;
+  private final Exclusion exclusion;
+  private final GroupMember member;
+  private final Heartbeats heartbeats;
+  private final ClusterRpc rpc;
+  private final ClusterBus bus;
+  private final BooleanSupplier isCaughtUp;
+  private final Clock clock;
+
+  public MemberList(
+      ClusterView view,
+      Exclusion exclusion,
+      GroupMember member,
+      Heartbeats heartbeats,
+      ClusterRpc rpc,
+      ClusterBus bus,
+      BooleanSupplier isCaughtUp,
+      Clock clock) {
+    this.view = view;
+    this.exclusion = exclusion;
+    this.member = member;
+    this.heartbeats = heartbeats;
+    this.rpc = rpc;
+    this.bus = bus;
+    this.isCaughtUp = isCaughtUp;
+    this.clock = clock;
+    rpc.handle(ClusterRpc.Request.MEMBER_STATUS, (in, out) -> writeOwnStatus(out));
+  }
+
+  /**
+   * The members of all groups, and this node also if it is none. It waits for other nodes, so it is
+   * not for an event loop.
+   */
+  public List<Row> all() {
+    List<GroupInfo> groups = exclusion.knownGroups();
+    List<NodeAddress> nodes = new ArrayList<>();
+    groups.forEach(group -> nodes.addAll(group.members()));
+    Map<NodeAddress, Status> statuses = ask(nodes);
+    List<Row> rows = new ArrayList<>();
+    groups.forEach(group -> rows.addAll(rows(group.id(), group.members(), statuses)));
+    if (!nodes.contains(view.self())) {
+      rows.addAll(of(List.of(view.self())));
+    }
+    return rows;
+  }
+
+  /** As {@link #all}, for nodes of one group. */
+  List<Row> of(List<NodeAddress> nodes) {
+    return rows("", nodes, ask(nodes));
+  }
+
+  private static List<Row> rows(
+      String groupId, List<NodeAddress> nodes, Map<NodeAddress, Status> statuses) {
+    Long committed =
+        nodes.stream()
+            .map(statuses::get)
+            .filter(status -> status.role == Role.LEADER)
+            .map(Status::offset)
+            .max(Comparator.naturalOrder())
+            .orElse(null);
+    List<Row> rows = new ArrayList<>();
+    statuses.forEach(
+        (node, status) -> {
+          if (nodes.contains(node)) {
+            Long lag =
+                committed == null || status.offset == null
+                    ? null
+                    : Long.valueOf(Math.max(0, committed - status.offset));
+            rows.add(
+                new Row(
+                    node,
+                    groupId,
+                    status.role,
+                    status.state,
+                    lag,
+                    status.release,
+                    status.silentMillis));
+          }
+        });
+    rows.sort(
+        Comparator.comparing((Row row) -> row.address.host())
+            .thenComparingInt(row -> row.address.port()));
+    return rows;
+  }
+
+  private Map<NodeAddress, Status> ask(List<NodeAddress> nodes) {
+    Map<NodeAddress, CompletableFuture<@Nullable Status>> answers = new HashMap<>();
+    nodes.forEach(node -> answers.put(node, ask(node)));
+    Map<NodeAddress, Status> statuses = new HashMap<>();
+    answers.forEach(
+        (node, answer) -> {
+          Status status = ClusterThreads.await(answer);
+          statuses.put(node, status != null ? status : lastKnown(node, DOWN));
+        });
+    return statuses;
+  }
+
+  /** The result is null if the node does not answer. */
+  private CompletableFuture<@Nullable Status> ask(NodeAddress node) {
+    if (node.equals(view.self())) {
+      WireReader own = new WireReader(new WireWriter().value(this::writeOwnStatus).toBytes());
+      return CompletableFuture.completedFuture(readStatus(own));
+    }
+    CompletableFuture<Boolean> runs = bus.probe(node);
+    CompletableFuture<@Nullable Status> answer =
+        rpc.send(node, ClusterRpc.Request.MEMBER_STATUS, out -> {})
+            .thenApply(MemberList::readStatus);
+    return answer
+        .orTimeout(PATIENCE_MILLIS, MILLISECONDS)
+        .exceptionally(failure -> null)
+        .thenCombine(
+            runs.completeOnTimeout(false, PATIENCE_MILLIS, MILLISECONDS),
+            (status, isRunning) -> status == null && isRunning ? lastKnown(node, UNKNOWN) : status);
+  }
+
+  private Status lastKnown(NodeAddress node, String state) {
+    MemberReport report = heartbeats.report(node);
+    Heartbeats.Link link = heartbeats.link(node);
+    Long silent = report == null ? null : Long.valueOf(clock.millis() - link.answeredMillis());
+    if (state.equals(UNKNOWN)) {
+      silent = 0L;
+    }
+    return new Status(
+        null,
+        state,
+        report == null ? null : Long.valueOf(link.offset()),
+        report == null ? null : report.release(),
+        silent == null ? null : Long.valueOf(Math.max(0, silent)));
+  }
+
+  private void writeOwnStatus(WireWriter out) {
+    MemberReport own = heartbeats.ownReport();
+    boolean hasLeader = member.leader() != null && exclusion.reason() == null;
+    String state;
+    if (!own.alarms().isEmpty()) {
+      state = String.join(",", own.alarms());
+    } else if (exclusion.reason() != null) {
+      state = NOT_ADDED;
+    } else if (!hasLeader) {
+      state = NO_LEADER;
+    } else {
+      state = isCaughtUp.getAsBoolean() ? OK : CATCHING_UP;
+    }
+    out.flag(hasLeader).flag(member.serving() != null);
+    out.text(state).number(member.offset()).text(own.release());
+  }
+
+  private static Status readStatus(WireReader in) {
+    boolean hasLeader = in.flag();
+    Role role = in.flag() ? Role.LEADER : Role.FOLLOWER;
+    return new Status(hasLeader ? role : null, in.text(), in.number(), in.text(), 0L);
+  }
+}
