@@ -58,7 +58,7 @@ class ArchitectureTest {
     "java..", BACKPORT, "org.jspecify.annotations..", "com.google.errorprone.annotations.."
   };
 
-  private static final JavaClasses ALL_MODULES =
+  static final JavaClasses ALL_MODULES =
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .withImportOption(location -> !location.contains("-tests.jar"))
