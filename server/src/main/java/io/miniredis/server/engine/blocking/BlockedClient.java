@@ -45,6 +45,9 @@ public final class BlockedClient implements Session.BlockingState {
   /** The shards of all keys of the command: those it waits for, and others. */
   public final long shards;
 
+  /** Known before its timer exists, which may run at once. */
+  final boolean hasTimeout;
+
   final List<WaitQueue.Node> places = new ArrayList<>(1);
   TimerQueue.@Nullable TimerHandle deadline; // null if it waits for ever
   TimerQueue.@Nullable TimerHandle again; // when its command runs again without a change
@@ -60,6 +63,7 @@ public final class BlockedClient implements Session.BlockingState {
     this.strictFifo = blockRequest.strictFifo;
     this.rank = blockRequest.rank;
     this.wakeOnValueLoss = blockRequest.wakeOnValueLoss;
+    this.hasTimeout = blockRequest.timeoutMillis > 0;
     this.onTimeout = blockRequest.onTimeout;
   }
 

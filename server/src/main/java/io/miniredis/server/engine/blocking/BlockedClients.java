@@ -92,13 +92,15 @@ public final class BlockedClients {
   public void park(
       Session session, QueuedCommand command, long shards, BlockRequest blockRequest, long now) {
     BlockedClient blockedClient = new BlockedClient(session, command, shards, blockRequest);
+    if (blockedClient.hasTimeout) {
+      limited.incrementAndGet();
+    }
     try {
       for (int i = blockRequest.firstKey; i < blockRequest.firstKey + blockRequest.keys; i++) {
         enter(blockedClient, i, blockRequest, now);
       }
-      if (blockRequest.timeoutMillis > 0) {
+      if (blockedClient.hasTimeout) {
         blockedClient.deadline = after(blockRequest.timeoutMillis, () -> timeOut(blockedClient));
-        limited.incrementAndGet();
       }
       waitOn(blockedClient, blockRequest);
       if (blockRequest.awaited != null) {
@@ -165,7 +167,7 @@ public final class BlockedClients {
     for (WaitQueue.Node place : blockedClient.places) {
       observedKeys.of(place.key.name.hash()).leave(place);
     }
-    if (blockedClient.deadline != null) {
+    if (blockedClient.hasTimeout) {
       limited.decrementAndGet();
     }
     forget(blockedClient.deadline);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.engine.LocalEngine.Client;
+import io.miniredis.server.engine.clock.TimerQueue;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.testkit.Await;
 import java.lang.management.ManagementFactory;
@@ -32,6 +33,16 @@ class BlockingCommandsTest {
     Client client = server.client();
     assertThat(client.send(command)).isEqualTo(Client.WAITS);
     return client;
+  }
+
+  @Test
+  void aTimeoutThatEndsWhileItsClientIsBlockingLeavesNoCount() {
+    TimerQueue timers = server.parts().engine().timerQueue();
+    timers.onEarlier(() -> timers.runDue(Long.MAX_VALUE / 2));
+
+    server.client().send("WAIT 1 1");
+
+    assertThat(other.send("INFO clients")).contains("clients_in_timeout_table:0");
   }
 
   @Test
