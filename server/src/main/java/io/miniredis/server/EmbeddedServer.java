@@ -15,6 +15,7 @@ import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.ServerControl;
 import io.miniredis.server.engine.TestControls;
 import io.miniredis.server.engine.clock.AdjustableClock;
+import io.miniredis.server.engine.clock.CorrectedClock;
 import io.miniredis.server.engine.host.ClockAdvancer;
 import io.miniredis.server.engine.journal.CommandJournal;
 import io.miniredis.server.engine.memory.HeapLimits;
@@ -82,7 +83,7 @@ final class EmbeddedServer implements MiniRedis {
     engine =
         new Engine(
             config,
-            time,
+            isMember && cluster == null ? new CorrectedClock(time) : time,
             loops > 0 ? loops : heap.eventLoops(Runtime.getRuntime().availableProcessors()),
             config.integer(Settings.DATABASES),
             heap,

@@ -82,6 +82,9 @@ final class InfoMetrics {
       counter cluster_disk_stalls_total cluster_disk_stalls Times that the disk has exceeded cluster-disk-timeout.
       histogram cluster_fsync_duration_seconds cluster_fsync_duration Time of an fsync of the Raft log.
       histogram cluster_commit_duration_seconds cluster_commit_duration Time from the proposal of a batch of writes to its commit, on the leader.
+      gauge cluster_memory_limit_bytes cluster_memory_limit Data up to which the leader admits writes: the heap limit of the smallest member.
+      gauge cluster_clock_offset_seconds cluster_clock_offset_ms Time by which this node's clock is ahead of the majority's; negative if it is behind.
+      gauge cluster_max_clock_difference_seconds cluster_max_clock_difference_ms Largest difference between this node's clock and another node's.
       gauge cluster_migrations cluster_slot_migration_active_tasks Slot migrations in progress.
       gauge cluster_leader cluster_raft_leader 1 if this node is the Raft leader.
       gauge cluster_caught_up cluster_raft_caught_up 0 until the node has contacted a leader and, after a loss of its data, caught up.

@@ -9,6 +9,7 @@ import io.miniredis.server.cluster.gossip.AlarmHandover;
 import io.miniredis.server.cluster.gossip.Announcement;
 import io.miniredis.server.cluster.gossip.BusGuard;
 import io.miniredis.server.cluster.gossip.ClientEndpoints;
+import io.miniredis.server.cluster.gossip.ClockSkew;
 import io.miniredis.server.cluster.gossip.ClusterMembership;
 import io.miniredis.server.cluster.gossip.ClusterPubSub;
 import io.miniredis.server.cluster.gossip.ClusterUsers;
@@ -23,9 +24,11 @@ import io.miniredis.server.cluster.gossip.GroupStateEditor;
 import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.gossip.MemberChanges;
 import io.miniredis.server.cluster.gossip.MemberList;
+import io.miniredis.server.cluster.gossip.MemoryLimits;
 import io.miniredis.server.cluster.gossip.MetadataCommit;
 import io.miniredis.server.cluster.gossip.MetadataFile;
 import io.miniredis.server.cluster.gossip.SharedSettings;
+import io.miniredis.server.cluster.gossip.StartupCheck;
 import io.miniredis.server.cluster.group.Alarms;
 import io.miniredis.server.cluster.group.Failover;
 import io.miniredis.server.cluster.group.FormerLeader;
@@ -112,6 +115,9 @@ public final class ClusterNode implements ReplicationRole {
   // gossip
   private final ClusterView view;
   private final Heartbeats heartbeats;
+  private final ClockSkew clocks;
+  private final MemoryLimits memoryLimits;
+  private final StartupCheck startupCheck;
   private final AlarmHandover alarmHandover;
   private final GroupHealth health;
   private final FeatureNegotiation features;
@@ -165,7 +171,6 @@ public final class ClusterNode implements ReplicationRole {
     clock = engine.clock();
     pausedCommands = engine.pausedCommands();
     writeRefusal = engine.writeRefusal();
-    clockOffset = clockOffset();
     NodeAddress self = layout.self();
     Config config = engine.config();
     MemoryBudget memory = engine.memory();
@@ -201,9 +206,22 @@ public final class ClusterNode implements ReplicationRole {
     messages = new UncommittedMessages(member, engine.pubsub(), threads, memory.workingRoom() / 2);
 
     view = new ClusterView(self, member, state, gossip);
+    clocks = new ClockSkew(member, config, clock, engine.monotonicMillis());
+    clockOffset = clockOffset();
     heartbeats =
         new Heartbeats(
-            view, gossip, member, readIndex, rpc, threads, layout.seeds(), config, clock, memory);
+            view,
+            gossip,
+            member,
+            readIndex,
+            rpc,
+            threads,
+            layout.seeds(),
+            config,
+            clock,
+            memory,
+            clocks);
+    memoryLimits = new MemoryLimits(view, member, heartbeats, memory);
     alarmHandover = new AlarmHandover(self, member, heartbeats, failover, engine.busy(), threads);
     health = new GroupHealth(self, member, readIndex, heartbeats, services.log(), config);
     features =
@@ -212,7 +230,9 @@ public final class ClusterNode implements ReplicationRole {
     founding =
         new Founding(layout, member, state, gossip, rpc, keyspace, engine.users(), config, clock);
     editor =
-        new GroupStateEditor(layout, member, state, gossip, heartbeats, keyspace, founding, clock);
+        new GroupStateEditor(
+            layout, member, state, gossip, heartbeats, keyspace, founding, memoryLimits, clock);
+    startupCheck = new StartupCheck(view, member, heartbeats, clocks, editor, rpc, threads);
     exclusion = new Exclusion(view, member);
     memberList =
         new MemberList(
@@ -379,7 +399,7 @@ public final class ClusterNode implements ReplicationRole {
    * seconds.
    */
   public boolean isCaughtUp() {
-    return readIndex.isCaughtUp() && (leads() || alarms().isEmpty());
+    return readIndex.isCaughtUp() && (leads() || (alarms().isEmpty() && !alarms().arePending()));
   }
 
   public Alarms alarms() {
@@ -544,6 +564,8 @@ public final class ClusterNode implements ReplicationRole {
     features.addStatistics(fields);
     fields.put("cluster_reloads", member.reloads());
     health.addStatistics(fields);
+    fields.put("cluster_memory_limit", view.state().smallestMemoryLimit());
+    clocks.addStatistics(fields);
     fields.putAll(services.log().statistics());
     fields.computeIfPresent("cluster_raft_caught_up", (name, value) -> isCaughtUp() ? value : 0L);
     return fields;
@@ -621,11 +643,15 @@ public final class ClusterNode implements ReplicationRole {
 
     @Override
     public boolean mayServe() {
-      return founding.isReady() && alarmsAllowLeading();
+      return startupCheck.allowsLeading() && founding.isReady() && alarmsAllowLeading();
     }
 
     @Override
     public boolean prepareToServe() {
+      if (!startupCheck.allowsLeading()) {
+        startupCheck.elected();
+        return false;
+      }
       if (!alarmsAllowLeading()) {
         alarmHandover.passOn();
         return false;
@@ -652,6 +678,7 @@ public final class ClusterNode implements ReplicationRole {
 
     @Override
     public void stoppedLeading(boolean handedOver) {
+      memoryLimits.release();
       if (!hasSlots()) { // MOVED redirects the clients of a cluster
         formerLeader.stoppedLeading(handedOver);
       }
@@ -760,6 +787,7 @@ public final class ClusterNode implements ReplicationRole {
     heartbeats.tick();
     health.tick();
     features.tick();
+    startupCheck.tick();
     alarmHandover.tick();
     if (isCaughtUp()) {
       busGuard.checkReplicatedUsers();
@@ -794,14 +822,14 @@ public final class ClusterNode implements ReplicationRole {
     clockOffset = clockOffset();
     if (Math.abs(clockOffset - before) >= CLOCK_JUMP_MILLIS) {
       LOG.warn(
-          "The clock has jumped by {} seconds. Keys expire by the master's clock; elections do not depend on it",
+          "The clock has jumped by {} seconds. Keys expire by the time of the majority; elections do not depend on it",
           Math.round((clockOffset - before) / 1000.0));
     }
   }
 
   /** The time of day minus the monotonic clock, in milliseconds. */
   private long clockOffset() {
-    return clock.millis() - TimeUnit.NANOSECONDS.toMillis(clock.nanos());
+    return clocks.systemMillis() - TimeUnit.NANOSECONDS.toMillis(clock.nanos());
   }
 
   private void close() {

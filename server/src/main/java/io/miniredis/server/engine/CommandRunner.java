@@ -423,7 +423,7 @@ public final class CommandRunner {
       changeLog.unit().abandon(); // the followers start again from the data as it is now
     }
     String line = "OOM the JVM's heap of %d bytes is exhausted; raise %s";
-    String setting = budget.limits().heapSetting();
+    String setting = budget.ownLimits().heapSetting();
     fail(
         call,
         reply,

@@ -117,6 +117,11 @@ public final class GroupStateCopy implements ReplicatedState {
   }
 
   @Override
+  public long memoryLimit() {
+    return state.smallestMemoryLimit();
+  }
+
+  @Override
   public void clear() {
     replace(unfounded);
   }

@@ -30,6 +30,7 @@ public final class GroupStateEditor {
   private final Heartbeats heartbeats;
   private final ReplicatedKeyspace keyspace;
   private final Founding founding;
+  private final MemoryLimits memoryLimits;
   private final Clock clock;
 
   public GroupStateEditor(
@@ -40,6 +41,7 @@ public final class GroupStateEditor {
       Heartbeats heartbeats,
       ReplicatedKeyspace keyspace,
       Founding founding,
+      MemoryLimits memoryLimits,
       Clock clock) {
     this.layout = layout;
     this.member = member;
@@ -48,6 +50,7 @@ public final class GroupStateEditor {
     this.heartbeats = heartbeats;
     this.keyspace = keyspace;
     this.founding = founding;
+    this.memoryLimits = memoryLimits;
     this.clock = clock;
   }
 
@@ -57,6 +60,7 @@ public final class GroupStateEditor {
   public void update(Consumer<GroupState> edit) {
     GroupState next = copy.get().copy();
     edit.accept(next);
+    memoryLimits.record(next);
     next.metadata = gossip.metadata().merge(ClusterMetadata.of(next.group));
     CommitBarrier barrier = member.proposeState(next.write(new WireWriter()).toBytes());
     copy.set(next);
@@ -83,7 +87,8 @@ public final class GroupStateEditor {
     GroupState state = copy.get();
     if (!state.group.members().equals(member.members())) {
       member.commit(this::recordMembers);
-    } else if (!state.metadata.merge(gossip.metadata()).equals(state.metadata)) {
+    } else if (!state.metadata.merge(gossip.metadata()).equals(state.metadata)
+        || memoryLimits.haveChanged()) {
       member.commit(() -> update(unchanged -> {}));
     }
   }

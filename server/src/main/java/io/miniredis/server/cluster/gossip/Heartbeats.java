@@ -9,6 +9,7 @@ import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.IncompatibleVersionException;
+import io.miniredis.server.cluster.topology.MemoryLimit;
 import io.miniredis.server.cluster.topology.Topology;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
@@ -74,6 +75,7 @@ public final class Heartbeats {
   private final Config config;
   private final Clock clock;
   private final MemoryBudget memory;
+  private final ClockSkew clocks;
   private final Map<NodeAddress, Peer> peers = new ConcurrentHashMap<>();
 
   public Heartbeats(
@@ -86,7 +88,8 @@ public final class Heartbeats {
       List<NodeAddress> seeds,
       Config config,
       Clock clock,
-      MemoryBudget memory) {
+      MemoryBudget memory,
+      ClockSkew clocks) {
     this.view = view;
     this.gossip = gossip;
     this.member = member;
@@ -97,6 +100,7 @@ public final class Heartbeats {
     this.config = config;
     this.clock = clock;
     this.memory = memory;
+    this.clocks = clocks;
     rpc.handle(
         ClusterRpc.Request.HEARTBEAT,
         (in, out) -> {
@@ -184,8 +188,10 @@ public final class Heartbeats {
     return new MemberReport(
         MiniRedisVersion.own(),
         FeatureSupport.of(config, gossip.metadata()),
-        memory.heapLimit(),
-        clock.millis(),
+        MemoryLimit.of(memory.ownLimits()),
+        memory.stored(),
+        clocks.systemMillis(),
+        clocks.isConfirmed(),
         readIndex.isCaughtUp(),
         member.alarms().active().keySet().stream().map(Alarm::toString).toList());
   }
@@ -237,6 +243,17 @@ public final class Heartbeats {
         .forEach(ClusterThreads::await);
   }
 
+  /** Sends a heartbeat to each member; completes when all have ended. For the timer. */
+  CompletableFuture<Void> askMembers() {
+    updatePeers();
+    long timeout = config.number(Settings.CLUSTER_NODE_TIMEOUT);
+    return CompletableFuture.allOf(
+        peers.entrySet().stream()
+            .filter(peer -> member.members().contains(peer.getKey()))
+            .map(peer -> send(peer.getKey(), peer.getValue(), timeout))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
   /** Exchanges a heartbeat with a node, which may be unknown, and waits for that. */
   public void exchange(NodeAddress other) {
     gossip.learnFromPeer(
@@ -252,6 +269,7 @@ public final class Heartbeats {
     }
     wanted.remove(view.self());
     peers.keySet().retainAll(wanted);
+    clocks.update(wanted);
     wanted.forEach(address -> peers.computeIfAbsent(address, a -> new Peer(clock.millis())));
   }
 
@@ -259,12 +277,14 @@ public final class Heartbeats {
     peer.sentNanos = System.nanoTime();
     peer.unanswered++;
     long ownOffset = member.offset();
+    ClockSkew.Start start = clocks.start();
     return rpc.send(address, ClusterRpc.Request.HEARTBEAT, gossip.metadata()::write)
         .handleAsync(
             (in, failure) -> {
               peer.unanswered--;
-              boolean understood = failure == null && isUnderstood(address, peer, in);
+              boolean understood = failure == null && isUnderstood(address, peer, in, start);
               if (!understood) {
+                clocks.missed(address);
                 missed(address, peer, timeoutMillis);
               }
               peer.lagBytes = Math.max(0, ownOffset - peer.link.offset);
@@ -273,9 +293,10 @@ public final class Heartbeats {
             threads::onTimer);
   }
 
-  private boolean isUnderstood(NodeAddress address, Peer peer, WireReader in) {
+  private boolean isUnderstood(
+      NodeAddress address, Peer peer, WireReader in, ClockSkew.Start start) {
     try {
-      answered(address, peer, in);
+      answered(address, peer, in, start);
       peer.incompatibility = null;
       return true;
     } catch (IncompatibleVersionException e) {
@@ -298,12 +319,14 @@ public final class Heartbeats {
             () -> member.alarms().clear(Alarm.INCOMPATIBLE_VERSION));
   }
 
-  private void answered(NodeAddress address, Peer peer, WireReader in) {
+  private void answered(NodeAddress address, Peer peer, WireReader in, ClockSkew.Start start) {
     gossip.learnFromPeer(ClusterMetadata.read(in));
     peer.answeredNanos = System.nanoTime();
     peer.link = new Link(true, peer.link.createdMillis, clock.millis(), in.number());
     peer.announcement = Announcement.read(in);
-    peer.report = MemberReport.read(in);
+    MemberReport report = MemberReport.read(in);
+    peer.report = report;
+    clocks.answered(address, start, report);
     gossip.markFailed(address, false);
   }
 

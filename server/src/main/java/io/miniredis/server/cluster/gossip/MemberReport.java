@@ -2,6 +2,7 @@ package io.miniredis.server.cluster.gossip;
 
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
+import io.miniredis.server.cluster.topology.MemoryLimit;
 import java.util.List;
 
 /**
@@ -9,29 +10,36 @@ import java.util.List;
  *
  * @param release its {@code mini_redis_version}
  * @param features the feature versions that it supports
- * @param memoryLimit the bytes of its heap that data may take
- * @param timeMillis its clock, since the epoch
+ * @param memoryLimit the limits of its own heap
+ * @param storedBytes the heap that its data takes
+ * @param timeMillis the clock of its machine, since the epoch
+ * @param clockConfirmed see {@link ClockSkew}
  * @param caughtUp whether it leads, or has had all writes of its leader within the last seconds
  * @param alarms the names of its active alarms; a newer node may have some that this one lacks
  */
 public record MemberReport(
     String release,
     FeatureSupport features,
-    long memoryLimit,
+    MemoryLimit memoryLimit,
+    long storedBytes,
     long timeMillis,
+    boolean clockConfirmed,
     boolean caughtUp,
     List<String> alarms) {
   void write(WireWriter out) {
-    out.text(release)
-        .value(features::write)
-        .number(memoryLimit)
-        .number(timeMillis)
-        .flag(caughtUp)
-        .list(alarms, out::text);
+    out.text(release).value(features::write).value(memoryLimit::write).number(storedBytes);
+    out.number(timeMillis).flag(clockConfirmed).flag(caughtUp).list(alarms, out::text);
   }
 
   static MemberReport read(WireReader in) {
     return new MemberReport(
-        in.text(), FeatureSupport.read(in), in.number(), in.number(), in.flag(), in.list(in::text));
+        in.text(),
+        FeatureSupport.read(in),
+        MemoryLimit.read(in),
+        in.number(),
+        in.number(),
+        in.flag(),
+        in.flag(),
+        in.list(in::text));
   }
 }

@@ -17,6 +17,7 @@ public final class Alarms {
 
   private final NavigableMap<Alarm, String> active = new ConcurrentSkipListMap<>();
   private final Runnable onChange;
+  private volatile boolean pending;
 
   /**
    * @param onChange must not block
@@ -40,6 +41,20 @@ public final class Alarms {
   public void clear(Alarm alarm) {
     if (active.remove(alarm) != null) {
       LOG.info("Alarm {} is cleared", alarm);
+      onChange.run();
+    }
+  }
+
+  /** Whether the checks after the start may still raise an alarm, so that reads must wait. */
+  public boolean arePending() {
+    return pending;
+  }
+
+  /** Sets {@link #arePending}; by one thread at a time. */
+  public void setPending(boolean next) {
+    boolean ends = pending && !next;
+    pending = next;
+    if (ends) {
       onChange.run();
     }
   }

@@ -18,6 +18,7 @@ import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.metrics.DurationHistogram;
 import io.miniredis.server.persistence.InitialData;
+import io.miniredis.server.persistence.disk.LoadLimit;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
@@ -59,6 +60,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private final GroupListener listener;
   private final AtomicReference<ReplicatedData.@Nullable Image> nextSnapshot =
       new AtomicReference<>();
+  private final AtomicReference<@Nullable Runnable> beforeReload = new AtomicReference<>();
   private final Alarms alarms;
   private final WorkerDrain drain = new WorkerDrain();
   private final DurationHistogram commitTimes = new DurationHistogram();
@@ -180,7 +182,20 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   /** Whether the memory may differ from the log. */
   public boolean isDirty() {
-    return dirty;
+    return dirty || awaitsReload();
+  }
+
+  /**
+   * Makes this member run a task and rebuild its memory, before it replays the next entry. It does
+   * not block.
+   */
+  public void reloadAfter(Runnable task) {
+    beforeReload.set(task);
+  }
+
+  /** Whether {@link #reloadAfter} waits for an entry. */
+  public boolean awaitsReload() {
+    return beforeReload.get() != null && !lacksMemory();
   }
 
   /** Runs work under the locks of all shards, so that the role cannot change meanwhile. */
@@ -320,10 +335,46 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   @Override
   public void apply(CommittedEntry committed) throws IOException {
     ReplicationEntry entry = ReplicationEntry.parse(committed.data());
-    if (!acknowledge(entry, committed)) {
-      shards.exclusively(() -> replay(entry, committed));
+    if (!acknowledge(entry, committed) && !lacksMemory()) {
+      withinHeap(() -> replay(entry, committed));
     }
     applied();
+  }
+
+  private boolean lacksMemory() {
+    return alarms.isActive(Alarm.INSUFFICIENT_MEMORY);
+  }
+
+  /**
+   * Changes the data, with all shards locked. If the result does not fit, this member drops its
+   * keys and applies no more entries. It still stores them and votes, so the others can commit.
+   */
+  private void withinHeap(Shards.Work<IOException> change) throws IOException {
+    shards.exclusively(
+        () -> {
+          try {
+            change.run();
+          } catch (InsufficientMemoryException | LoadLimit.Exceeded | OutOfMemoryError e) {
+            if (members.size() == 1) {
+              throw e;
+            }
+            stayOut();
+          }
+        });
+  }
+
+  private void stayOut() throws IOException {
+    dirty = true;
+    postponed = true;
+    stepDown();
+    data.dropKeys();
+    alarms.raise(
+        Alarm.INSUFFICIENT_MEMORY,
+        "the group's data does not fit into the "
+            + (memory.heapLimit() >> 20)
+            + " MiB that this member's heap has for it. Raise "
+            + memory.setting()
+            + " and restart this member, or delete keys: it rejoins when the data fits");
   }
 
   private void applied() {
@@ -353,8 +404,11 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     if (started) {
       stepDown();
     }
-    if (dirty) {
-      LOG.info("Discarding changes that were not committed: reloading the data from the log");
+    if (isDirty()) {
+      LOG.info(
+          dirty
+              ? "Discarding changes that were not committed: reloading the data from the log"
+              : "The clock was wrong at the start: reloading the data from the log");
       reloads.increment();
       load(() -> committed.readHistory(data));
     }
@@ -377,16 +431,21 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   @Override
   public void restore(SeekableByteChannel snapshot) throws IOException {
-    shards.exclusively(
+    withinHeap(
         () -> {
           stepDown();
           load(() -> data.snapshot(snapshot));
+          alarms.clear(Alarm.INSUFFICIENT_MEMORY);
         });
     applied();
   }
 
   private void load(Shards.Work<IOException> source) throws IOException {
     dirty = true;
+    Runnable task = beforeReload.getAndSet(null);
+    if (task != null) {
+      task.run();
+    }
     data.reload(
         () -> {
           source.run();
@@ -447,7 +506,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   }
 
   private void beginLeadership() {
-    if (term != 0 && leadership == null && !failed.get()) {
+    if (term != 0 && leadership == null && !failed.get() && !lacksMemory()) {
       Leadership next =
           new Leadership(
               log,
@@ -471,7 +530,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   }
 
   private void beginServing(Leadership own) throws IOException {
-    postponed = !listener.mayServe();
+    postponed = !listener.mayServe() || awaitsReload();
     if (postponed) {
       stepDown();
       return;

@@ -79,7 +79,7 @@ public final class ReplicatedData implements CommittedEntry.History {
     switch (entry.kind()) {
       case START, SNAPSHOT -> dropUnfinished();
       case PART -> addPart(payload);
-      case EFFECTS -> keyspace.replay(withParts(payload));
+      case EFFECTS -> keyspace.replay(withParts(payload), state.memoryLimit());
       case STATE -> state.apply(new WireReader(withParts(payload)));
       case DATASET_PART -> dataset.write(payload);
       case DATASET -> loadDataset(payload);
@@ -100,7 +100,8 @@ public final class ReplicatedData implements CommittedEntry.History {
     dataset = keyspace.newSpillBuffer();
   }
 
-  private void addPart(ByteBuffer payload) {
+  private void addPart(ByteBuffer payload) throws IOException {
+    keyspace.requireRoom(partBytes(), state.memoryLimit());
     partBytes.addAndGet(payload.remaining());
     parts.add(ByteBuffer.allocate(payload.remaining()).put(payload).flip());
   }
@@ -163,6 +164,15 @@ public final class ReplicatedData implements CommittedEntry.History {
         });
   }
 
+  /** Frees the heap. The state stays, so that the member still knows its group. */
+  void dropKeys() throws IOException {
+    keyspace.reload(
+        () -> {
+          dropImported();
+          dropUnfinished();
+        });
+  }
+
   private void clear() throws IOException {
     dropImported();
     dropUnfinished();
@@ -188,6 +198,7 @@ public final class ReplicatedData implements CommittedEntry.History {
     keyspace.replaceScripts(trailer.isAtEnd() ? List.of() : trailer.list(trailer::bytes));
     snapshotOffset = offset();
     snapshotBytes = snapshot.size();
+    keyspace.requireRoom(0, state.memoryLimit());
     snapshotVersion = state.featureVersion();
   }
 

@@ -6,6 +6,7 @@ import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.KeyReader;
 import io.miniredis.server.engine.host.CommandReplay;
 import io.miniredis.server.engine.keyspace.Shards;
+import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.persistence.DataReplacer;
@@ -41,6 +42,7 @@ public final class ReplicatedKeyspace {
 
   /** Runs commands in RESP on the leader, whatever their slots, and replicates their effects. */
   public void execute(byte[] commands) {
+    replay.limitMemory(false);
     String error = replay.runAll(ByteBuffer.wrap(commands), true);
     engine.memory().recount();
     if (error != null) {
@@ -156,12 +158,41 @@ public final class ReplicatedKeyspace {
     sources.forEach(scripting::addIfPossible);
   }
 
-  /** Repeats the committed effects of a leader's commands. */
-  void replay(ByteBuffer effects) throws IOException {
+  /**
+   * Repeats the committed effects of a leader's commands.
+   *
+   * @param admittedBy the leader's memory limit for data
+   */
+  void replay(ByteBuffer effects, long admittedBy) throws IOException {
+    replay.limitMemory(isSmallerThan(admittedBy));
+    requireRoom(0, admittedBy);
     String error = replay.runAll(effects, false);
     if (error != null) {
-      throw new IOException("a command replicated from the leader failed on this node: " + error);
+      String message = "a command replicated from the leader failed on this node: " + error;
+      throw error.startsWith("OOM ")
+          ? new InsufficientMemoryException(message)
+          : new IOException(message);
     }
+  }
+
+  /**
+   * Checks that the data, and so many bytes of working memory, fit the heap. They do if the leader
+   * admits writes by a limit that this member has too.
+   */
+  void requireRoom(long working, long admittedBy) throws InsufficientMemoryException {
+    if (isSmallerThan(admittedBy)) {
+      MemoryBudget memory = engine.memory();
+      memory.recount();
+      long stored = memory.stored();
+      if (stored > memory.limits().replicated() || stored + working > memory.hardLimit()) {
+        throw new InsufficientMemoryException(
+            "the data exceeds the heap; raise " + memory.setting());
+      }
+    }
+  }
+
+  private boolean isSmallerThan(long limit) {
+    return engine.memory().ownLimits().data() < limit;
   }
 
   void forceSelect() {

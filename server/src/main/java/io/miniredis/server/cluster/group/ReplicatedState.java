@@ -28,4 +28,9 @@ public interface ReplicatedState {
 
   /** Returns a writer of the state of this moment, for a snapshot. It runs later. */
   Consumer<WireWriter> capture();
+
+  /** The bytes of data up to which the leader admits writes; 0 if that is not known. */
+  default long memoryLimit() {
+    return 0;
+  }
 }

@@ -28,6 +28,7 @@ public final class ClusterRpc {
     OFFSET,
     READ_INDEX,
     COMMIT_METADATA,
+    NEXT_ENTRY,
     DESCRIBE,
     FEATURE_VERSIONS,
     DESCRIBE_FOUNDER,

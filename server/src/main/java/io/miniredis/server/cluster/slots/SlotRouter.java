@@ -133,7 +133,7 @@ public final class SlotRouter implements ClusterRouting {
     NodeAddress leader = otherLeader();
     String alarm = refusalByAlarm(access);
     if (alarm != null) {
-      return leader == null ? alarm : moved(slot, leader);
+      return leader == null || alarm.equals(WAIT) ? alarm : moved(slot, leader);
     }
     if (barrier() != null) {
       return served ? null : waitForHandoff();
@@ -176,7 +176,9 @@ public final class SlotRouter implements ClusterRouting {
   private @Nullable String refusalByAlarm(Access access) {
     Alarms alarms = member.alarms();
     if (alarms.isEmpty()) {
-      return null;
+      return alarms.arePending() && access == Access.STALE_READ && otherLeader() != null
+          ? WAIT
+          : null;
     }
     if (barrier() != null) {
       return alarms.allowLeading() ? null : alarms.refusal();

@@ -2,6 +2,7 @@ package io.miniredis.server.cluster.topology;
 
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
+import io.miniredis.server.cluster.spi.NodeAddress;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,9 @@ public final class GroupState {
   // CLUSTER SETSLOT: the id of the other group, by slot
   public Map<Integer, String> migrating = Map.of();
   public Map<Integer, String> importing = Map.of();
+
+  /** For each member, its last memory limit that had room for the data. */
+  public Map<NodeAddress, MemoryLimit> memoryLimits = Map.of();
 
   public GroupState(GroupForm form, GroupInfo group) {
     this.form = form;
@@ -71,6 +75,15 @@ public final class GroupState {
     migrating.keySet().removeIf(slots::contains);
   }
 
+  /** The least of the {@link #memoryLimits} for data; 0 before the founding. */
+  public long smallestMemoryLimit() {
+    long smallest = memoryLimits.isEmpty() ? 0 : Long.MAX_VALUE;
+    for (MemoryLimit limit : memoryLimits.values()) {
+      smallest = Math.min(smallest, limit.data());
+    }
+    return smallest;
+  }
+
   public GroupState copy() {
     return read(new WireReader(write(new WireWriter()).toBytes()));
   }
@@ -83,6 +96,7 @@ public final class GroupState {
         .map(taken, (source, attempt) -> out.text(source).text(attempt));
     out.map(migrating, (slot, other) -> out.number(slot).text(other));
     out.map(importing, (slot, other) -> out.number(slot).text(other));
+    out.map(memoryLimits, (member, limit) -> limit.write(out.text(member)));
     out.flag(handoff != null);
     return handoff == null
         ? out
@@ -98,6 +112,7 @@ public final class GroupState {
     state.taken = in.map(in::text, in::text);
     state.migrating = in.map(() -> SlotSet.readSlot(in), in::text);
     state.importing = in.map(() -> SlotSet.readSlot(in), in::text);
+    state.memoryLimits = in.map(in::address, () -> MemoryLimit.read(in));
     state.handoff = in.flag() ? new Handoff(in.text(), in.text(), SlotSet.read(in)) : null;
     return state;
   }

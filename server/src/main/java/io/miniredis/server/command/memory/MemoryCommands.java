@@ -85,7 +85,7 @@ public final class MemoryCommands {
                 MemoryBreakdown.of(call, serverStats, memoryBudget, process),
                 memoryBudget.maxmemory(),
                 Runtime.getRuntime().maxMemory(),
-                memoryBudget.limits().heapSetting(),
+                memoryBudget.ownLimits().heapSetting(),
                 sessionRegistry.count())
             .getBytes(StandardCharsets.UTF_8);
     call.reply().verbatim("txt", text, 0, text.length);

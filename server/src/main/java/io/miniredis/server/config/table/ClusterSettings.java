@@ -34,6 +34,10 @@ interface ClusterSettings {
   Setting<Long> CLUSTER_SNAPSHOT_LOG_SIZE =
       CLUSTER.memory("cluster-snapshot-log-size", 64 << 20, 1).with(EFFECTIVE);
 
+  /** Milliseconds by which a member's clock may differ from the majority's. */
+  Setting<Long> CLUSTER_MAX_CLOCK_SKEW =
+      CLUSTER.number("cluster-max-clock-skew", 1000, 100).with(EFFECTIVE);
+
   /** File with the node's view of the cluster. */
   Setting<String> CLUSTER_CONFIG_FILE =
       CLUSTER

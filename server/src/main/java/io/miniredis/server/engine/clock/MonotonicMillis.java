@@ -38,6 +38,15 @@ public final class MonotonicMillis {
     }
   }
 
+  /**
+   * Counts from the wall clock again, which was wrong at the start. The caller reloads all values,
+   * since they have seen the old ticks.
+   */
+  public void restart() {
+    base = clock.millis() - Math.floorDiv(clock.nanos(), NANOS_PER_TICK);
+    lastStamp.set(0);
+  }
+
   /** Notes that a tick is part of a number that must stay unique, such as that of a delivery. */
   public void stamp(long tick) {
     if (tick > lastStamp.get() && tick < LATEST) {

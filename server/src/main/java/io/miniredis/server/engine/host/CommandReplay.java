@@ -89,7 +89,12 @@ public final class CommandReplay {
   public void followMaster(Predicate<String> skipsFailure) {
     this.skipsFailure = skipsFailure;
     engine.countCommandsOf(dispatcher);
-    dispatcher.state().memory().admission().limitReplay();
+    limitMemory(true);
+  }
+
+  /** Sets whether a command fails with OOM beyond the data that a replica may hold. */
+  public void limitMemory(boolean on) {
+    dispatcher.state().memory().admission().limitReplay(on);
   }
 
   /** Whether the last {@link #runAll} has failed in a transaction, after one of its writes. */

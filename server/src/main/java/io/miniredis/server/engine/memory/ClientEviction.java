@@ -186,7 +186,7 @@ public final class ClientEviction {
     if (exceeded == Limit.HEAP) {
       session.clientConnection().lastError(memory.error("the client's buffers are too large"));
     } else if (exceeded == Limit.DIRECT_MEMORY) {
-      String heap = memory.limits().heapSetting(); // a container's limit sizes both
+      String heap = memory.ownLimits().heapSetting(); // a container's limit sizes both
       LOG.warn(
           "Unread replies exceed {} bytes; raise {}",
           outside,

@@ -72,9 +72,9 @@ public final class CommandAdmission {
     return args.bytes() + (long) ELEMENT_BYTES * args.argc() >= ADMITTED;
   }
 
-  /** Makes replayed commands need admission: they are a master's, which may have more heap. */
-  public void limitReplay() {
-    limitsReplay = true;
+  /** Sets whether replayed commands need admission, since their master may have more heap. */
+  public void limitReplay(boolean on) {
+    limitsReplay = on;
   }
 
   /** Whether replayed commands need admission. Those of the server's own logs fitted once. */

@@ -79,6 +79,17 @@ public record HeapLimits(long data, long growth, long hard, String setting, long
     return of(data, hard, setting, process);
   }
 
+  /** These limits, or those of another member of the group if it has less. */
+  public HeapLimits atMost(long otherData, long otherHard, String member) {
+    return otherData >= data
+        ? this
+        : of(
+            otherData,
+            Math.min(hard, otherHard),
+            "the heap of the smallest member, " + member,
+            process);
+  }
+
   /** The limits of each of so many servers that share these. */
   public HeapLimits dividedBy(int servers) {
     return of(data / servers, hard / servers, setting, process);

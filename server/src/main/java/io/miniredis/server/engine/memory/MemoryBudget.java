@@ -46,7 +46,8 @@ public final class MemoryBudget {
   private final SessionRegistry sessionRegistry;
   private final BusyScript busy;
   private final List<MemoryCredit> loops = new ArrayList<>(); // complete before any command runs
-  private final HeapLimits limits;
+  private final HeapLimits ownLimits;
+  private volatile HeapLimits limits;
   final BorrowedArrays borrowed;
   private final AtomicBoolean warned = new AtomicBoolean();
   volatile long maxmemory;
@@ -65,6 +66,7 @@ public final class MemoryBudget {
 
   public MemoryBudget(
       HeapLimits limits, Shard[] shards, SessionRegistry sessionRegistry, BusyScript busy) {
+    this.ownLimits = limits;
     this.limits = limits;
     this.borrowed = new BorrowedArrays(shards);
     includeWorking(borrowed::workingBytes);
@@ -170,8 +172,19 @@ public final class MemoryBudget {
     return maxmemory;
   }
 
+  /** The limits in effect. On the leader of a group, they are those of the smallest member. */
   public HeapLimits limits() {
     return limits;
+  }
+
+  /** The limits of this server's own heap. */
+  public HeapLimits ownLimits() {
+    return ownLimits;
+  }
+
+  /** Sets the {@link #limits}, which must not exceed the {@link #ownLimits}. */
+  public void limits(HeapLimits next) {
+    limits = next;
   }
 
   /** The bytes of the heap that data may take, whatever {@code maxmemory} is. */

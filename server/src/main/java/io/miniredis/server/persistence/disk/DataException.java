@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /** A data file that cannot be loaded. The message contains the file, the offset and the problem. */
-public final class DataException extends IOException {
+public class DataException extends IOException {
   private static final long serialVersionUID = 1L;
 
   public DataException(Path file, RdbException cause) {

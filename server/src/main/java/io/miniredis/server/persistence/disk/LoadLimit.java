@@ -11,6 +11,15 @@ public final class LoadLimit {
   /** The bytes that a loader may add between two checks. */
   public static final int BYTES_PER_CHECK = 1 << 20;
 
+  /** A file that is valid, but too large for the heap. */
+  public static final class Exceeded extends DataException {
+    private static final long serialVersionUID = 1L;
+
+    private Exceeded(Path file, String problem) {
+      super(file, problem);
+    }
+  }
+
   private LoadLimit() {}
 
   /** Brings the account of memory up to date, and throws if the data exceeds the limit. */
@@ -23,7 +32,7 @@ public final class LoadLimit {
 
   /** The exception for such a file, also after an allocation has failed. */
   public static DataException exceeded(MemoryBudget memory, Path file) {
-    return new DataException(
+    return new Exceeded(
         file,
         "its data needs more than the "
             + (memory.hardLimit() >> 20)

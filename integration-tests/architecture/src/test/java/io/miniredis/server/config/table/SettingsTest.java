@@ -49,6 +49,7 @@ class SettingsTest {
           "cluster-slot-stats-enabled",
           "cluster-snapshot-log-size",
           "cluster-disk-timeout",
+          "cluster-max-clock-skew",
           "cluster-lease-reads",
           "cluster-stale-reads",
           "cluster-force-recovery",

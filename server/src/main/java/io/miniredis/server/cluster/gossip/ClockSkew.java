@@ -1,0 +1,237 @@
+package io.miniredis.server.cluster.gossip;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.miniredis.server.cluster.group.Alarm;
+import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.clock.CorrectedClock;
+import io.miniredis.server.engine.clock.MonotonicMillis;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares this node's clock with those of the others, raises {@link Alarm#CLOCK_SKEW}, and sets
+ * the {@link CorrectedClock} to the time of the majority. Embedded nodes share one clock, and
+ * compare nothing.
+ *
+ * <p>A node reads its clock at some moment within the round trip of a heartbeat, so a difference is
+ * known as a range (Cristian's algorithm). Clocks count as near or far only if the whole range is.
+ * A slow network or a paused process widens the range, and so decides nothing.
+ *
+ * <p>A clock is <em>confirmed</em> from when it is near those of a majority until it jumps or is
+ * outvoted. It is wrong if a majority agrees on another time. While members are down, an
+ * unconfirmed clock also yields to a confirmed one.
+ *
+ * <p>The timer calls the methods that change something.
+ */
+public final class ClockSkew {
+  private static final Logger LOG = LoggerFactory.getLogger(ClockSkew.class);
+  private static final long UNCONFIRMED = -1;
+  private static final long JITTER_MILLIS = 50;
+
+  /** The moment at which a heartbeat was sent. */
+  record Start(long nanos, long jumps) {}
+
+  /** Another clock is {@code ahead} of this one, give or take {@code error} milliseconds. */
+  private record Sample(long ahead, long error, boolean confirmed, long jumps) {
+    boolean isWithin(long millis) {
+      return Math.abs(ahead) + error <= millis;
+    }
+
+    /** The least distance that the clocks can have. */
+    long distance() {
+      return Math.max(0, Math.abs(ahead) - error);
+    }
+
+    boolean agreesWith(Sample other, long millis) {
+      return equals(other) || Math.abs(ahead - other.ahead) + error + other.error <= millis;
+    }
+  }
+
+  private final GroupMember member;
+  private final Config config;
+  private final CorrectedClock clock;
+  private final boolean isOwn;
+  private final MonotonicMillis ticks;
+  private final long startOffset;
+  private final Map<NodeAddress, Sample> samples = new HashMap<>();
+  private final Set<NodeAddress> logged = new HashSet<>();
+  private volatile long confirmedJumps = UNCONFIRMED;
+  private volatile boolean decided;
+  private volatile long offset;
+  private volatile long maxDifference;
+
+  public ClockSkew(GroupMember member, Config config, Clock clock, MonotonicMillis ticks) {
+    this.member = member;
+    this.config = config;
+    this.ticks = ticks;
+    isOwn = clock instanceof CorrectedClock;
+    this.clock = isOwn ? (CorrectedClock) clock : new CorrectedClock(clock);
+    startOffset = ticks.now() - NANOSECONDS.toMillis(clock.nanos());
+  }
+
+  /** Whether this node has a clock of its own. */
+  boolean isOwn() {
+    return isOwn;
+  }
+
+  /** The time of this machine, in milliseconds since the epoch. */
+  public long systemMillis() {
+    return clock.uncorrectedMillis();
+  }
+
+  /** Whether the clock is confirmed. That holds for a time that was read before this call. */
+  boolean isConfirmed() {
+    return confirmedJumps == clock.jumps();
+  }
+
+  /** Whether the clock has been found right or wrong since the start. */
+  boolean isDecided() {
+    return decided;
+  }
+
+  /** Adds the fields of CLUSTER INFO. */
+  public void addStatistics(Map<String, Long> fields) {
+    fields.put("cluster_clock_offset_ms", offset);
+    fields.put("cluster_max_clock_difference_ms", maxDifference);
+  }
+
+  Start start() {
+    return new Start(clock.nanos(), clock.jumps());
+  }
+
+  /** Takes the answer to a heartbeat. */
+  void answered(NodeAddress node, Start start, MemberReport report) {
+    long now = clock.uncorrectedMillis();
+    long roundTrip = NANOSECONDS.toMillis(clock.nanos() - start.nanos) + 1;
+    if (!isOwn || clock.jumps() != start.jumps) {
+      return;
+    }
+    long error = roundTrip / 2 + 1;
+    Sample sample =
+        new Sample(report.timeMillis() + error - now, error, report.clockConfirmed(), start.jumps);
+    samples.put(node, sample);
+    log(node, sample);
+    judge();
+  }
+
+  /** Forgets a node that has not answered. */
+  void missed(NodeAddress node) {
+    samples.remove(node);
+  }
+
+  /** Forgets all but these nodes, and judges the clock: a sole member gets no answers. */
+  void update(Set<NodeAddress> peers) {
+    samples.keySet().retainAll(peers);
+    logged.retainAll(peers);
+    if (isOwn) {
+      judge();
+    }
+  }
+
+  private void log(NodeAddress node, Sample sample) {
+    if (sample.distance() > maxSkew() && logged.add(node)) {
+      LOG.warn(
+          "The clock of {} is {} this node's, which exceeds cluster-max-clock-skew. Check the time"
+              + " synchronization (NTP) of both machines",
+          node.endpoint(),
+          describe(sample.ahead));
+    } else if (sample.isWithin(recoveredSkew()) && logged.remove(node)) {
+      LOG.info("The clock of {} agrees with this node's again", node.endpoint());
+    }
+  }
+
+  private void judge() {
+    long jumps = clock.jumps();
+    samples.values().removeIf(sample -> sample.jumps != jumps);
+    maxDifference = samples.values().stream().mapToLong(Sample::distance).max().orElse(0);
+    List<NodeAddress> members = member.members();
+    List<Sample> others = members.stream().map(samples::get).filter(Objects::nonNull).toList();
+    int majority = members.size() / 2 + 1;
+    long near = member.alarms().isActive(Alarm.CLOCK_SKEW) ? recoveredSkew() : maxSkew();
+    if (1 + others.stream().filter(other -> other.isWithin(near)).count() >= majority) {
+      confirm(others, majority, jumps);
+      return;
+    }
+    List<Sample> far = others.stream().filter(other -> other.distance() > maxSkew()).toList();
+    far.stream()
+        .filter(
+            one ->
+                (one.confirmed && confirmedJumps != jumps)
+                    || far.stream().filter(other -> one.agreesWith(other, maxSkew())).count()
+                        >= majority)
+        .min(Comparator.comparingLong(Sample::error))
+        .ifPresent(this::yieldTo);
+  }
+
+  private void confirm(List<Sample> others, int majority, long jumps) {
+    offset =
+        others.stream()
+            .sorted(Comparator.comparingLong(Sample::distance))
+            .limit(majority - 1)
+            .reduce((nearer, farther) -> farther)
+            .map(other -> -Long.signum(other.ahead) * other.distance())
+            .orElse(0L);
+    confirmedJumps = jumps;
+    clock.correct(0, jumps);
+    decide();
+    member.alarms().clear(Alarm.CLOCK_SKEW);
+  }
+
+  private void yieldTo(Sample right) {
+    confirmedJumps = UNCONFIRMED;
+    if (Math.abs(clock.correction() - right.ahead) > right.error + JITTER_MILLIS) {
+      clock.correct(right.ahead, right.jumps);
+    }
+    offset = -right.ahead;
+    member
+        .alarms()
+        .raise(
+            Alarm.CLOCK_SKEW,
+            "this member's clock is "
+                + describe(offset)
+                + " the majority's, which exceeds cluster-max-clock-skew. Set the clock, and check"
+                + " the time synchronization (NTP) of this machine");
+    decide();
+  }
+
+  /** The ticks of leases and delays count from the time of the start, which may have been wrong. */
+  private void decide() {
+    if (!decided) {
+      long nowOffset = clock.millis() - NANOSECONDS.toMillis(clock.nanos());
+      if (Math.abs(nowOffset - startOffset) > recoveredSkew()) {
+        member.reloadAfter(ticks::restart);
+      }
+      decided = true;
+    }
+  }
+
+  private long maxSkew() {
+    return config.number(Settings.CLUSTER_MAX_CLOCK_SKEW);
+  }
+
+  /** Below the limit, so that a clock at the limit does not flap. */
+  private long recoveredSkew() {
+    return maxSkew() - maxSkew() / 5;
+  }
+
+  private static String describe(long ahead) {
+    return String.format(
+        Locale.ROOT,
+        "%.1f seconds %s",
+        Math.abs(ahead) / 1000.0,
+        ahead > 0 ? "ahead of" : "behind");
+  }
+}

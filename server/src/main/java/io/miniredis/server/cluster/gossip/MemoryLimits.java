@@ -1,0 +1,86 @@
+package io.miniredis.server.cluster.gossip;
+
+import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.topology.GroupState;
+import io.miniredis.server.cluster.topology.MemoryLimit;
+import io.miniredis.server.engine.memory.HeapLimits;
+import io.miniredis.server.engine.memory.MemoryBudget;
+import java.util.HashMap;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes a leader admit writes, and evict, by the limits of the smallest member.
+ *
+ * <p>The limits are in the {@link GroupState}, so that of a member that is down still counts, for
+ * any leader. A lower limit counts only once the data fits it: a member that is too small must not
+ * cause an eviction. Until a member has reported such a limit, the leader's stands for it.
+ */
+public final class MemoryLimits {
+  private static final Logger LOG = LoggerFactory.getLogger(MemoryLimits.class);
+
+  private final ClusterView view;
+  private final GroupMember member;
+  private final Heartbeats heartbeats;
+  private final MemoryBudget memory;
+
+  public MemoryLimits(
+      ClusterView view, GroupMember member, Heartbeats heartbeats, MemoryBudget memory) {
+    this.view = view;
+    this.member = member;
+    this.heartbeats = heartbeats;
+    this.memory = memory;
+  }
+
+  /** Whether the leader has to {@link #record} other limits. */
+  boolean haveChanged() {
+    GroupState state = view.state();
+    return !current(state).equals(state.memoryLimits);
+  }
+
+  /**
+   * Puts the current limits into the leader's next state, and obeys them. All shards are locked.
+   */
+  void record(GroupState next) {
+    memory.recount();
+    next.memoryLimits = current(next);
+    HeapLimits limits = memory.ownLimits();
+    for (Map.Entry<NodeAddress, MemoryLimit> each : next.memoryLimits.entrySet()) {
+      MemoryLimit limit = each.getValue();
+      limits = limits.atMost(limit.data(), limit.hard(), each.getKey().endpoint());
+    }
+    if (limits.data() != memory.heapLimit()) {
+      LOG.info(
+          "Writes are admitted up to {} MiB of data; to change that, raise {}",
+          limits.data() >> 20,
+          limits.setting());
+    }
+    memory.limits(limits);
+  }
+
+  /** This member has stopped leading. All shards are locked. */
+  public void release() {
+    memory.limits(memory.ownLimits());
+  }
+
+  private Map<NodeAddress, MemoryLimit> current(GroupState state) {
+    MemoryLimit own = MemoryLimit.of(memory.ownLimits());
+    long smallest =
+        state.memoryLimits.isEmpty()
+            ? own.data()
+            : Math.min(own.data(), state.smallestMemoryLimit());
+    long needed = Math.min(smallest, memory.stored());
+    Map<NodeAddress, MemoryLimit> limits = new HashMap<>();
+    for (NodeAddress each : member.members()) {
+      MemberReport report = heartbeats.report(each);
+      limits.put(
+          each,
+          report != null && report.memoryLimit().data() >= needed
+              ? report.memoryLimit()
+              : state.memoryLimits.getOrDefault(each, own));
+    }
+    return limits;
+  }
+}

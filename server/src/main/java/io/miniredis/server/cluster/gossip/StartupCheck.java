@@ -1,0 +1,77 @@
+package io.miniredis.server.cluster.gossip;
+
+import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.rpc.ClusterRpc;
+import io.miniredis.server.cluster.rpc.ClusterThreads;
+import io.miniredis.server.cluster.spi.NodeAddress;
+
+/**
+ * Keeps a member that has just started from serving until it has compared its clock with the
+ * others'. If no majority decides, it is enough to have asked all of them while a majority was up.
+ * The first leader of a group always asks all, for their memory limits.
+ */
+public final class StartupCheck {
+  private final ClusterView view;
+  private final GroupMember member;
+  private final Heartbeats heartbeats;
+  private final ClockSkew clocks;
+  private final ClusterThreads threads;
+  private final ClusterRpc rpc;
+  private volatile boolean awaitsEntry;
+  private boolean asking; // for the timer
+  private volatile boolean asked;
+
+  public StartupCheck(
+      ClusterView view,
+      GroupMember member,
+      Heartbeats heartbeats,
+      ClockSkew clocks,
+      GroupStateEditor editor,
+      ClusterRpc rpc,
+      ClusterThreads threads) {
+    this.view = view;
+    this.member = member;
+    this.heartbeats = heartbeats;
+    this.clocks = clocks;
+    this.threads = threads;
+    this.rpc = rpc;
+    rpc.handleBlocking(
+        ClusterRpc.Request.NEXT_ENTRY,
+        (in, out) -> member.commit(() -> editor.update(unchanged -> {})));
+    asked = !clocks.isOwn();
+    member.alarms().setPending(!asked);
+  }
+
+  /** Whether this member may serve as the leader. */
+  public boolean allowsLeading() {
+    return !member.alarms().arePending() && (asked || view.state().isFounded());
+  }
+
+  /** Asks the other members, now that this one is elected. */
+  public void elected() {
+    threads.onTimer(this::ask);
+  }
+
+  /** For the timer. */
+  public void tick() {
+    if (asked || clocks.isDecided()) {
+      member.alarms().setPending(false);
+    } else if (member.leader() != null) {
+      ask();
+    }
+    NodeAddress leader = member.leader();
+    if (member.awaitsReload() && leader != null && !leader.equals(view.self()) && !awaitsEntry) {
+      awaitsEntry = true; // the reload happens before the next entry, which an idle group lacks
+      var unused =
+          rpc.send(leader, ClusterRpc.Request.NEXT_ENTRY, out -> {})
+              .whenComplete((in, failure) -> awaitsEntry = false);
+    }
+  }
+
+  private void ask() {
+    if (!asking) {
+      asking = true;
+      var unused = heartbeats.askMembers().whenComplete((done, failure) -> asked = true);
+    }
+  }
+}
