@@ -98,6 +98,11 @@ final class InfoMetrics {
       gauge cluster_feature_version_available cluster_feature_version_available The highest feature version that all nodes support; above the active one until an upgrade is finalized.
       gauge cluster_feature_version_supported{bound="min"} cluster_feature_version_min_supported The feature versions that this release supports.
       gauge cluster_feature_version_supported{bound="max"} cluster_feature_version_max_supported
+      counter cluster_digest_checks_total cluster_digest_checks Consistency checks, including incomplete ones.
+      counter cluster_digest_mismatches_total cluster_digest_mismatches Consistency checks that found a difference.
+      gauge cluster_digest_mismatch cluster_digest_mismatch 1 from a difference between members until a check finds all of them equal.
+      counter cluster_digest_repairs_total cluster_digest_repairs Replacements of this member's diverged data by the leader's.
+      gauge cluster_digest_last_match_timestamp_seconds cluster_digest_last_match_time When a check last found all members equal; 0 if none has since the start.
       counter cluster_reloads_total cluster_reloads Reloads of the data after this node lost leadership.
       counter cluster_bus_refused_total cluster_bus_refused_connections Unauthorized connections refused by the cluster bus.
       gauge cluster_bus_open cluster_bus_open Whether the cluster bus accepts peers without a secret.

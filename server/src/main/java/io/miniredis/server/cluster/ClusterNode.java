@@ -24,12 +24,15 @@ import io.miniredis.server.cluster.gossip.GroupStateEditor;
 import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.gossip.MemberChanges;
 import io.miniredis.server.cluster.gossip.MemberList;
+import io.miniredis.server.cluster.gossip.MemberReport;
 import io.miniredis.server.cluster.gossip.MemoryLimits;
 import io.miniredis.server.cluster.gossip.MetadataCommit;
 import io.miniredis.server.cluster.gossip.MetadataFile;
 import io.miniredis.server.cluster.gossip.SharedSettings;
 import io.miniredis.server.cluster.gossip.StartupCheck;
+import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.Alarms;
+import io.miniredis.server.cluster.group.ConsistencyCheck;
 import io.miniredis.server.cluster.group.Failover;
 import io.miniredis.server.cluster.group.FormerLeader;
 import io.miniredis.server.cluster.group.GroupListener;
@@ -111,6 +114,7 @@ public final class ClusterNode implements ReplicationRole {
   private final ReadIndex readIndex;
   private final UncommittedMessages messages;
   private final FormerLeader formerLeader;
+  private final ConsistencyCheck consistency;
 
   // gossip
   private final ClusterView view;
@@ -252,6 +256,18 @@ public final class ClusterNode implements ReplicationRole {
             view, gossip, member, editor, rpc, threads, metadataFile, this::adoptMetadata);
 
     longRequests = new LongRequests(self, rpc, threads, memory);
+    consistency =
+        new ConsistencyCheck(
+            self,
+            member,
+            services.log(),
+            keyspace,
+            rpc,
+            longRequests,
+            threads,
+            config,
+            clock,
+            this::reportsDivergence);
     definitions =
         new SharedDefinitions(view, member, longRequests, threads, keyspace, engine.extensions());
     RequestRunner runner =
@@ -351,6 +367,7 @@ public final class ClusterNode implements ReplicationRole {
     node.metadataFile.load();
     node.member.exclusively(node::adoptMetadata);
     node.busGuard.checkStoredUsers();
+    node.consistency.start();
     services.bus().start(node.rpc::receive);
     services.log().start(node.member);
     try {
@@ -566,6 +583,7 @@ public final class ClusterNode implements ReplicationRole {
     health.addStatistics(fields);
     fields.put("cluster_memory_limit", view.state().smallestMemoryLimit());
     clocks.addStatistics(fields);
+    consistency.addStatistics(fields);
     fields.putAll(services.log().statistics());
     fields.computeIfPresent("cluster_raft_caught_up", (name, value) -> isCaughtUp() ? value : 0L);
     return fields;
@@ -576,6 +594,11 @@ public final class ClusterNode implements ReplicationRole {
   /** Makes this replica the master, without an error for clients. */
   public void failover() {
     failover.takeOver();
+  }
+
+  /** Compares the data of all members; throws a {@link CommandError} unless they are equal. */
+  public void verify() {
+    consistency.verify();
   }
 
   /** Hands over to the most current replica before a shutdown, if this node leads. */
@@ -746,6 +769,11 @@ public final class ClusterNode implements ReplicationRole {
     }
   }
 
+  private boolean reportsDivergence(NodeAddress node) {
+    MemberReport report = heartbeats.report(node);
+    return report != null && report.alarms().contains(Alarm.DIVERGED.toString());
+  }
+
   private void reportLeader() {
     exclusion.update();
     leaderWatch.update();
@@ -797,6 +825,7 @@ public final class ClusterNode implements ReplicationRole {
     keys.tick();
     longRequests.tick();
     definitions.tick();
+    consistency.tick();
     maintain.run();
     if (migrations.isExporting()) {
       settle.run();

@@ -1,6 +1,8 @@
 package io.miniredis.server.persistence;
 
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.persistence.digest.DigestSnapshot;
+import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
@@ -36,6 +38,23 @@ public final class GroupSnapshot implements AutoCloseable {
     }
   }
 
+  /** Begins the digest of this moment, which takes a snapshot's turn; null while one is written. */
+  public static @Nullable DigestSnapshot beginDigest(
+      Engine engine, FunctionStore functions, Persistence persistence) {
+    PersistenceJobs jobs = persistence.jobs;
+    if (!jobs.reserve(PersistenceJobs.Kind.DIGEST)) {
+      return null;
+    }
+    try {
+      DigestSnapshot digest = new DigestSnapshot(engine, functions::sources, jobs::release);
+      jobs.cancelBy(digest::cancel);
+      return digest;
+    } catch (RuntimeException | Error e) {
+      jobs.release();
+      throw e;
+    }
+  }
+
   /** Loads a snapshot, expired keys included, and leaves the channel positioned after it. */
   public static void load(Engine engine, FunctionStore functions, SeekableByteChannel in)
       throws IOException {
@@ -48,6 +67,11 @@ public final class GroupSnapshot implements AutoCloseable {
     file.write(appender);
     appender.write(ByteBuffer.wrap(trailer));
     return appender.size();
+  }
+
+  /** Writes the snapshot as a file of its own, which is durable when this returns. */
+  public void writeTo(Disk.Appender out) throws IOException {
+    file.write(out);
   }
 
   @Override

@@ -212,6 +212,11 @@ public final class Persistence {
     return lacksSaveTarget() ? null : locks.directory();
   }
 
+  /** The file system of the data. */
+  public Disk disk() {
+    return disk;
+  }
+
   /** Notes the result of a load, for INFO. */
   void loaded(RdbLoader.Outcome outcome) {
     lastLoad = outcome;

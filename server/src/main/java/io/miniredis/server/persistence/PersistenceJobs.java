@@ -21,6 +21,8 @@ final class PersistenceJobs {
     BACKUP,
     /** Writes a snapshot for replicas. */
     SYNC,
+    /** Hashes the data for a consistency check. */
+    DIGEST,
     /** Reloads the dataset. */
     LOAD,
     /** Ends the append-only file. */
@@ -107,10 +109,11 @@ final class PersistenceJobs {
     if (current() == kind) {
       return JobStart.ALREADY_RUNNING;
     }
+    boolean wasChecking = current() == Kind.DIGEST;
     if (start(kind, work)) {
       return JobStart.STARTED;
     }
-    if (schedules) {
+    if (schedules || wasChecking || current() == Kind.DIGEST) { // a user cannot foresee a check
       schedule(kind);
       return JobStart.SCHEDULED;
     }

@@ -16,13 +16,9 @@ import io.miniredis.server.value.Value;
 import io.miniredis.server.value.table.SnapshotIterator;
 import java.util.Objects;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** Serialized keys and values of a snapshot, in the RDB format. Its memory is on the account. */
 final class SnapshotBuffer implements Snapshot.Images {
-  /** Larger values are serialized in steps: at once it would take about a millisecond. */
-  private static final long LARGE_BYTES = 256 * 1024;
-
   private final Config config;
   private final SnapshotLimiter limiter;
   private final SnapshotMemory memory;
@@ -93,7 +89,7 @@ final class SnapshotBuffer implements Snapshot.Images {
 
   @Override
   public boolean isLarge(SavedKey key) {
-    return key.bytes() >= LARGE_BYTES;
+    return key.isLarge();
   }
 
   @Override
@@ -102,22 +98,7 @@ final class SnapshotBuffer implements Snapshot.Images {
     Value value = key.value;
     return value != null && ValueWriter.canWalk(value)
         ? walk(key.with(null), value, kept)
-        : new SharedValueImage(key.with(view(value, kept)), kept);
-  }
-
-  /** A view of a value that no command changes; the value itself if there is no room for one. */
-  private @Nullable Value view(@Nullable Value value, KeptValue kept) {
-    if (value == null) {
-      return null;
-    }
-    long bytes = value.sharingBytes();
-    if (bytes >= LARGE_BYTES && !memory.affords(bytes)) {
-      kept.frozen();
-      return value;
-    }
-    kept.shared(bytes);
-    Value shared = value.share(kept.mark());
-    return shared == null ? value.copy() : shared;
+        : new SharedValueImage(key.with(kept.view(value)), kept);
   }
 
   private Snapshot.Large walk(SavedKey key, Value value, KeptValue kept) {

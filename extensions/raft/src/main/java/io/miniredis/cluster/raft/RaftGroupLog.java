@@ -63,6 +63,7 @@ public final class RaftGroupLog implements GroupLog {
   private final Path directory;
   private final Path memberFile;
   private final Path metadataFile;
+  private final Path divergedFile;
   private final Path logDirectory;
   private final Path snapshotDirectory;
   private final ExecutorService workers =
@@ -85,6 +86,7 @@ public final class RaftGroupLog implements GroupLog {
     this.directory = config.get(Settings.DIR).toAbsolutePath().resolve("raft");
     this.memberFile = directory.resolve("member");
     this.metadataFile = directory.resolve("metadata");
+    this.divergedFile = directory.resolve("diverged");
     this.logDirectory = directory.resolve("log");
     this.snapshotDirectory = directory.resolve("snapshots");
     this.disk = new WatchedDisk(disk, logDirectory, System::nanoTime);
@@ -383,6 +385,23 @@ public final class RaftGroupLog implements GroupLog {
   @Override
   public DurationHistogram fsyncTimes() {
     return disk.logFsyncs();
+  }
+
+  @Override
+  public boolean isMarkedDiverged() {
+    return disk.exists(divergedFile);
+  }
+
+  @Override
+  public void markDiverged(boolean isDiverged) throws IOException {
+    if (isDiverged) {
+      try (Disk.Appender mark = disk.append(divergedFile)) {
+        mark.force();
+      }
+    } else if (disk.exists(divergedFile)) {
+      disk.delete(divergedFile);
+    }
+    disk.forceDirectory(directory);
   }
 
   @Override

@@ -131,6 +131,7 @@ final class RaftStateMachine extends StateMachineAdapter {
       offered = source;
       entries.commitAndSnapshotSync(
           status -> {
+            source.ended(status.isOk());
             if (status.isOk()) {
               snapshotsSaved.incrementAndGet();
               LOG.info("Saved a snapshot of the Raft log up to entry {}", index);
@@ -139,6 +140,7 @@ final class RaftStateMachine extends StateMachineAdapter {
       if (offered != null) { // skipped, since another snapshot is being saved or received
         offered = null;
         source.close();
+        source.ended(false);
       }
     }
 

@@ -52,7 +52,7 @@ class RandomReplicationTest {
   private static final Pattern INEXACT = Pattern.compile("WEIGHTS.* 0( |$)|STOREDIST");
 
   /** A corrupted command may have lost its NOWAIT or its timeout, and would block for ever. */
-  private static final Pattern BLOCKS =
+  static final Pattern BLOCKS =
       Pattern.compile("^Q\\.GET (?!.* LEASE \\d+ NOWAIT$)|^BL(POP|MOVE) (?!.* 0\\.001$)");
 
   /** Redis does not replicate a BITFIELD whose only effect is a longer key. */

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
@@ -75,6 +76,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private volatile boolean hasServed;
   private volatile boolean postponed; // elected, but the listener is not ready
   private volatile long appliedOffset;
+  private volatile @Nullable MemberDigests digests;
   private boolean started; // whether the first entry of the leadership is committed
 
   public GroupMember(
@@ -335,10 +337,16 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   @Override
   public void apply(CommittedEntry committed) throws IOException {
     ReplicationEntry entry = ReplicationEntry.parse(committed.data());
-    if (!acknowledge(entry, committed) && !lacksMemory()) {
+    boolean isOwn = acknowledge(entry, committed);
+    if (!isOwn && !lacksMemory()) {
       withinHeap(() -> replay(entry, committed));
     }
     applied();
+    MemberDigests checks = digests;
+    boolean isOfCheck = entry.kind() == Kind.DIGEST || entry.kind() == Kind.REPAIR;
+    if (isOfCheck && !isOwn && checks != null && data.isAt(entry)) {
+      checks.replayed(entry, committed);
+    }
   }
 
   private boolean lacksMemory() {
@@ -421,6 +429,30 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     } else if (own != null && own.id() == entry.leadership() && own.committed(entry.sequence())) {
       beginServing(own);
     }
+  }
+
+  /** Sets the receiver of the entries of consistency checks, before the log starts. */
+  void reportChecksTo(MemberDigests receiver) {
+    digests = receiver;
+  }
+
+  /**
+   * Replaces the keys of this follower by an RDB file, and its snapshot by the result, while it
+   * applies an entry.
+   *
+   * @return completes with whether the snapshot was replaced
+   */
+  CompletableFuture<Boolean> replaceKeys(SeekableByteChannel rdb, CommittedEntry entry)
+      throws IOException {
+    AtomicReference<ReplicatedData.@Nullable Image> captured = new AtomicReference<>();
+    shards.exclusively(
+        () -> {
+          data.replaceKeys(rdb);
+          captured.set(data.capture());
+        });
+    ReplicatedData.Image image = captured.get();
+    save(image, entry);
+    return image == null ? CompletableFuture.completedFuture(false) : image.stored();
   }
 
   private static void save(ReplicatedData.@Nullable Image image, CommittedEntry entry) {

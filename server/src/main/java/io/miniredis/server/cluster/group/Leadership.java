@@ -115,6 +115,21 @@ public final class Leadership implements CommitBarrier {
     closeRound(kind);
   }
 
+  /**
+   * Proposes an entry as {@link #propose} does, and returns its position.
+   *
+   * @param before gets the position before any member can apply the entry; it must not block
+   */
+  synchronized LogPosition mark(Kind kind, byte[] payload, Consumer<LogPosition> before) {
+    if (length > 0) {
+      closeRound(Kind.EFFECTS);
+    }
+    LogPosition position = new LogPosition(id, created + 1);
+    before.accept(position);
+    propose(kind, payload);
+    return position;
+  }
+
   /** The bytes of an RDB file, which must not change. */
   interface Dataset {
     /** Returns those from a position up to another. */

@@ -20,6 +20,7 @@ import java.nio.channels.SeekableByteChannel;
 import java.nio.channels.WritableByteChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,16 @@ public final class ReplicatedData implements CommittedEntry.History {
     return true;
   }
 
+  /** Whether an entry is the last one that has counted. For the log's thread. */
+  boolean isAt(ReplicationEntry entry) {
+    return entry.leadership() == leadership && entry.sequence() == sequence;
+  }
+
+  /** Replaces keys and functions by those of an RDB file, and stays at this place in the log. */
+  void replaceKeys(SeekableByteChannel rdb) throws IOException {
+    keyspace.load(rdb);
+  }
+
   /** Applies an entry; false if it does not count. */
   boolean apply(ReplicationEntry entry) throws IOException {
     if (!advance(entry)) {
@@ -78,6 +89,7 @@ public final class ReplicatedData implements CommittedEntry.History {
     ByteBuffer payload = entry.payload();
     switch (entry.kind()) {
       case START, SNAPSHOT -> dropUnfinished();
+      case DIGEST, REPAIR -> {}
       case PART -> addPart(payload);
       case EFFECTS -> keyspace.replay(withParts(payload), state.memoryLimit());
       case STATE -> state.apply(new WireReader(withParts(payload)));
@@ -226,6 +238,7 @@ public final class ReplicatedData implements CommittedEntry.History {
     private final int featureVersion = state.featureVersion();
     private final List<byte[]> scripts = keyspace.scripts();
     private final WireWriter trailer = new WireWriter();
+    private final CompletableFuture<Boolean> stored = new CompletableFuture<>();
 
     private Image(GroupSnapshot keys) {
       this.keys = keys;
@@ -238,6 +251,16 @@ public final class ReplicatedData implements CommittedEntry.History {
       captured.accept(trailer.number(leadership).number(sequence).number(offset()));
       trailer.list(scripts, trailer::bytes);
       entry.saveSnapshot(this);
+    }
+
+    /** Completes after {@link #saveAt}, with whether the image has replaced the log's snapshot. */
+    CompletableFuture<Boolean> stored() {
+      return stored;
+    }
+
+    @Override
+    public void ended(boolean isStored) {
+      stored.complete(isStored);
     }
 
     @Override

@@ -13,12 +13,15 @@ import io.miniredis.server.persistence.DataReplacer;
 import io.miniredis.server.persistence.GroupSnapshot;
 import io.miniredis.server.persistence.InitialData;
 import io.miniredis.server.persistence.Persistence;
+import io.miniredis.server.persistence.digest.DigestSnapshot;
 import io.miniredis.server.scripting.LazyScripting;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.HashSlot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -225,6 +228,21 @@ public final class ReplicatedKeyspace {
   /** Watched keys may have expired while the old data was removed. */
   private void dropEffects() {
     engine.changeLog().unit().clear();
+  }
+
+  /** Begins the digest of this moment; null while a snapshot is written. */
+  @Nullable DigestSnapshot beginDigest() {
+    return GroupSnapshot.beginDigest(engine, scripting, persistence);
+  }
+
+  /** Writes a snapshot to a new one of the {@link DivergedFiles}. Needs no lock. */
+  Path keepAside(GroupSnapshot snapshot) throws IOException {
+    Path directory = persistence.directoryIfAny();
+    return DivergedFiles.write(
+        persistence.disk(),
+        directory == null ? Files.createTempDirectory("mini-redis-diverged") : directory,
+        engine.clock().millis(),
+        snapshot);
   }
 
   /** Begins a snapshot of this moment; null while another one is written. */

@@ -29,7 +29,11 @@ record ReplicationEntry(Kind kind, long leadership, long sequence, ByteBuffer pa
     /** The end of an RDB file that replaces the data. */
     DATASET,
     /** An earlier piece of that file. */
-    DATASET_PART
+    DATASET_PART,
+    /** The moment of a consistency check. */
+    DIGEST,
+    /** The moment at which a diverged follower takes the leader's data: the addresses of both. */
+    REPAIR
   }
 
   static ReplicationEntry parse(ByteBuffer data) throws IOException {

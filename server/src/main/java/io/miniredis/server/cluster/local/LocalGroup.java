@@ -200,11 +200,13 @@ final class LocalGroup {
           unused = snapshot;
           snapshot = written;
         }
+        source.ended(true); // a follower restarts with the leader's snapshot
       } catch (IOException e) {
         LOG.warn(
             "Could not save a snapshot, so the Raft log is not compacted: {}",
             FileErrors.describe(e));
       } finally {
+        source.ended(false);
         close(unused);
       }
     }

@@ -42,10 +42,14 @@ public final class ClusterRpc {
     EXPORT_END,
     IMPORT_OUTCOME,
     ADOPT_SLOT,
+    DIGEST,
+    VERDICT,
+    REPAIR_PIECE,
     LONG_BEGIN,
     LONG_NEXT,
 
     // for LongRequests
+    VERIFY,
     COORDINATE,
     QUERY_PART,
     DEFINE,

@@ -25,6 +25,12 @@ public interface CommittedEntry {
     /** Writes the image, which takes long. The caller syncs and closes the channel. */
     void writeTo(WritableByteChannel out) throws IOException;
 
+    /**
+     * Reports whether a restart of this member now begins with this image. Any thread; the first
+     * call counts.
+     */
+    default void ended(boolean isStored) {}
+
     @Override
     void close();
   }

@@ -81,6 +81,17 @@ public interface GroupLog extends AutoCloseable {
     return false;
   }
 
+  /** Whether {@link #markDiverged} has left its mark. It may precede {@link #start}. */
+  default boolean isMarkedDiverged() {
+    return false;
+  }
+
+  /**
+   * Records that the snapshot of this member cannot be trusted, or that it can again, and waits for
+   * the disk. A member without files of its own needs no mark.
+   */
+  default void markDiverged(boolean isDiverged) throws IOException {}
+
   /**
    * Looks for an operation of the disk that is overdue, and keeps an idle disk under test. Time in
    * which the process did not run does not count. One thread calls this several times per second.

@@ -176,6 +176,18 @@ final class ClusterChanges {
     change(call, node::failover);
   }
 
+  static final CommandSpec CLUSTER_VERIFY =
+      ClusterCommands.change("CLUSTER VERIFY", 2, "")
+          .docs(
+              "1.0.0",
+              "O(N) for N bytes of data, in the background",
+              "Compares the data of all members of this shard or replication group.");
+
+  /** Replies OK only if all members were compared, and are equal. A repair follows the reply. */
+  static void verify(Call call, ClusterNode node) {
+    change(call, node::verify);
+  }
+
   private static <T> void change(Call call, Consumer<T> work, T argument) {
     change(call, () -> work.accept(argument));
   }

@@ -117,7 +117,9 @@ public final class ClusterCommands {
                 TopologyReplies.CLUSTER_SLOTS, onNode(TopologyReplies::slots, server.cluster())),
             command(
                 ClusterRefusals.CLUSTER_SYNCSLOTS,
-                inCluster(ClusterRefusals::syncslots, server.cluster()))),
+                inCluster(ClusterRefusals::syncslots, server.cluster())),
+            command(
+                ClusterChanges.CLUSTER_VERIFY, onMember(ClusterChanges::verify, server.cluster()))),
         command(ClusterChanges.TRIMSLOTS, onNode(ClusterChanges::trimSlots, server.cluster())),
         command(ClusterClientMode.ASKING, inCluster(ClusterClientMode::asking, server.cluster())),
         command(

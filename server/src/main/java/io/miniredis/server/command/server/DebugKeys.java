@@ -51,7 +51,8 @@ final class DebugKeys {
         new DebugSubcommand("OBJECT", 1, 1, debugKeys::object),
         new DebugSubcommand("POPULATE", 1, 3, debugKeys::populate),
         new DebugSubcommand("QUICKLIST", 1, 2, DebugKeys::quicklist),
-        new DebugSubcommand("SDSLEN", 1, 1, DebugKeys::stringLength));
+        new DebugSubcommand("SDSLEN", 1, 1, DebugKeys::stringLength),
+        new DebugSubcommand("SET-LOCAL", 2, 2, DebugKeys::setLocally));
   }
 
   private static void digest(Call call) {
@@ -155,6 +156,13 @@ final class DebugKeys {
                     spare)
                 + " val_zmalloc: "
                 + (length + spare));
+  }
+
+  /** Sets a string that no log and no replica learns of, to test the consistency check. */
+  private static void setLocally(Call call) {
+    call.setString(KEY, call.arg(KEY + 1));
+    LOG.warn("DEBUG SET-LOCAL has changed a key on this server only");
+    call.reply().simple(SharedReplies.OK);
   }
 
   private void populate(Call call) {

@@ -38,6 +38,10 @@ interface ClusterSettings {
   Setting<Long> CLUSTER_MAX_CLOCK_SKEW =
       CLUSTER.number("cluster-max-clock-skew", 1000, 100).with(EFFECTIVE);
 
+  /** Seconds between two comparisons of the members' data; 0 turns them off. */
+  Setting<Integer> CLUSTER_DIGEST_INTERVAL =
+      CLUSTER.count("cluster-digest-interval", 300).with(EFFECTIVE);
+
   /** File with the node's view of the cluster. */
   Setting<String> CLUSTER_CONFIG_FILE =
       CLUSTER

@@ -59,6 +59,7 @@ public final class Settings
           BACKUP_INTERVAL,
           BACKUP_KEEP,
           CLUSTER_MAX_FEATURE_VERSION,
+          CLUSTER_DIGEST_INTERVAL,
           CLUSTER_REQUIRE_FULL_COVERAGE);
 
   private Settings() {}

@@ -74,6 +74,21 @@ public final class KeptValue {
     }
   }
 
+  /** A view of a value that no command changes; the value itself if there is no room for one. */
+  public @Nullable Value view(@Nullable Value original) {
+    if (original == null) {
+      return null;
+    }
+    long bytes = original.sharingBytes();
+    if (bytes >= SavedKey.LARGE_BYTES && !memory.affords(bytes)) {
+      frozen();
+      return original;
+    }
+    shared(bytes);
+    Value shared = original.share(mark);
+    return shared == null ? original.copy() : shared;
+  }
+
   /** The snapshot reads a view or copy of the value, which itself takes so many bytes. */
   public void shared(long viewBytes) {
     update(() -> view = viewBytes);

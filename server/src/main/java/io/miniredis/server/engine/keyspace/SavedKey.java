@@ -10,6 +10,9 @@ public final class SavedKey {
   /** The {@link #protectedIn} of a key that may be evicted. */
   public static final int UNPROTECTED = -1;
 
+  /** Larger values are read in steps: at once it would take about a millisecond. */
+  static final long LARGE_BYTES = 256 * 1024;
+
   public final Slice name = new Slice();
 
   /** The value; null if it is a packed string. */
@@ -33,6 +36,11 @@ public final class SavedKey {
   /** The bytes of heap that name and value take, about. */
   public long bytes() {
     return name.length() + (value == null ? text.length() : value.bytes());
+  }
+
+  /** Whether it takes too long to read the value in one step, with its shard locked. */
+  public boolean isLarge() {
+    return bytes() >= LARGE_BYTES;
   }
 
   /**

@@ -4,6 +4,7 @@ import io.miniredis.backport.Lists;
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.bytes.Xxh3;
 import io.miniredis.server.value.module.ModuleOutput;
 import io.miniredis.server.value.module.ModuleValue;
 import io.miniredis.server.value.table.CopyOnWriteMark;
@@ -267,10 +268,16 @@ public final class VectorSetValue extends ModuleValue {
 
   @Override
   public void digest(ModuleOutput out) {
-    for (int id : idsByName().values()) {
-      out.writeString(name(id));
-      out.writeString(Objects.requireNonNullElse(attributes(id), new byte[0]));
-      out.writeString(Quantization.F32.encode(embedding(id)));
+    long sum = 0; // in any order, since sorting the names of a large set would need much heap
+    for (int id = 0; id < size(); id++) {
+      long hash = Xxh3.hash(Slice.of(name(id)));
+      hash = mix(hash, Objects.requireNonNullElse(attributes(id), new byte[0]));
+      sum += mix(hash, Quantization.F32.encode(embedding(id)));
     }
+    out.writeUnsigned(sum);
+  }
+
+  private static long mix(long hash, byte[] bytes) {
+    return Long.rotateLeft((hash ^ Xxh3.hash(Slice.of(bytes))) * 0x9e37_79b9_7f4a_7c15L, 29);
   }
 }

@@ -1,0 +1,240 @@
+package io.miniredis.server.cluster.group;
+
+import io.miniredis.server.cluster.group.ReplicationEntry.Kind;
+import io.miniredis.server.cluster.rpc.ClusterRpc;
+import io.miniredis.server.cluster.rpc.ClusterThreads;
+import io.miniredis.server.cluster.rpc.WireReader;
+import io.miniredis.server.cluster.rpc.WireWriter;
+import io.miniredis.server.cluster.spi.CommittedEntry;
+import io.miniredis.server.cluster.spi.GroupLog;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.spi.SpillBuffer;
+import io.miniredis.server.config.type.FileErrors;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.persistence.GroupSnapshot;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces the data of a diverged follower by the leader's.
+ *
+ * <p>The leader begins a snapshot, and marks its moment by an entry that names the follower. The
+ * follower stops applying at that entry, downloads the snapshot, writes its own data to a file,
+ * loads the snapshot, and saves the result as its Raft snapshot, since the old one may have the
+ * same fault. It keeps its log and its vote, so no acknowledged write loses a copy.
+ *
+ * <p>Only the last step clears the alarm, which survives a restart until then. If a step fails, the
+ * follower applies the log as before, and the next check repeats the repair.
+ */
+final class DataRepair {
+  private static final Logger LOG = LoggerFactory.getLogger(DataRepair.class);
+  private static final int PIECE_BYTES = 256 << 10;
+  private static final long POLL_MILLIS = 20;
+  private static final long SNAPSHOT_WAIT_MILLIS = 15_000;
+  private static final byte[] NOTHING = {};
+
+  /** The leader's snapshot for an entry; its file is null until it is written. */
+  private record Offer(LogPosition position, @Nullable SpillBuffer file) {}
+
+  private final NodeAddress self;
+  private final GroupMember member;
+  private final GroupLog log;
+  private final ReplicatedKeyspace keyspace;
+  private final ClusterRpc rpc;
+  private final LongAdder repairs = new LongAdder();
+  private volatile @Nullable Offer offer;
+
+  DataRepair(
+      NodeAddress self,
+      GroupMember member,
+      GroupLog log,
+      ReplicatedKeyspace keyspace,
+      ClusterRpc rpc) {
+    this.self = self;
+    this.member = member;
+    this.log = log;
+    this.keyspace = keyspace;
+    this.rpc = rpc;
+    rpc.handleBlocking(ClusterRpc.Request.REPAIR_PIECE, this::sendPiece);
+  }
+
+  /** The number of completed repairs of this member. */
+  long repairs() {
+    return repairs.sum();
+  }
+
+  // ---- the leader
+
+  /**
+   * Offers a snapshot to a follower, unless another one is being written.
+   *
+   * @param awaitEnd waits until the follower is done with the entry at a position
+   */
+  void offer(Leadership own, NodeAddress follower, Consumer<LogPosition> awaitEnd) {
+    byte[] names = new WireWriter().text(self).text(follower).toBytes();
+    AtomicReference<@Nullable GroupSnapshot> begun = new AtomicReference<>();
+    AtomicReference<@Nullable LogPosition> proposed = new AtomicReference<>();
+    member.exclusively(
+        () -> {
+          begun.set(member.serving() == own ? keyspace.beginSnapshot() : null);
+          if (begun.get() != null) {
+            keyspace.forceSelect();
+            LogPosition position = own.mark(Kind.REPAIR, names, at -> offer = new Offer(at, null));
+            proposed.set(position);
+          }
+        });
+    LogPosition position = proposed.get();
+    GroupSnapshot snapshot = begun.get();
+    if (snapshot == null || position == null) {
+      return;
+    }
+    LOG.info("Sending a snapshot to {}, whose data has diverged", follower.endpoint());
+    try (SpillBuffer file = keyspace.newSpillBuffer()) {
+      try (snapshot) {
+        snapshot.writeTo(file, NOTHING);
+      }
+      offer = new Offer(position, file);
+      awaitEnd.accept(position);
+    } catch (IOException e) {
+      LOG.warn(
+          "Could not write the snapshot for {}; the next check tries again: {}",
+          follower.endpoint(),
+          FileErrors.describe(e));
+    } finally {
+      offer = null;
+    }
+  }
+
+  private void sendPiece(WireReader in, WireWriter out) {
+    Offer current = offer;
+    if (current == null || !current.position.equals(LogPosition.read(in))) {
+      throw CommandError.of("ERR the leader does not have that snapshot any more");
+    }
+    SpillBuffer file = current.file;
+    out.flag(file != null);
+    if (file != null) {
+      long from = in.number();
+      try {
+        out.bytes(file.read(from, Math.min(file.size(), from + PIECE_BYTES)).array());
+      } catch (IOException e) {
+        throw CommandError.of("ERR the leader cannot read its snapshot: " + FileErrors.describe(e));
+      }
+    }
+  }
+
+  // ---- the follower
+
+  boolean isDiverged() {
+    return member.alarms().isActive(Alarm.DIVERGED);
+  }
+
+  /** Raises the alarm again if this member had it before its restart. */
+  void recallAlarm() {
+    if (log.isMarkedDiverged()) {
+      raiseAlarm();
+    }
+  }
+
+  /** Takes this member out of service until it is repaired. */
+  void diverged() {
+    raiseAlarm();
+    try {
+      log.markDiverged(true);
+    } catch (IOException e) {
+      LOG.error(
+          "Could not record on disk that this member has diverged. Do not restart it before it is"
+              + " repaired: {}",
+          FileErrors.describe(e));
+    }
+  }
+
+  private void raiseAlarm() {
+    member
+        .alarms()
+        .raise(
+            Alarm.DIVERGED,
+            "the data of this member differs from that of the leader and of a majority. It serves"
+                + " no data until the leader has repaired it");
+  }
+
+  /** Whether an entry asks this member to repair itself, and it still needs that. */
+  boolean isWanted(ReplicationEntry entry) {
+    WireReader names = new WireReader(entry.payload().slice());
+    names.address();
+    return names.address().equals(self) && isDiverged();
+  }
+
+  /**
+   * Repairs this member, in the thread that applies the entry.
+   *
+   * @return completes when the repair has succeeded or failed
+   * @throws IOException if the old data is gone, and the new data cannot be loaded
+   */
+  CompletableFuture<?> run(ReplicationEntry entry, CommittedEntry committed) throws IOException {
+    NodeAddress leader = new WireReader(entry.payload().slice()).address();
+    try (SpillBuffer file = keyspace.newSpillBuffer()) {
+      Path kept;
+      try {
+        download(leader, LogPosition.of(entry), file);
+        kept = keepOwnData();
+      } catch (IOException | CommandError e) {
+        LOG.warn(
+            "The repair has failed before any change, and will be repeated: {}",
+            e instanceof IOException io ? FileErrors.describe(io) : e.getMessage());
+        return CompletableFuture.completedFuture(false);
+      }
+      LOG.warn("Loading the data of {}. The diverged data is kept in {}", leader.endpoint(), kept);
+      return member.replaceKeys(file.open(), committed).thenAccept(this::finish);
+    }
+  }
+
+  private void download(NodeAddress leader, LogPosition position, SpillBuffer file)
+      throws IOException {
+    while (true) {
+      WireReader in =
+          rpc.call(
+              leader,
+              ClusterRpc.Request.REPAIR_PIECE,
+              out -> out.value(position::write).number(file.size()));
+      if (!in.flag()) {
+        ClusterThreads.sleep(POLL_MILLIS);
+      } else if (file.write(ByteBuffer.wrap(in.bytes())) == 0) {
+        return;
+      }
+    }
+  }
+
+  private Path keepOwnData() throws IOException {
+    AtomicReference<@Nullable GroupSnapshot> begun = new AtomicReference<>();
+    ClusterThreads.await(
+        () -> begun.updateAndGet(none -> keyspace.beginSnapshot()) != null, SNAPSHOT_WAIT_MILLIS);
+    try (GroupSnapshot snapshot = begun.get()) {
+      if (snapshot == null) {
+        throw new IOException("another snapshot is being written");
+      }
+      return keyspace.keepAside(snapshot);
+    }
+  }
+
+  private void finish(boolean isSaved) {
+    if (!isSaved) {
+      LOG.warn("The repair will be repeated, since the Raft snapshot could not be replaced");
+      return;
+    }
+    try {
+      log.markDiverged(false);
+      repairs.increment();
+      member.alarms().clear(Alarm.DIVERGED);
+    } catch (IOException e) {
+      LOG.warn("The repair will be repeated: {}", FileErrors.describe(e));
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package io.miniredis.server.cluster.group;
+
+import io.miniredis.server.cluster.rpc.WireReader;
+import io.miniredis.server.cluster.rpc.WireWriter;
+import io.miniredis.server.persistence.digest.DataDigest;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How far a member is with a check or a repair.
+ *
+ * @param digest present if the state is {@code DONE}, and the entry was that of a check
+ * @param isDiverged whether the member has the alarm {@link Alarm#DIVERGED}
+ */
+record DigestReport(State state, @Nullable DataDigest digest, boolean isDiverged) {
+  /** Messages contain the names. */
+  enum State {
+    BEHIND("has not reached the position of the check"),
+    WORKING("has not finished"),
+    DONE("has finished"),
+    BUSY("was writing a snapshot, or lacked the memory for one"),
+    UNFIT("does not hold the group's data now"),
+    OTHER_VERSION("runs a version that computes other digests"),
+    UNREACHABLE("does not respond");
+
+    final String reason;
+
+    State(String reason) {
+      this.reason = reason;
+    }
+  }
+
+  static DigestReport of(State state) {
+    return new DigestReport(state, null, false);
+  }
+
+  static DigestReport read(WireReader in) {
+    if (in.number() != DataDigest.VERSION) {
+      return of(State.OTHER_VERSION);
+    }
+    State state = State.valueOf(in.text());
+    DataDigest digest = in.flag() ? new DataDigest(in.map(in::text, in::number)) : null;
+    return new DigestReport(state, digest, in.flag());
+  }
+
+  void write(WireWriter out) {
+    out.number(DataDigest.VERSION).text(state.name()).flag(digest != null);
+    if (digest != null) {
+      Map<String, Long> parts = digest.parts();
+      out.map(parts, (name, sum) -> out.text(name).number(sum));
+    }
+    out.flag(isDiverged);
+  }
+}

@@ -1,0 +1,167 @@
+package io.miniredis.server.cluster.group;
+
+import io.miniredis.server.cluster.group.DigestReport.State;
+import io.miniredis.server.cluster.group.ReplicationEntry.Kind;
+import io.miniredis.server.cluster.rpc.ClusterRpc;
+import io.miniredis.server.cluster.rpc.ClusterThreads;
+import io.miniredis.server.cluster.rpc.WireReader;
+import io.miniredis.server.cluster.spi.CommittedEntry;
+import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.persistence.digest.DigestSnapshot;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The part of each member in a {@link ConsistencyCheck}: it computes its digest, tells the leader,
+ * and records the verdict. The verdict comes by the bus and not by the log, so that a replay after
+ * a restart does not raise the alarms of the past.
+ */
+final class MemberDigests {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberDigests.class);
+
+  /** The work for the last entry of a check or repair. */
+  private record Task(LogPosition position, CompletableFuture<DigestReport> result) {}
+
+  private final GroupMember member;
+  private final ReplicatedKeyspace keyspace;
+  private final DataRepair repair;
+  private final ClusterThreads threads;
+  private final Clock clock;
+  private final LongAdder checks = new LongAdder();
+  private final LongAdder mismatches = new LongAdder();
+  private volatile @Nullable Task task;
+  private volatile boolean differs;
+  private volatile long lastMatchMillis;
+  private volatile long lastCheckNanos;
+
+  MemberDigests(
+      GroupMember member,
+      ReplicatedKeyspace keyspace,
+      DataRepair repair,
+      ClusterRpc rpc,
+      ClusterThreads threads,
+      Clock clock) {
+    this.member = member;
+    this.keyspace = keyspace;
+    this.repair = repair;
+    this.threads = threads;
+    this.clock = clock;
+    lastCheckNanos = clock.nanos();
+    rpc.handle(ClusterRpc.Request.DIGEST, (in, out) -> report(LogPosition.read(in)).write(out));
+    rpc.handleBlocking(ClusterRpc.Request.VERDICT, (in, out) -> record(in));
+  }
+
+  /** Handles the entry of a check or repair that this member has just replayed. */
+  void replayed(ReplicationEntry entry, CommittedEntry committed) throws IOException {
+    LogPosition position = LogPosition.of(entry);
+    if (entry.kind() == Kind.DIGEST) {
+      member.exclusively(() -> task = new Task(position, begin()));
+      return;
+    }
+    CompletableFuture<DigestReport> result = new CompletableFuture<>();
+    task = new Task(position, result);
+    CompletableFuture<?> end =
+        repair.isWanted(entry)
+            ? repair.run(entry, committed)
+            : CompletableFuture.completedFuture(true);
+    var unused = end.whenComplete((done, failure) -> result.complete(DigestReport.of(State.DONE)));
+  }
+
+  /**
+   * Begins the digest of this moment on the leader, and marks it in the log. All shards are locked.
+   */
+  @Nullable LogPosition propose(Leadership own) {
+    CompletableFuture<DigestReport> result = begin();
+    if (result.getNow(DigestReport.of(State.WORKING)).state() == State.BUSY) {
+      return null;
+    }
+    return own.mark(Kind.DIGEST, new byte[0], position -> task = new Task(position, result));
+  }
+
+  private CompletableFuture<DigestReport> begin() {
+    Alarms alarms = member.alarms();
+    if (member.isDirty()
+        || alarms.isActive(Alarm.INSUFFICIENT_MEMORY)
+        || alarms.isActive(Alarm.INCOMPATIBLE_VERSION)) {
+      return CompletableFuture.completedFuture(DigestReport.of(State.UNFIT));
+    }
+    DigestSnapshot snapshot = keyspace.beginDigest();
+    if (snapshot == null) {
+      return CompletableFuture.completedFuture(DigestReport.of(State.BUSY));
+    }
+    return threads
+        .compute(() -> compute(snapshot))
+        .exceptionally(
+            failure -> {
+              snapshot.close(); // the node may have shut down before the work began
+              return DigestReport.of(State.UNFIT);
+            });
+  }
+
+  private static DigestReport compute(DigestSnapshot snapshot) {
+    try (snapshot) {
+      return new DigestReport(State.DONE, snapshot.compute(), false);
+    } catch (IOException e) {
+      LOG.info("The digest for a consistency check was aborted: {}", e.getMessage());
+      return DigestReport.of(State.BUSY);
+    } catch (RuntimeException | OutOfMemoryError e) {
+      LOG.error("The digest for a consistency check has failed", e);
+      return DigestReport.of(State.UNFIT);
+    }
+  }
+
+  /** How far this member is with the entry at a position. It does not wait. */
+  DigestReport report(LogPosition position) {
+    Task last = task;
+    DigestReport report =
+        last == null || !last.position.equals(position)
+            ? DigestReport.of(State.BEHIND)
+            : last.result.getNow(DigestReport.of(State.WORKING));
+    return new DigestReport(report.state(), report.digest(), repair.isDiverged());
+  }
+
+  private void record(WireReader in) {
+    record(LogPosition.read(in), Verdict.Outcome.valueOf(in.text()), in.text(), in.flag());
+  }
+
+  /**
+   * @param hasDiverged whether the verdict is against this member
+   */
+  void record(LogPosition position, Verdict.Outcome outcome, String details, boolean hasDiverged) {
+    if (hasDiverged && report(position).digest() != null) { // not after a repair or a restart
+      repair.diverged();
+    }
+    lastCheckNanos = clock.nanos();
+    if (outcome == Verdict.Outcome.DIFFERENT) {
+      LOG.error("Consistency check failed, the members have different data: {}", details);
+      differs = true;
+      mismatches.increment();
+    } else if (outcome == Verdict.Outcome.EQUAL) {
+      if (differs) {
+        LOG.info("Consistency check passed: all members have the same data again");
+      }
+      differs = false;
+      lastMatchMillis = clock.millis();
+    }
+    checks.increment();
+  }
+
+  /** The clock's time of the last verdict, under any leader; at first that of the start. */
+  long lastCheckNanos() {
+    return lastCheckNanos;
+  }
+
+  void addStatistics(Map<String, Long> fields) {
+    fields.put("cluster_digest_checks", checks.sum());
+    fields.put("cluster_digest_mismatches", mismatches.sum());
+    fields.put("cluster_digest_mismatch", differs ? 1L : 0L);
+    fields.put("cluster_digest_repairs", repair.repairs());
+    fields.put("cluster_digest_last_match_time", TimeUnit.MILLISECONDS.toSeconds(lastMatchMillis));
+  }
+}

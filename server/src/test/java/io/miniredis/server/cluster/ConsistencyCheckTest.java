@@ -1,0 +1,138 @@
+package io.miniredis.server.cluster;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miniredis.server.EmbeddedCluster;
+import io.miniredis.server.EmbeddedReplicationGroup;
+import io.miniredis.server.EngineAccess;
+import io.miniredis.server.MiniRedis;
+import io.miniredis.server.command.shared.ServerParts;
+import io.miniredis.server.persistence.GroupSnapshot;
+import io.miniredis.server.testing.TestLogs;
+import io.miniredis.testkit.Await;
+import io.miniredis.testkit.TestClient;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The members compare their data. {@code ConsistencyOnRaftTest} adds files and restarts. */
+class ConsistencyCheckTest {
+  @RegisterExtension final ReplicationGroupFixture groups = new ReplicationGroupFixture();
+  @RegisterExtension final ClusterFixture clusters = new ClusterFixture();
+
+  @Test
+  void thePeriodicCheckFindsAndRepairsAFollower() {
+    EmbeddedReplicationGroup group = groups.start();
+    group.execute("SET", "k", "right");
+    MiniRedis follower = group.node(2);
+    send(follower, "DEBUG SET-LOCAL k wrong");
+
+    group.clock().advance(Duration.ofMinutes(5));
+
+    awaitMatch(group.nodes());
+    assertThat(send(follower, "GET k")).isEqualTo("right");
+    assertThat(fields(group.nodes(), "repairs")).containsExactly(0L, 0L, 1L);
+    assertThat(fields(group.nodes(), "mismatches")).containsExactly(1L, 1L, 1L);
+    assertThat(TestLogs.takeErrors())
+        .anyMatch(line -> line.contains(follower.port() + " has ") && line.contains("in string"))
+        .anyMatch(line -> line.contains("diverged"));
+  }
+
+  @Test
+  void followersThatAgreeDoNotOverwriteTheLeaderNorItThem() {
+    EmbeddedReplicationGroup group = groups.start();
+    group.execute("SET", "k", "right");
+    group.replicas().forEach(follower -> send(follower, "DEBUG SET-LOCAL k replayed"));
+
+    assertThat(send(group.node(1), "CLUSTER VERIFY"))
+        .startsWith("-ERR The members differ")
+        .contains("nothing is overwritten");
+    assertThat(send(group.node(2), "CLUSTER VERIFY")).startsWith("-ERR The members differ");
+
+    assertThat(group.nodes().stream().map(node -> send(node, "GET k")))
+        .containsExactly("right", "replayed", "replayed");
+    assertThat(fields(group.nodes(), "mismatch")).containsOnly(1L);
+    assertThat(TestLogs.takeErrors()).hasSize(6).allMatch(line -> line.contains("check failed"));
+
+    group.execute("SET", "k", "right");
+    assertThat(send(group.leader(), "CLUSTER VERIFY")).isEqualTo("+OK");
+    assertThat(fields(group.nodes(), "mismatch")).containsOnly(0L);
+  }
+
+  @Test
+  void aCheckWithoutAllMembersIsNoSuccess() {
+    EmbeddedReplicationGroup group = groups.start();
+    int port = group.node(2).port();
+    group.node(2).stop();
+
+    assertThat(send(group.node(1), "CLUSTER VERIFY"))
+        .startsWith("-ERR The check is incomplete")
+        .endsWith(port + " does not respond");
+    assertThat(fields(group.nodes().subList(0, 2), "last_match_time")).containsOnly(0L);
+  }
+
+  @Test
+  void aCheckWaitsForTheSnapshotOfAMember() {
+    EmbeddedReplicationGroup group = groups.start();
+    ServerParts busy = EngineAccess.parts(group.node(1));
+    TestClient client = groups.client(group.leader());
+
+    GroupSnapshot snapshot =
+        requireNonNull(GroupSnapshot.begin(busy.engine(), busy.scripting(), busy.persistence()));
+    try (snapshot) {
+      client.write("CLUSTER", "VERIFY");
+      Await.until("an attempt has failed", () -> field(group.leader(), "checks") > 0);
+      assertThat(client.hasInput()).isFalse();
+    }
+
+    assertThat(client.read()).isEqualTo("+OK");
+  }
+
+  @Test
+  void aCheckCannotWaitInATransactionOrScript() {
+    TestClient client = groups.client(groups.start().leader());
+
+    assertThat(client.pipeline("MULTI", "CLUSTER VERIFY", "EXEC").toString()).contains("-ERR");
+    assertThat(client.send("EVAL", "return redis.call('CLUSTER', 'VERIFY')", "0"))
+        .startsWith("-ERR");
+  }
+
+  @Test
+  void eachShardOfAClusterChecksAndRepairsItsOwnMembers() {
+    EmbeddedCluster cluster = clusters.start(2, 2);
+    cluster.execute("SET", "a", "right");
+    cluster.execute("SET", "b", "right");
+    MiniRedis replica = cluster.replicasOf(cluster.masterOf("a")).get(0);
+    assertThat(send(replica, "DEBUG SET-LOCAL a wrong")).isEqualTo("+OK");
+
+    assertThat(send(cluster.masterOf("b"), "CLUSTER VERIFY")).isEqualTo("+OK");
+    assertThat(send(replica, "CLUSTER VERIFY")).startsWith("-ERR The members differ");
+
+    awaitMatch(List.of(replica, cluster.masterOf("a")));
+    cluster.failover(replica);
+    assertThat(send(replica, "GET a")).isEqualTo("right");
+    assertThat(send(replica, "CLUSTER GETKEYSINSLOT 15495 9")).isEqualTo("[a]");
+    assertThat(TestLogs.takeErrors()).isNotEmpty();
+  }
+
+  private static void awaitMatch(List<MiniRedis> nodes) {
+    Await.until("a check passes", () -> !fields(nodes, "last_match_time").contains(0L));
+  }
+
+  private static List<Long> fields(List<MiniRedis> nodes, String name) {
+    return nodes.stream().map(node -> field(node, name)).toList();
+  }
+
+  private static long field(MiniRedis node, String name) {
+    ClusterNode member = requireNonNull(EngineAccess.parts(node).cluster().node());
+    return requireNonNull(member.statistics().get("cluster_digest_" + name));
+  }
+
+  private static String send(MiniRedis node, String command) {
+    try (TestClient client = new TestClient(node.port())) {
+      return client.send(command.split(" "));
+    }
+  }
+}
