@@ -87,7 +87,7 @@ class UnequalMembersTest {
     stop(0);
     assertThat(send(1, "FLUSHALL")).as("it still counts for the majority").isEqualTo("+OK");
     send(1, "SET", "after", "all");
-    // REJOIN patiently("it rejoins", () -> send(2, "GET", "after").equals("all"));
+    patiently("it rejoins", () -> send(2, "GET", "after").equals("all"));
     patiently("its limit counts", () -> field(1, "cluster_memory_limit") == 3 * MIB);
   }
 

@@ -3,6 +3,7 @@ package io.miniredis.server.cluster.gossip;
 import io.miniredis.server.cluster.group.ReplicatedState;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
+import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.cluster.topology.IncompatibleVersionException;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** This node's copy of the {@link GroupState} that its group replicates. */
 public final class GroupStateCopy implements ReplicatedState {
+  private final NodeAddress self;
   private final GroupState unfounded;
   private final GossipState gossip;
   private final ClientSideCaching caching;
@@ -34,6 +36,7 @@ public final class GroupStateCopy implements ReplicatedState {
    * @param onCommitted runs when this node has replayed a state, before any command sees it
    */
   public GroupStateCopy(
+      NodeAddress self,
       GroupState unfounded,
       @Nullable InitialData files,
       GossipState gossip,
@@ -41,6 +44,7 @@ public final class GroupStateCopy implements ReplicatedState {
       Runnable onSlotsLost,
       Runnable onChange,
       Runnable onCommitted) {
+    this.self = self;
     this.unfounded = unfounded;
     this.gossip = gossip;
     this.caching = caching;
@@ -118,7 +122,9 @@ public final class GroupStateCopy implements ReplicatedState {
 
   @Override
   public long memoryLimit() {
-    return state.smallestMemoryLimit();
+    GroupState current = state;
+    boolean isAlone = current.memoryLimits.size() == 1 && current.memoryLimits.containsKey(self);
+    return isAlone ? 0 : current.smallestMemoryLimit();
   }
 
   @Override

@@ -189,7 +189,6 @@ public final class Heartbeats {
         MiniRedisVersion.own(),
         FeatureSupport.of(config, gossip.metadata()),
         MemoryLimit.of(memory.ownLimits()),
-        memory.stored(),
         clocks.systemMillis(),
         clocks.isConfirmed(),
         readIndex.isCaughtUp(),

@@ -11,7 +11,6 @@ import java.util.List;
  * @param release its {@code mini_redis_version}
  * @param features the feature versions that it supports
  * @param memoryLimit the limits of its own heap
- * @param storedBytes the heap that its data takes
  * @param timeMillis the clock of its machine, since the epoch
  * @param clockConfirmed see {@link ClockSkew}
  * @param caughtUp whether it leads, or has had all writes of its leader within the last seconds
@@ -21,13 +20,12 @@ public record MemberReport(
     String release,
     FeatureSupport features,
     MemoryLimit memoryLimit,
-    long storedBytes,
     long timeMillis,
     boolean clockConfirmed,
     boolean caughtUp,
     List<String> alarms) {
   void write(WireWriter out) {
-    out.text(release).value(features::write).value(memoryLimit::write).number(storedBytes);
+    out.text(release).value(features::write).value(memoryLimit::write);
     out.number(timeMillis).flag(clockConfirmed).flag(caughtUp).list(alarms, out::text);
   }
 
@@ -36,7 +34,6 @@ public record MemberReport(
         in.text(),
         FeatureSupport.read(in),
         MemoryLimit.read(in),
-        in.number(),
         in.number(),
         in.flag(),
         in.flag(),

@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.gossip;
 
+import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.GroupState;
@@ -63,6 +64,20 @@ public final class MemoryLimits {
   /** This member has stopped leading. All shards are locked. */
   public void release() {
     memory.limits(memory.ownLimits());
+  }
+
+  /**
+   * The reachable members that stay out for lack of memory, each with whether the data fits now.
+   */
+  public Map<NodeAddress, Boolean> lackingMemory() {
+    Map<NodeAddress, Boolean> lacking = new HashMap<>();
+    for (NodeAddress each : heartbeats.connectedReplicas()) {
+      MemberReport report = heartbeats.report(each);
+      if (report != null && report.alarms().contains(Alarm.INSUFFICIENT_MEMORY.toString())) {
+        lacking.put(each, report.memoryLimit().equals(view.state().memoryLimits.get(each)));
+      }
+    }
+    return lacking;
   }
 
   private Map<NodeAddress, MemoryLimit> current(GroupState state) {

@@ -77,6 +77,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private volatile boolean postponed; // elected, but the listener is not ready
   private volatile long appliedOffset;
   private volatile @Nullable MemberDigests digests;
+  private @Nullable SnapshotTransfer transfer;
   private boolean started; // whether the first entry of the leadership is committed
 
   public GroupMember(
@@ -338,7 +339,9 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   public void apply(CommittedEntry committed) throws IOException {
     ReplicationEntry entry = ReplicationEntry.parse(committed.data());
     boolean isOwn = acknowledge(entry, committed);
-    if (!isOwn && !lacksMemory()) {
+    if (lacksMemory()) {
+      skip(entry, committed);
+    } else if (!isOwn) {
       withinHeap(() -> replay(entry, committed));
     }
     applied();
@@ -346,6 +349,17 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     boolean isOfCheck = entry.kind() == Kind.DIGEST || entry.kind() == Kind.REPAIR;
     if (isOfCheck && !isOwn && checks != null && data.isAt(entry)) {
       checks.replayed(entry, committed);
+    }
+  }
+
+  /** Sets how members that lack memory get their snapshots, before the log starts. */
+  public void transferSnapshotsBy(SnapshotTransfer next) {
+    transfer = next;
+  }
+
+  private void skip(ReplicationEntry entry, CommittedEntry committed) throws IOException {
+    if (entry.kind() == Kind.SNAPSHOT && transfer != null) {
+      transfer.receive(entry, committed);
     }
   }
 
@@ -363,9 +377,6 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
           try {
             change.run();
           } catch (InsufficientMemoryException | LoadLimit.Exceeded | OutOfMemoryError e) {
-            if (members.size() == 1) {
-              throw e;
-            }
             stayOut();
           }
         });
@@ -492,6 +503,13 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   @Override
   public void leads(long nextTerm) {
+    if (lacksMemory() && members.size() == 1) { // nobody can delete keys for it
+      failed(
+          "its data needs more than the "
+              + (memory.heapLimit() >> 20)
+              + " MiB of heap that it may take. Raise "
+              + memory.setting());
+    }
     changeRole(nextTerm, null);
   }
 
@@ -658,11 +676,14 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
         && (!postponed || listener.prepareToServe())) {
       shards.exclusively(this::beginLeadership);
     }
+    if (transfer != null) {
+      transfer.maintain();
+    }
     if (serving == null) {
       return;
     }
     listener.maintain();
-    if (data.needsSnapshot()) {
+    if (data.needsSnapshot() || (transfer != null && transfer.isDue())) {
       commit(this::beginSnapshot);
     }
   }
@@ -673,7 +694,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
       nextSnapshot.set(image);
       data.forceSelect();
       Leadership own = requireServing();
-      own.propose(Kind.SNAPSHOT, NOTHING);
+      own.propose(Kind.SNAPSHOT, transfer == null ? NOTHING : transfer.offer(image));
       if (own.hasEnded()) { // close() takes no lock
         discardSnapshot();
       }
@@ -687,5 +708,8 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
       own.end();
     }
     discardSnapshot();
+    if (transfer != null) {
+      transfer.close();
+    }
   }
 }

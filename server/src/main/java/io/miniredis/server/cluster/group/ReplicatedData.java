@@ -239,9 +239,15 @@ public final class ReplicatedData implements CommittedEntry.History {
     private final List<byte[]> scripts = keyspace.scripts();
     private final WireWriter trailer = new WireWriter();
     private final CompletableFuture<Boolean> stored = new CompletableFuture<>();
+    private volatile SnapshotTransfer.@Nullable Copy copy;
 
     private Image(GroupSnapshot keys) {
       this.keys = keys;
+    }
+
+    /** Has the image also written to a copy. */
+    void copyTo(SnapshotTransfer.Copy next) {
+      copy = next;
     }
 
     /** Hands the image to the log, which has just reached its moment. */
@@ -265,12 +271,20 @@ public final class ReplicatedData implements CommittedEntry.History {
 
     @Override
     public void writeTo(WritableByteChannel out) throws IOException {
-      snapshotBytes = keys.writeTo(out, trailer.toBytes());
+      SnapshotTransfer.Copy second = copy;
+      snapshotBytes = keys.writeTo(second == null ? out : second.beside(out), trailer.toBytes());
+      if (second != null) {
+        second.complete();
+      }
     }
 
     @Override
     public void close() {
       keys.close();
+      SnapshotTransfer.Copy second = copy;
+      if (second != null) {
+        second.end();
+      }
     }
   }
 }

@@ -168,7 +168,6 @@ public final class ReplicatedKeyspace {
    */
   void replay(ByteBuffer effects, long admittedBy) throws IOException {
     replay.limitMemory(isSmallerThan(admittedBy));
-    requireRoom(0, admittedBy);
     String error = replay.runAll(effects, false);
     if (error != null) {
       String message = "a command replicated from the leader failed on this node: " + error;
@@ -176,18 +175,20 @@ public final class ReplicatedKeyspace {
           ? new InsufficientMemoryException(message)
           : new IOException(message);
     }
+    requireRoom(0, admittedBy);
   }
 
   /**
    * Checks that the data, and so many bytes of working memory, fit the heap. They do if the leader
-   * admits writes by a limit that this member has too.
+   * admits writes by a limit that this member has too. Otherwise the data must be within this
+   * member's limit: as a leader it would evict the excess.
    */
   void requireRoom(long working, long admittedBy) throws InsufficientMemoryException {
     if (isSmallerThan(admittedBy)) {
       MemoryBudget memory = engine.memory();
       memory.recount();
       long stored = memory.stored();
-      if (stored > memory.limits().replicated() || stored + working > memory.hardLimit()) {
+      if (stored > memory.heapLimit() || stored + working > memory.hardLimit()) {
         throw new InsufficientMemoryException(
             "the data exceeds the heap; raise " + memory.setting());
       }

@@ -29,7 +29,7 @@ public interface ReplicatedState {
   /** Returns a writer of the state of this moment, for a snapshot. It runs later. */
   Consumer<WireWriter> capture();
 
-  /** The bytes of data up to which the leader admits writes; 0 if that is not known. */
+  /** The bytes of data up to which the leader admits writes; 0 if unknown, or without peers. */
   default long memoryLimit() {
     return 0;
   }

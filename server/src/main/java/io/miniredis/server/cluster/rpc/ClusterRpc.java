@@ -29,6 +29,7 @@ public final class ClusterRpc {
     READ_INDEX,
     COMMIT_METADATA,
     NEXT_ENTRY,
+    SNAPSHOT_PIECE,
     DESCRIBE,
     FEATURE_VERSIONS,
     DESCRIBE_FOUNDER,
