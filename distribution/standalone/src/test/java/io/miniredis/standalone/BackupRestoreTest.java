@@ -262,6 +262,29 @@ class BackupRestoreTest {
     assertThat(TestLogs.takeErrors()).singleElement().asString().contains("restore has other data");
   }
 
+  @Test
+  void theBackupOfAGroupIsSplitAmongTheShardsOfACluster() throws IOException {
+    Server group = new Server();
+    group.memberOf(group.address).start();
+    List.of("SET a second", "SET b first", "ACL SETUSER later on nopass").forEach(group::send);
+    String backup = group.send("BACKUP CREATE");
+    Server first = new Server();
+    Server second = new Server();
+    for (Server shard : List.of(first, second)) {
+      shard.memberOf(first.address + " " + second.address).settings.put("cluster-enabled", "yes");
+      shard.restore(backup);
+      shard.start();
+    }
+
+    for (Server shard : List.of(first, second)) {
+      Await.patiently("all slots", () -> shard.send("CLUSTER INFO").contains("cluster_state:ok"));
+      assertThat(shard.send("DBSIZE")).isEqualTo(":1");
+      assertThat(knowsLater(shard)).isTrue();
+    }
+    assertThat(first.send("GET b")).isEqualTo("first");
+    assertThat(second.send("GET a")).isEqualTo("second");
+  }
+
   private static boolean refusesBackups(Server server) {
     try (TestClient client = new TestClient(server.address.port())) {
       return client.send("BACKUP", "CREATE").contains("has no leader");

@@ -353,8 +353,8 @@ public final class BackupScheduler {
         throw new IOException(
             "the disk has only "
                 + (usable >> 20)
-                + " MiB left, which the data files need. Free space, lower backup-keep, or put"
-                + " backup-dir on another disk");
+                + " MiB left, which the data files need. Delete old backups and lower backup-keep,"
+                + " or put backup-dir on another disk");
       }
     };
   }

@@ -126,7 +126,7 @@ final class RaftRequestHandler {
               + groupId
               + " there, "
               + node.getGroupId()
-              + " here)");
+              + " here). A member from before a restore must start without its directory raft");
     }
     if (!receiver.equals(node.getServerId().toString())) {
       throw refuse(sender, "they are meant for " + Peers.address(receiver));

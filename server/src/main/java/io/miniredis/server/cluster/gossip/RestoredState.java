@@ -4,6 +4,7 @@ import io.miniredis.server.acl.Users;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.ClusterMetadata.Change;
 import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.persistence.backup.BackupManifest;
 import io.miniredis.server.persistence.backup.PendingRestore;
 import java.time.Instant;
@@ -20,6 +21,7 @@ import java.util.Set;
  */
 final class RestoredState {
   private final BackupManifest manifest;
+  private final boolean isInCluster;
   private final Map<String, String> configuredUsers;
   private final Map<String, String> users;
   private final Map<String, String> settings = new HashMap<>();
@@ -29,6 +31,7 @@ final class RestoredState {
    */
   RestoredState(PendingRestore restore, Users configured, Config config) {
     manifest = restore.backup().manifest();
+    isInCluster = config.isOn(Settings.CLUSTER_ENABLED);
     configuredUsers = PendingRestore.linesOf(configured);
     users = PendingRestore.usersAfter(restore.users(), configured);
     for (var setting : restore.settings().entrySet()) {
@@ -46,7 +49,9 @@ final class RestoredState {
   ClusterMetadata of(String group, ClusterMetadata known) {
     Map<String, Change> changes = new HashMap<>();
     settings.forEach((name, value) -> changes.put(group + " " + name, new Change(1, value)));
-    if (!manifest.origin().lineage().isEmpty()) {
+    // shards that split the backup of a replication group would replace each other
+    boolean isSplit = isInCluster && !manifest.origin().isShard();
+    if (!manifest.origin().lineage().isEmpty() && !isSplit) {
       changes.put(group + ClusterMetadata.LINEAGE, new Change(0, manifest.origin().lineage()));
     }
     return new ClusterMetadata(Map.of(), Set.of(), userChanges(known), changes);
