@@ -17,6 +17,7 @@ x-node: &node
     MINI_REDIS_LEADER_PORT: "6379"
     MINI_REDIS_SENTINEL_PORT: "26379"
     MINI_REDIS_REPLICA_ANNOUNCE_IP: 127.0.0.1
+    MINI_REDIS_BACKUP_INTERVAL: "3600" # into /data/backups: docs/backup.md
     # From your environment, if set. A password or an ACL user needs the secret: docs/cluster-security.md
     MINI_REDIS_REQUIREPASS:
     MINI_REDIS_CLUSTER_SECRET:

@@ -83,6 +83,7 @@ spec:
             - { name: MINI_REDIS_SENTINEL_PORT, value: "26379" }
             - { name: MINI_REDIS_METRICS_PORT, value: "9121" }
             - { name: MINI_REDIS_METRICS_BIND, value: "*" }
+            - { name: MINI_REDIS_BACKUP_INTERVAL, value: "3600" } # docs/backup.md#kubernetes
             - name: MINI_REDIS_REQUIREPASS
               valueFrom: { secretKeyRef: { name: mini-redis, key: password } }
             - name: MINI_REDIS_CLUSTER_SECRET
@@ -108,6 +109,7 @@ spec:
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /data }
+            - { name: backups, mountPath: /data/backups }
             - { name: tmp, mountPath: /tmp }
       volumes:
         - { name: tmp, emptyDir: {} }
@@ -118,3 +120,9 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: { storage: 5Gi }
+    - metadata:
+        name: backups
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: { storage: 20Gi } # backup-keep + 1 snapshots: 25 of a full server

@@ -135,7 +135,7 @@ final class Admission {
       return new Wait(
           "a majority of the members has lost its data. 'cluster-force-recovery yes'"
               + " continues with the remaining copy, which may lack acknowledged writes. After"
- + " mini-redis restore, stop all members instead, and move the directory raft away on each");
+              + " mini-redis restore, stop all members instead, and move the directory raft away on each");
     }
     return new Enter(new MemberIdentity(self, groupId, members, floor), term);
   }

@@ -58,6 +58,13 @@ class ComposeFilesTest {
           await(LEADER_PORT + leader, "SCARD nodes", ":4");
           assertThat(project.compose("exec -T node-1 redis-cli -h redis SCARD nodes"))
               .isEqualTo("4");
+
+          await(PORT + survivor, "BACKUP CREATE", "/data/backups/backup-");
+          assertThat(send(PORT + survivor, "INFO persistence")).contains("interval_sec:3600");
+          project.compose("kill " + service(survivor));
+          assertThat(
+                  project.compose("run --rm " + service(survivor) + " restore backups --replace"))
+              .contains("Restored /data/backups/backup-", "1 keys");
         });
   }
 
