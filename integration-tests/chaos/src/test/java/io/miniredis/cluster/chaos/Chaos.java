@@ -11,17 +11,20 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** The program behind {@code integration-tests/cluster-chaos}, which describes its arguments. */
 public final class Chaos {
   private final Map<Fault, List<Long>> gaps = new EnumMap<>(Fault.class);
   private final ChaosCluster cluster;
+  private final Nemesis nemesis;
   private final Random random;
 
   private Chaos(ChaosCluster cluster, Random random) {
     this.cluster = cluster;
     this.random = random;
+    nemesis = new Nemesis(cluster, random);
   }
 
   public static void main(String[] args) throws IOException {
@@ -38,12 +41,19 @@ public final class Chaos {
     Path directory = Files.createTempDirectory("cluster-chaos");
     System.out.println("seed " + seed + ", files in " + directory);
     try (var cluster =
-        new ChaosCluster(
-            directory, size, hasSlots, random, List.of(args).subList(2, args.length))) {
-      cluster.start();
-      Chaos chaos = new Chaos(cluster, random);
-      chaos.run(kinds, Integer.parseInt(args[1]));
-      if (!chaos.report()) {
+        new ChaosCluster(directory, size, hasSlots, List.of(args).subList(2, args.length))) {
+      boolean passed;
+      try {
+        cluster.start();
+        Chaos chaos = new Chaos(cluster, random);
+        chaos.run(kinds, Integer.parseInt(args[1]));
+        passed = chaos.report();
+      } finally {
+        for (NodeProcess node : cluster.machines) {
+          Files.writeString(directory.resolve(node.address.port() + ".log"), node.log());
+        }
+      }
+      if (!passed) {
         System.exit(1);
       }
     }
@@ -58,8 +68,11 @@ public final class Chaos {
       }
       Fault fault = round.remove(random.nextInt(round.size()));
       System.out.print(i + " " + fault);
-      long gap = cluster.inject(fault);
-      System.out.println(": " + gap + " ms without writes");
+      long start = System.nanoTime();
+      long gap = nemesis.inject(fault);
+      cluster.requireNoMismatch();
+      long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
+      System.out.println(": repaired in " + seconds + " s, " + gap + " ms without writes");
       gaps.computeIfAbsent(fault, unused -> new ArrayList<>()).add(gap);
     }
   }

@@ -1,195 +1,106 @@
 package io.miniredis.cluster.chaos;
 
+import static io.miniredis.cluster.chaos.ClientThreads.isError;
 import static io.miniredis.testkit.Await.patiently;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.stream.Collectors.joining;
 
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
-/** Groups of three processes under load, and the faults that hit them. */
+/** Groups of three processes under load, and the check of what their clients saw. */
 final class ChaosCluster implements Closeable {
   static final int GROUP_SIZE = 3;
+  private static final int SPARE_MACHINES = 2;
   private static final int WRITES_OF_PROGRESS = 10;
 
-  final List<NodeProcess> nodes = new ArrayList<>();
+  final Path directory;
+  final boolean hasSlots;
+  final FaultyNetwork network = new FaultyNetwork();
+
+  /** The members of all groups, and the spare machines. */
+  final List<NodeProcess> machines = new ArrayList<>();
+
   final List<Workload> workloads;
   final List<FeatureWorkload> features;
-  private final ClientThreads featureClients = new ClientThreads();
-  private final boolean hasSlots;
-  private final FaultyNetwork network = new FaultyNetwork();
-  private final List<String> settings = new ArrayList<>();
-  private final Random random;
 
-  ChaosCluster(
-      Path directory, int size, boolean hasSlots, Random random, List<String> extraSettings)
-      throws IOException {
+  // for nodes that start
+  String secret = UUID.randomUUID().toString();
+  String previousSecret = "";
+
+  private final List<List<NodeProcess>> groups = new ArrayList<>();
+  private final ClientThreads featureClients = new ClientThreads();
+  private final List<String> extraSettings;
+  private long explainedMismatches;
+
+  ChaosCluster(Path directory, int size, boolean hasSlots, List<String> extraSettings) {
+    this.directory = directory;
     this.hasSlots = hasSlots;
+    this.extraSettings = extraSettings;
     // slots 3300 and 15495: one in each of two groups
     workloads =
         List.of(
-            new Workload("{b}", 0, nodes, !hasSlots),
-            new Workload("{a}", hasSlots ? 0 : 3, nodes, !hasSlots));
+            new Workload("{b}", 0, machines, !hasSlots),
+            new Workload("{a}", hasSlots ? 0 : 3, machines, !hasSlots));
     features =
         hasSlots
-            ? List.of()
-            : List.of(new MessageWorkload(), new QueueWorkload(), new UserWorkload());
-    this.random = random;
-    StringBuilder addresses = new StringBuilder();
-    for (int i = 0; i < size; i++) {
+            ? List.of(new TypesWorkload())
+            : List.of(
+                new TypesWorkload(),
+                new MessageWorkload(),
+                new QueueWorkload(),
+                new UserWorkload());
+    for (int i = 0; i < size + SPARE_MACHINES; i++) {
       NodeProcess node = new NodeProcess(directory, hasSlots);
-      nodes.add(node);
+      machines.add(node);
       network.proxy(node.address, node.realBusPort);
-      addresses.append(i % GROUP_SIZE == 0 ? " " : ",").append(node.address);
     }
-    settings.addAll(
-        List.of(
-            "--cluster-enabled",
-            hasSlots ? "yes" : "no",
-            "--cluster-nodes",
-            addresses.toString().strip()));
-    settings.addAll(
-        List.of(
-            "--cluster-secret",
-            UUID.randomUUID().toString(),
-            "--cluster-snapshot-log-size",
-            "16kb"));
-    settings.addAll(List.of("--io-threads", "2", "--enable-debug-command", "local"));
-    settings.addAll(extraSettings);
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> nodes.forEach(NodeProcess::kill)));
+    for (int first = 0; first < size; first += GROUP_SIZE) {
+      groups.add(new ArrayList<>(machines.subList(first, first + GROUP_SIZE)));
+    }
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> machines.forEach(NodeProcess::kill)));
   }
 
   void start() throws IOException {
-    start(nodes);
+    for (NodeProcess node : members()) {
+      start(node);
+    }
     awaitReady();
     startClients();
     awaitProgress();
   }
 
+  void start(NodeProcess node) throws IOException {
+    String nodes =
+        groups.stream()
+            .map(group -> group.stream().map(each -> each.address.toString()).collect(joining(",")))
+            .collect(joining(" "));
+    List<String> settings = new ArrayList<>();
+    settings.addAll(List.of("--cluster-enabled", hasSlots ? "yes" : "no"));
+    settings.addAll(List.of("--cluster-nodes", nodes));
+    settings.addAll(List.of("--cluster-secret", secret));
+    settings.addAll(List.of("--cluster-previous-secret", previousSecret));
+    settings.addAll(List.of("--cluster-snapshot-log-size", "16kb"));
+    settings.addAll(List.of("--cluster-digest-interval", "2"));
+    settings.addAll(List.of("--cluster-max-feature-version", "1"));
+    settings.addAll(List.of("--io-threads", "2", "--enable-debug-command", "local"));
+    settings.addAll(extraSettings);
+    node.start(settings);
+  }
+
   private void startClients() {
     workloads.forEach(Workload::start);
-    features.forEach(feature -> feature.start(featureClients, nodes));
+    features.forEach(feature -> feature.start(featureClients, machines));
   }
 
   private void stopClients() {
     workloads.forEach(Workload::stop);
     featureClients.stop();
-  }
-
-  private void start(List<NodeProcess> stopped) throws IOException {
-    for (NodeProcess node : stopped) {
-      node.start(settings);
-    }
-  }
-
-  /** Causes a fault and repairs it. Returns the longest time without writes, in milliseconds. */
-  long inject(Fault fault) throws IOException {
-    Workload workload = pick(workloads);
-    NodeProcess leader = owner(workload.tag);
-    workload.takeGapMillis();
-    switch (fault) {
-      case KILL -> restart(leader, leader::kill);
-      case RESTART -> restart(leader, leader::terminate);
-      case PAUSE -> pause(leader);
-      case CUT -> cut(leader);
-      case EMPTY_DISK -> emptyDisk(leader);
-      case EMPTY_DISK_BEHIND_CUT -> emptyDiskBehindCut(leader);
-      case KILL_GROUP -> killGroup(leader);
-      case HAND_OVER -> handOver(pick(followers(leader)));
-      case MOVE_SLOT, MOVE_SLOT_AND_KILL ->
-          moveSlot(workload.tag, leader, fault == Fault.MOVE_SLOT_AND_KILL);
-      case EARLY_REPLIES -> replyEarly(leader);
-    }
-    awaitReady();
-    awaitProgress();
-    return workload.takeGapMillis();
-  }
-
-  private void restart(NodeProcess node, Runnable end) throws IOException {
-    end.run();
-    awaitProgress();
-    node.start(settings);
-  }
-
-  private void pause(NodeProcess node) throws IOException {
-    node.signal("STOP");
-    awaitProgress();
-    node.signal("CONT");
-  }
-
-  private void cut(NodeProcess node) {
-    network.isolate(node.address);
-    awaitProgress();
-    network.heal();
-  }
-
-  private void emptyDisk(NodeProcess node) throws IOException {
-    node.kill();
-    node.emptyDisk();
-    node.start(settings);
-  }
-
-  /** The emptied node and the stale one are a majority, which must not elect a leader. */
-  private void emptyDiskBehindCut(NodeProcess leader) throws IOException {
-    List<NodeProcess> followers = followers(leader);
-    network.isolate(followers.getFirst().address);
-    awaitProgress();
-    emptyDisk(leader);
-    network.isolate(followers.getLast().address);
-    patiently("the emptied node runs", () -> leader.call("PING").equals("PONG"));
-    LockSupport.parkNanos(SECONDS.toNanos(2));
-    network.heal();
-  }
-
-  private void killGroup(NodeProcess leader) throws IOException {
-    group(leader).forEach(NodeProcess::kill);
-    start(group(leader));
-  }
-
-  private void handOver(NodeProcess successor) {
-    patiently(
-        "the successor leads",
-        () -> {
-          successor.call("CLUSTER FAILOVER");
-          awaitProgress();
-          return successor.leads();
-        });
-  }
-
-  private void moveSlot(String key, NodeProcess source, boolean withKill) throws IOException {
-    List<NodeProcess> target =
-        group(pick(nodes.stream().filter(node -> !group(source).contains(node)).toList()));
-    String slot = source.call("CLUSTER KEYSLOT " + key);
-    String command = "CLUSTER MIGRATION IMPORT " + slot + " " + slot;
-    if (withKill) {
-      NodeProcess importer = find(target, node -> !node.call(command).startsWith("-"));
-      NodeProcess victim = pick(List.of(source, importer));
-      LockSupport.parkNanos(MILLISECONDS.toNanos(random.nextInt(100)));
-      restart(victim, victim::kill);
-    }
-    patiently(
-        "slot " + slot + " has moved",
-        () -> {
-          find(target, NodeProcess::leads).call(command);
-          awaitProgress();
-          return target.contains(owner(key));
-        });
-  }
-
-  private void replyEarly(NodeProcess leader) throws IOException {
-    network.isolateAndAcknowledge(leader.address);
-    find(followers(leader), NodeProcess::leads);
-
-    emptyDisk(leader); // its log now contradicts Raft
-    network.heal();
   }
 
   /** Checks all histories while the clients rest, and that the members of each group are equal. */
@@ -203,59 +114,101 @@ final class ChaosCluster implements Closeable {
     }
     features.forEach(feature -> feature.check(this::reply, verdict));
     verdict.violations().addAll(featureClients.unexpectedErrors);
-    for (NodeProcess node : nodes) {
+    for (NodeProcess node : members()) {
       patiently(
           node.address + " has the data of its group",
           () -> {
             String digest = node.call("DEBUG DIGEST");
-            return !digest.startsWith("-")
-                && digest.equals(group(node).getFirst().call("DEBUG DIGEST"));
+            return !isError(digest) && digest.equals(group(node).getFirst().call("DEBUG DIGEST"));
           });
+    }
+    if (loggedMismatches() > explainedMismatches) {
+      verdict.violations().add("a consistency check has failed without a cause");
     }
     startClients();
     return verdict;
   }
 
-  private String reply(int database, String command) {
+  /** Fails if a consistency check has failed since the last {@link #explainMismatches}. */
+  void requireNoMismatch() {
+    if (loggedMismatches() > explainedMismatches) {
+      throw new AssertionError("a consistency check has failed without a cause");
+    }
+  }
+
+  void explainMismatches() {
+    explainedMismatches = loggedMismatches();
+  }
+
+  private long loggedMismatches() {
+    return machines.stream()
+        .flatMap(node -> node.log().lines())
+        .filter(line -> line.contains("Consistency check failed"))
+        .count();
+  }
+
+  /** Sends a command to the running members until one accepts it. */
+  String reply(int database, String command) {
+    return reply(members(), database, command);
+  }
+
+  String reply(List<NodeProcess> asked, int database, String command) {
     AtomicReference<String> reply = new AtomicReference<>();
-    find(
-        nodes,
-        node -> {
-          reply.set(node.call(database, command));
-          return !reply.get().startsWith("-");
-        });
+    List<String> errors = new ArrayList<>();
+    try {
+      find(
+          asked,
+          node -> {
+            reply.set(node.call(database, command));
+            if (isError(reply.get()) && !errors.contains(reply.get())) {
+              errors.add(reply.get());
+            }
+            return !isError(reply.get());
+          });
+    } catch (AssertionError e) {
+      throw new AssertionError(
+          command.substring(0, Math.min(command.length(), 80)) + " was refused: " + errors, e);
+    }
     return reply.get();
   }
 
-  private NodeProcess owner(String key) {
-    return find(
-        nodes, node -> (hasSlots || node.leads()) && !node.call("GET " + key).startsWith("-"));
+  /** The leader of the group that has a key. */
+  NodeProcess owner(String key) {
+    return find(members(), node -> node.leads() && !isError(node.call("GET " + key)));
   }
 
-  private static NodeProcess find(List<NodeProcess> candidates, Predicate<NodeProcess> wanted) {
+  /** Waits until one of the running candidates is as wanted. */
+  static NodeProcess find(List<NodeProcess> candidates, Predicate<NodeProcess> wanted) {
     List<NodeProcess> found = new ArrayList<>();
-    patiently("a node serves", () -> candidates.stream().filter(wanted).anyMatch(found::add));
+    patiently(
+        "a node serves",
+        () ->
+            candidates.stream().filter(NodeProcess::isRunning).filter(wanted).anyMatch(found::add));
     return found.getFirst();
   }
 
-  private List<NodeProcess> group(NodeProcess member) {
-    int first = nodes.indexOf(member) / GROUP_SIZE * GROUP_SIZE;
-    return nodes.subList(first, first + GROUP_SIZE);
+  List<NodeProcess> members() {
+    return groups.stream().flatMap(List::stream).toList();
   }
 
-  private List<NodeProcess> followers(NodeProcess leader) {
+  List<NodeProcess> spares() {
+    return machines.stream().filter(node -> !members().contains(node)).toList();
+  }
+
+  /** The group of a member. A change of the list applies to the nodes that start afterwards. */
+  List<NodeProcess> group(NodeProcess member) {
+    return groups.stream().filter(group -> group.contains(member)).findFirst().orElseThrow();
+  }
+
+  List<NodeProcess> followers(NodeProcess leader) {
     return group(leader).stream().filter(node -> node != leader).toList();
   }
 
-  private <T> T pick(List<T> choices) {
-    return choices.get(random.nextInt(choices.size()));
+  void awaitReady() {
+    members().forEach(node -> patiently(node.address + " is ready", node::isReady));
   }
 
-  private void awaitReady() {
-    nodes.forEach(node -> patiently(node.address + " is ready", node::isReady));
-  }
-
-  private void awaitProgress() {
+  void awaitProgress() {
     for (Workload workload : workloads) {
       long goal = workload.writes.get() + WRITES_OF_PROGRESS;
       patiently("writes to " + workload.tag + " go on", () -> workload.writes.get() >= goal);
@@ -263,8 +216,8 @@ final class ChaosCluster implements Closeable {
   }
 
   @Override
-  public void close() throws IOException {
-    nodes.forEach(NodeProcess::kill);
+  public void close() {
+    machines.forEach(NodeProcess::kill);
     stopClients();
     network.close();
   }

@@ -24,19 +24,23 @@ class ChaosTest {
   @TempDir Path directory;
 
   @ParameterizedTest(name = "slots: {0}")
-  @CsvSource({"true, KILL PAUSE CUT EMPTY_DISK", "false, KILL CUT HAND_OVER"})
+  @CsvSource({
+    "true, PAUSE ROTATE_SECRET EMPTY_DISK",
+    "false, DIVERGE CUT HAND_OVER REPLACE_MEMBER"
+  })
   void faultsLoseNothingUnlessRepliesLeaveBeforeTheCommit(boolean hasSlots, String faults)
       throws IOException {
-    try (var cluster = new ChaosCluster(directory, 3, hasSlots, new Random(SEED), List.of())) {
+    try (var cluster = new ChaosCluster(directory, 3, hasSlots, List.of())) {
+      Nemesis nemesis = new Nemesis(cluster, new Random(SEED));
       try {
         cluster.start();
         for (String fault : faults.split(" ")) {
-          cluster.inject(Fault.valueOf(fault));
+          nemesis.inject(Fault.valueOf(fault));
         }
         assertThat(cluster.check()).isEqualTo(new KeyHistory.Verdict());
-        assertThat(losesWritesWithEarlyReplies(cluster)).isTrue();
+        assertThat(losesWritesWithEarlyReplies(cluster, nemesis)).isTrue();
       } catch (AssertionError e) {
-        for (NodeProcess node : cluster.nodes) {
+        for (NodeProcess node : cluster.machines) {
           e.addSuppressed(new AssertionError("The log of " + node.address + ":\n" + node.log()));
         }
         throw e;
@@ -45,9 +49,10 @@ class ChaosTest {
   }
 
   /** An election on a busy machine may spoil an attempt. */
-  private static boolean losesWritesWithEarlyReplies(ChaosCluster cluster) throws IOException {
+  private static boolean losesWritesWithEarlyReplies(ChaosCluster cluster, Nemesis nemesis)
+      throws IOException {
     for (int attempt = 0; attempt < 5; attempt++) {
-      cluster.inject(Fault.EARLY_REPLIES);
+      nemesis.inject(Fault.EARLY_REPLIES);
       if (!cluster.check().lost().isEmpty()) {
         return true;
       }

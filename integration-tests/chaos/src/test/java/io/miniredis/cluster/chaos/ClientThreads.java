@@ -71,7 +71,7 @@ final class ClientThreads {
       return Integer.parseInt(reply.substring(reply.lastIndexOf(':') + 1));
     }
     if (isError(reply)
-        && !reply.matches("-(CLUSTERDOWN|MASTERDOWN|READONLY|TRYAGAIN|LOADING) .*")) {
+        && !reply.matches("-(CLUSTERDOWN|MASTERDOWN|READONLY|TRYAGAIN|LOADING|OOM) .*")) {
       unexpectedErrors.add(reply);
     }
     return 0;

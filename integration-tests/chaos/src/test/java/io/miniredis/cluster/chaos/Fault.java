@@ -9,18 +9,44 @@ enum Fault {
   KILL,
   /** SIGSTOP, and SIGCONT after an election. */
   PAUSE,
+  /** SIGSTOP of a follower, then SIGKILL and a restart of the leader. */
+  PAUSE_FOLLOWER_AND_KILL,
+  /** SIGSTOP of all members, for longer than the election timeout. */
+  PAUSE_GROUP,
   /** A cut from all other nodes, but not from the clients. */
   CUT,
   /** SIGKILL, and a restart without files. */
   EMPTY_DISK,
   /** The same while a follower is cut off, so that one node alone has the latest writes. */
   EMPTY_DISK_BEHIND_CUT,
+  /** For a while, every write to a file fails on any one member. It needs prlimit. */
+  FULL_DISK,
+  /** A cache fills the heap until keys are evicted, and the leader is killed in that state. */
+  FULL_HEAP,
+  /** The leader has three times the heap of the others, and clients write until they get OOM. */
+  UNEQUAL_HEAPS,
+  /** A follower restarts with a wrong clock, and the leader is killed. It needs libfaketime. */
+  CLOCK_SKEW,
+  /** The clock jumps by two hours, and back. It needs libfaketime. */
+  CLOCK_JUMP,
+  /** A key of a follower changes behind its back. The periodic check must find and mend that. */
+  DIVERGE,
   /** SIGKILL of all members. */
   KILL_GROUP,
   /** CLUSTER FAILOVER. */
   HAND_OVER,
-  /** SIGTERM and a restart, as in an upgrade. */
+  /** SIGTERM, and a restart. */
   RESTART,
+  /** The members restart one by one with the other of two builds: an upgrade, or the way back. */
+  ROLLING_RESTART,
+  /** All nodes get a new secret by CONFIG SET, with a kill and a cut halfway. */
+  ROTATE_SECRET,
+  /** All nodes get a new secret by two rolling restarts. */
+  ROTATE_SECRET_BY_RESTARTS,
+  /** Any one member is lost for good, and a new one at another address takes its place. */
+  REPLACE_MEMBER,
+  /** Two members are added, the leader is killed, and any two members are removed. */
+  GROW_AND_SHRINK,
   /** A slot that clients use moves to another group. */
   MOVE_SLOT,
   /** The same, with SIGKILL of one of the two leaders meanwhile. */

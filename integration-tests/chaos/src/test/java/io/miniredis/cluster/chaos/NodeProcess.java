@@ -1,8 +1,11 @@
 package io.miniredis.cluster.chaos;
 
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+
 import io.miniredis.cluster.testing.Addresses;
 import io.miniredis.cluster.testing.RespClient;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.testkit.Build;
 import io.miniredis.testkit.ChildProcess;
 import io.miniredis.testkit.Directories;
 import io.miniredis.testkit.FreePorts;
@@ -11,35 +14,70 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** A server in a process of its own, with the class path of this one. */
+/** A machine that runs a server in a process of its own. */
 final class NodeProcess {
+  static final int HEAP_MEGABYTES = 128;
   private static final String JVM_FLAGS =
-      "-Xmx256m -XX:-UsePerfData"
-          + " --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow"
+      "-XX:-UsePerfData -Dio.netty.leakDetection.level=simple --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow"
           + " -Dslf4j.provider=io.miniredis.standalone.logging.LogProvider -Dslf4j.internal.verbosity=WARN";
 
   final NodeAddress address = Addresses.next();
   final int realBusPort = FreePorts.next();
 
+  // for the next start
+  int heapMegabytes = HEAP_MEGABYTES;
+  Build build = Build.current();
+  boolean hasFakeClock;
+
   private final Path directory;
+  private final Path clockFile;
   private final String status; // the command that reports the state
   private final List<ChildProcess> runs = new CopyOnWriteArrayList<>();
 
   NodeProcess(Path parent, boolean hasSlots) {
     status = hasSlots ? "CLUSTER INFO" : "INFO cluster";
     directory = parent.resolve(String.valueOf(address.port()));
+    clockFile = parent.resolve(address.port() + ".clock");
   }
 
   void start(List<String> settings) throws IOException {
     runs.add(
-        Launcher.java(JVM_FLAGS.split(" "), "-cp", Launcher.CLASS_PATH)
+        Launcher.java("-Xmx" + heapMegabytes + "m", JVM_FLAGS.split(" "), "-cp", build.classPath())
+            .environment(hasFakeClock ? fakeClock() : Map.of())
             .arguments("io.miniredis.standalone.Main", "--dir", Files.createDirectories(directory))
             .arguments("--bind", address.host(), "--port", address.port())
             .arguments("--cluster-port", realBusPort, settings)
             .start());
+  }
+
+  private Map<String, String> fakeClock() {
+    return Map.of(
+        "LD_PRELOAD", "/usr/$LIB/faketime/libfaketimeMT.so.1",
+        "FAKETIME_TIMESTAMP_FILE", clockFile.toString(),
+        "FAKETIME_CACHE_DURATION", "1",
+        "FAKETIME_DONT_FAKE_MONOTONIC", "1",
+        "FAKETIME_FORCE_MONOTONIC_FIX", "0");
+  }
+
+  /** Sets the offset of a fake clock, such as {@code +2h}. The process sees it within a second. */
+  void shiftClock(String offset) throws IOException {
+    Path next = Files.writeString(clockFile.resolveSibling("next.clock"), offset);
+    Files.move(next, clockFile, ATOMIC_MOVE);
+  }
+
+  /** Makes every write to a file fail, until the next start. */
+  void fillDisk() {
+    Launcher.of("prlimit", "--pid", runs.getLast().pid(), "--fsize=0").run();
+  }
+
+  boolean isRunning() {
+    return !runs.isEmpty() && runs.getLast().isAlive();
   }
 
   void kill() {
@@ -47,7 +85,7 @@ final class NodeProcess {
   }
 
   void terminate() {
-    runs.getLast().terminate().awaitExit();
+    runs.getLast().terminate().awaitExit(0);
   }
 
   void signal(String name) {
@@ -69,7 +107,7 @@ final class NodeProcess {
   }
 
   String call(int database, String command) {
-    if (!runs.getLast().isAlive()) {
+    if (!isRunning()) {
       throw new AssertionError(address + " has exited by itself");
     }
     try (RespClient client = new RespClient(address.port(), 10_000)) {
@@ -80,8 +118,21 @@ final class NodeProcess {
     }
   }
 
+  /** A number of {@code INFO} or {@code CLUSTER INFO}; -1 if the node does not answer. */
+  long number(String field) {
+    String info = call(field.startsWith("cluster_") ? status : "INFO");
+    Matcher line = Pattern.compile("(?m)^" + field + ":(\\d+)").matcher(info);
+    return line.find() ? Long.parseLong(line.group(1)) : -1;
+  }
+
+  boolean hasAlarm(String name) {
+    return Pattern.compile("state=\\S*" + name + "[^,]*myself=yes")
+        .matcher(call("CLUSTER MEMBERS"))
+        .find();
+  }
+
   boolean leads() {
-    return call(status).contains("cluster_raft_leader:1");
+    return number("cluster_raft_leader") == 1;
   }
 
   boolean isReady() {
