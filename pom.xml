@@ -655,6 +655,7 @@
       <id>full</id>
       <modules>
         <module>integration-tests/chaos</module>
+        <module>integration-tests/client-failover</module>
         <module>integration-tests/console</module>
         <module>integration-tests/frameworks</module>
         <module>integration-tests/orders</module>
@@ -897,6 +898,7 @@
       </activation>
       <modules>
         <module>integration-tests/chaos</module>
+        <module>integration-tests/client-failover</module>
         <module>integration-tests/console</module>
         <module>integration-tests/frameworks</module>
         <module>integration-tests/orders</module>

@@ -1,9 +1,10 @@
 # docker compose -f distribution/standalone/docker-compose.replication-group.yml up: a replication group of three containers (docs/high-availability.md)
 #
-#   from another container   redis://redis:6379       the name has the addresses of all running nodes
+#   from another container   redis://redis:6379       only for clients that try every address of a name
 #   from this machine        redis-cli -p 7100        7100 to 7102 serve the leader's data
 #                            redis-cli -p 7200        7200 to 7202 answer as Sentinels
 #
+# Lettuce, Spring Boot and Redisson try only one, so they need the Sentinels (docs/high-availability-clients.md).
 # The Sentinels announce the published ports. For Sentinel clients in containers, delete the three commands and
 # MINI_REDIS_REPLICA_ANNOUNCE_IP, and use node-1:26379, node-2:26379 and node-3:26379.
 name: mini-redis-replication-group

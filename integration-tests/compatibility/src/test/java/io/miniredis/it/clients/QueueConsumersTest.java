@@ -3,10 +3,10 @@ package io.miniredis.it.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.it.MiniRedisProcess;
-import io.miniredis.it.NodeProject;
 import io.miniredis.it.PythonProject;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.ChildProcess;
+import io.miniredis.testkit.NodeProject;
 import io.miniredis.testkit.TestClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

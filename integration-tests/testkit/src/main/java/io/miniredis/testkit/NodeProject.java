@@ -1,9 +1,5 @@
-package io.miniredis.it;
+package io.miniredis.testkit;
 
-import io.miniredis.testkit.ChildProcess;
-import io.miniredis.testkit.Launcher;
-import io.miniredis.testkit.Programs;
-import io.miniredis.testkit.TestRequirements;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -52,6 +48,11 @@ public final class NodeProject {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** The installed packages, as {@code NODE_PATH} for a script outside of the project. */
+  public Path packages() {
+    return directory.resolve("node_modules");
   }
 
   /** Runs a script of the project until it ends. */
