@@ -9,10 +9,12 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import com.google.protobuf.Message;
 import io.miniredis.cluster.bus.BusService;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +60,17 @@ final class BusRpcClient implements RpcClient {
     CompletableFuture<byte[]> response = new CompletableFuture<>();
     response
         .thenApply(RaftCodec::decode)
-        .whenCompleteAsync(callback::complete, callback.executor());
+        .whenCompleteAsync(
+            (message, error) -> {
+              if (message instanceof AppendEntriesResponse appended
+                  && member.mayWaitForDisk(appended.getTerm())) {
+                ThreadPoolsFactory.runInThread(
+                    member.file.identity().groupId(), () -> callback.complete(message, null));
+              } else {
+                callback.complete(message, error);
+              }
+            },
+            callback.executor()); // for entries, the bus thread
     member.bus.send(
         Peers.address(endpoint),
         isHeartbeat(request) ? BusService.HEARTBEAT : BusService.RAFT,

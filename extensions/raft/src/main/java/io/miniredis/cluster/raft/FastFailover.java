@@ -40,7 +40,8 @@ final class FastFailover {
   void disconnected(NodeAddress other) {
     long term = options.file.getTerm();
     PeerId leader = Peers.peer(other);
-    if (leader.equals(node.getLeaderId())) {
+    // the bus thread must not wait for the lock, and a member that saves a term has no leader
+    if (!options.file.isSavingTerm() && leader.equals(node.getLeaderId())) {
       MemberStatus.request(options.bus, other)
           .orTimeout(PROBE_MILLIS, MILLISECONDS)
           .whenCompleteAsync(

@@ -70,6 +70,14 @@ final class MemberOptions extends NodeOptions implements JRaftServiceFactory {
     setSharedSnapshotTimer(true);
   }
 
+  /**
+   * Whether a message of a term may have to wait until the member's file is saved. The bus thread
+   * must not handle it then, or a member whose disk hangs could not report its alarm.
+   */
+  boolean mayWaitForDisk(long term) {
+    return term > file.getTerm() || file.isSavingTerm();
+  }
+
   /** Whether a candidate has every entry that this node may have lost with its disk. */
   boolean maySupport(RequestVoteRequest candidate) {
     return new LogId(candidate.getLastLogIndex(), candidate.getLastLogTerm())

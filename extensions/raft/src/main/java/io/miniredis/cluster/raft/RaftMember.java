@@ -168,7 +168,18 @@ final class RaftMember {
             }
           }
         };
-    options.bus.executor().execute(() -> node.handleReadIndexRequest(readIndex, done));
+    options
+        .bus
+        .executor()
+        .execute(
+            () -> {
+              if (leads(
+                  term)) { // a leader that steps down holds the lock until it has saved the term
+                node.handleReadIndexRequest(readIndex, done);
+              } else {
+                result.accept(false);
+              }
+            });
   }
 
   /**

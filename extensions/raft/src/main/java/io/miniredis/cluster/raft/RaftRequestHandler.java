@@ -13,15 +13,20 @@ import io.miniredis.cluster.bus.ThrottledLog;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Passes requests to the member: entries at once and in order, all that may wait on a worker. */
 final class RaftRequestHandler {
+  private static final int MAX_DEFERRED = 16;
+
   private final NodeImpl node;
   private final MemberOptions options;
   private final Candidacy candidacy;
   private final Executor workers;
   private final ThrottledLog warnings = new ThrottledLog();
+  private final AtomicInteger deferred = new AtomicInteger();
+  private CompletableFuture<?> lastDeferred = CompletableFuture.completedFuture(null); // bus thread
 
   private static final class Response extends RpcRequestClosure {
     final CompletableFuture<byte[]> bytes = new CompletableFuture<>();
@@ -45,12 +50,32 @@ final class RaftRequestHandler {
 
   CompletableFuture<byte[]> handle(Message request) {
     Response response = new Response();
-    if (request instanceof AppendEntriesRequest) {
-      respond(request, response);
-    } else {
+    if (!(request instanceof AppendEntriesRequest entries)) {
       workers.execute(() -> respond(request, response));
+    } else if (options.mayWaitForDisk(entries.getTerm()) || deferred.get() > 0) {
+      defer(entries, response);
+    } else {
+      respond(request, response);
     }
     return response.bytes;
+  }
+
+  private void defer(AppendEntriesRequest request, Response response) {
+    if (deferred.get() >= MAX_DEFERRED) {
+      response.bytes.completeExceptionally(new IOException("this node waits for its disk"));
+      return;
+    }
+    deferred.incrementAndGet();
+    lastDeferred =
+        lastDeferred.whenCompleteAsync(
+            (result, error) -> {
+              try {
+                respond(request, response);
+              } finally {
+                deferred.decrementAndGet();
+              }
+            },
+            workers);
   }
 
   private void respond(Message request, Response response) {

@@ -34,6 +34,7 @@ public final class MemberFile implements RaftMetaStorage {
   private volatile long term;
   private volatile PeerId vote = PeerId.emptyPeer();
   private volatile long syncedIndex;
+  private volatile boolean savingTerm;
   private long savedIndex; // the file has no higher one
 
   /** Creates the state of a new member. The first term or vote writes the file. */
@@ -134,6 +135,7 @@ public final class MemberFile implements RaftMetaStorage {
 
   @Override
   public synchronized boolean setTermAndVotedFor(long newTerm, PeerId newVote) {
+    savingTerm = true;
     term = newTerm;
     vote = newVote.copy();
     try {
@@ -142,7 +144,14 @@ public final class MemberFile implements RaftMetaStorage {
     } catch (IOException e) {
       failed.accept(e);
       return false;
+    } finally {
+      savingTerm = false;
     }
+  }
+
+  /** Whether a term or a vote is being written. SOFAJRaft holds the lock of its node meanwhile. */
+  public boolean isSavingTerm() {
+    return savingTerm;
   }
 
   private void save() throws IOException {

@@ -49,7 +49,6 @@ public final class WatchedDisk implements Disk {
   private final DurationHistogram logFsyncs = new DurationHistogram();
   private final Set<Operation> pending = ConcurrentHashMap.newKeySet();
   private volatile long runningNanos;
-  private volatile boolean stalled;
   private long checkedNanos;
 
   public WatchedDisk(Disk disk, Path logDirectory, LongSupplier nanoTime) {
@@ -70,21 +69,12 @@ public final class WatchedDisk implements Disk {
         runningNanos + Math.min(now - checkedNanos, TimeUnit.MILLISECONDS.toNanos(MAX_STEP_MILLIS));
     checkedNanos = now;
     runningNanos = running;
-    String overdue =
-        pending.stream()
-            .min(Comparator.comparingLong(operation -> operation.beganNanos))
-            .filter(
-                oldest ->
-                    TimeUnit.NANOSECONDS.toMillis(running - oldest.beganNanos) > timeoutMillis)
-            .map(oldest -> oldest.name + " of " + oldest.file)
-            .orElse(null);
-    stalled = overdue != null;
-    return overdue;
-  }
-
-  /** Whether the last {@link #check} has found an overdue operation. */
-  public boolean isStalled() {
-    return stalled;
+    return pending.stream()
+        .min(Comparator.comparingLong(operation -> operation.beganNanos))
+        .filter(
+            oldest -> TimeUnit.NANOSECONDS.toMillis(running - oldest.beganNanos) > timeoutMillis)
+        .map(oldest -> oldest.name + " of " + oldest.file)
+        .orElse(null);
   }
 
   public DurationHistogram logFsyncs() {

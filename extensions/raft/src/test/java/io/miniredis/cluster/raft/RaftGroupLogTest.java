@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -272,6 +273,36 @@ class RaftGroupLogTest {
       Files.write(segment, Arrays.copyOf(intact, length));
       assertStartFails(a, "The end of the Raft log is missing: " + segment);
       assertThat(segment).hasSize(length);
+    }
+  }
+
+  @Test
+  void membersWhoseDisksHangAcrossAnElectionStillAnswerOnTheBus() throws IOException {
+    startGroup();
+    for (TestMember stalled : List.of(a, c)) { // the leader, and then a follower
+      long term = makeLeader(a);
+      List<TestMember> others = group.stream().filter(member -> !member.equals(stalled)).toList();
+      CompletableFuture<@Nullable Void> repaired = new CompletableFuture<>();
+      stalled.disk.beforeEachOperation(repaired::join);
+      try {
+        until("it notices", () -> stalled.log.checkDisk(100) != null);
+        until(
+            "a member with a working disk leads in a new term",
+            () -> {
+              for (TestMember leader : leaders().filter(it -> it.leaderTerm <= term).toList()) {
+                TestMember next = others.get(others.get(0).equals(leader) ? 1 : 0);
+                leader.log.transferLeadership(next.address);
+              }
+              return others.stream().anyMatch(member -> member.leaderTerm > term);
+            });
+        commit(others, "after" + stalled.address);
+
+        assertThat(b.bus.request(stalled.address, new byte[] {1}).join()).containsExactly(1);
+      } finally {
+        repaired.complete(null);
+      }
+      commit(group, "repaired" + stalled.address);
+      until("the disk is well", () -> stalled.log.checkDisk(100) == null);
     }
   }
 
