@@ -23,7 +23,6 @@ final class InfoPersistence {
       Backups backups) {
     PersistenceInfo info = persistence.info();
     BackupScheduler scheduler = persistence.backupScheduler();
-    BackupScheduler.Figures scheduled = scheduler.figures();
     text.section("Persistence")
         .put("loading", loading.isOn() ? 1 : 0)
         .zeros("async_loading")
@@ -54,14 +53,8 @@ final class InfoPersistence {
         .put("aof_rewrites_consecutive_failures", info.failedRewrites())
         .put("aof_last_write_status", status(info.appendingFailed()))
         .put("aof_last_cow_size", snapshotProgress.lastBasePeak())
-        .put("backup_in_progress", backups.status().isRunning() || scheduler.isWriting() ? 1 : 0)
-        .put("backup_interval_sec", scheduled.intervalSeconds())
-        .put("backup_last_success_time", scheduled.lastSuccessSeconds())
-        .put("backup_age_sec", scheduled.ageSeconds())
-        .put("backup_last_size", scheduled.bytes())
-        .put("backup_consecutive_failures", scheduled.consecutiveFailures())
-        .put("backup_failures", scheduled.failures())
-        .zeros("module_fork_in_progress", "module_fork_last_cow_size");
+        .put("backup_in_progress", backups.status().isRunning() || scheduler.isWriting() ? 1 : 0);
+    writeBackups(text, scheduler).zeros("module_fork_in_progress", "module_fork_last_cow_size");
     if (info.isAppending()) {
       text.put("aof_current_size", info.appendedBytes())
           .put("aof_base_size", info.baseBytes())
@@ -73,6 +66,17 @@ final class InfoPersistence {
     if (loading.isOn()) {
       progress(text, loading, call);
     }
+  }
+
+  /** The fields of the scheduled backups, which the metrics have too. They need no lock. */
+  static InfoText writeBackups(InfoText text, BackupScheduler scheduler) {
+    BackupScheduler.Figures scheduled = scheduler.figures();
+    return text.put("backup_interval_sec", scheduled.intervalSeconds())
+        .put("backup_last_success_time", scheduled.lastSuccessSeconds())
+        .put("backup_age_sec", scheduled.ageSeconds())
+        .put("backup_last_size", scheduled.bytes())
+        .put("backup_consecutive_failures", scheduled.consecutiveFailures())
+        .put("backup_failures", scheduled.failures());
   }
 
   private static String status(boolean failed) {

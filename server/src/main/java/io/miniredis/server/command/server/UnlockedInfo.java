@@ -27,6 +27,8 @@ public final class UnlockedInfo {
         .put("used_memory_peak", engine.stats().peakMemory())
         .put("maxmemory", engine.memory().maxmemory())
         .put("mem_clients_normal", engine.memory().clients());
+    InfoPersistence.writeBackups(
+        text.section("Persistence"), server.persistence().backupScheduler());
     if (engine.readGate().refusal() == null) {
       writeCounts(text, engine);
     }
