@@ -1,0 +1,385 @@
+# promtool test rules alerts.test.yml
+# In each test the instance "bad" must raise the alert, and the instance "good" must not.
+rule_files: [alerts.yml]
+evaluation_interval: 5m
+tests:
+  - name: MiniRedisNodeDown
+    interval: 1m
+    input_series:
+      - { series: 'up{job="mini-redis", instance="bad"}', values: 0x5 }
+      - { series: 'up{job="mini-redis", instance="good"}', values: 1x5 }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: MiniRedisNodeDown }
+      - eval_time: 5m
+        alertname: MiniRedisNodeDown
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: bad does not answer Prometheus.
+              runbook: docs/alerts.md#miniredisnodedown
+  - name: MiniRedisNoTargets
+    interval: 1m
+    input_series:
+      - { series: 'up{job="other", instance="good"}', values: 1x20 }
+      - { series: 'up{job="mini-redis", instance="good"}', values: _x9 1x10 }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: MiniRedisNoTargets }
+      - eval_time: 5m
+        alertname: MiniRedisNoTargets
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations:
+              summary: Prometheus has no target whose job has mini-redis in its name.
+              runbook: docs/alerts.md#miniredisnotargets
+      - { eval_time: 15m, alertname: MiniRedisNoTargets }
+  - name: MiniRedisNoLeader
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_cluster_has_leader{job="mini-redis", instance="bad"}', values: 0x5 }
+      - { series: 'miniredis_cluster_has_leader{job="mini-redis", instance="good"}', values: 1x5 }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: MiniRedisNoLeader }
+      - eval_time: 5m
+        alertname: MiniRedisNoLeader
+        exp_alerts:
+          - exp_labels: { severity: critical, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: bad has no leader, and refuses commands.
+              runbook: docs/alerts.md#miniredisnoleader
+  - name: MiniRedisClusterDown
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_cluster_up{job="mini-redis", instance="bad"}', values: 0x5 }
+      - { series: 'miniredis_cluster_leader{job="mini-redis", instance="bad"}', values: 1x5 }
+      - { series: 'miniredis_cluster_up{job="mini-redis", instance="good"}', values: 1x5 }
+      - { series: 'miniredis_cluster_leader{job="mini-redis", instance="good"}', values: 1x5 }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: MiniRedisClusterDown }
+      - eval_time: 5m
+        alertname: MiniRedisClusterDown
+        exp_alerts:
+          - exp_labels: { severity: critical, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: bad leads its shard, but reports that the cluster is down.
+              runbook: docs/alerts.md#miniredisclusterdown
+  - name: MiniRedisFrequentLeaderChanges
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_cluster_leader_changes_total{job="mini-redis", instance="bad"}', values: 0+1x60 }
+      - { series: 'miniredis_cluster_leader_changes_total{job="mini-redis", instance="good"}', values: 0+1x5 5x60 }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: MiniRedisFrequentLeaderChanges }
+      - eval_time: 20m
+        alertname: MiniRedisFrequentLeaderChanges
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: bad has seen more than 6 leader changes in 15 minutes.
+              runbook: docs/alerts.md#miniredisfrequentleaderchanges
+  - name: MiniRedisRedundancyLost
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_cluster_failure_tolerance{job="mini-redis", instance="bad"}', values: 0x5 }
+      - { series: 'miniredis_cluster_leader{job="mini-redis", instance="bad"}', values: 1x5 }
+      - { series: 'miniredis_cluster_failure_tolerance{job="mini-redis", instance="good"}', values: 1x5 }
+      - { series: 'miniredis_cluster_leader{job="mini-redis", instance="good"}', values: 1x5 }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: MiniRedisRedundancyLost }
+      - eval_time: 5m
+        alertname: MiniRedisRedundancyLost
+        exp_alerts:
+          - exp_labels: { severity: critical, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: The group that bad leads cannot survive another failure.
+              runbook: docs/alerts.md#miniredisredundancylost
+  - name: MiniRedisMemberUnhealthy
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_cluster_member_healthy{job="mini-redis", instance="bad", member="c:6379"}', values: 0x5 }
+      - { series: 'miniredis_cluster_member_healthy{job="mini-redis", instance="good", member="c:6379"}', values: 1x5 }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: MiniRedisMemberUnhealthy }
+      - eval_time: 5m
+        alertname: MiniRedisMemberUnhealthy
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad, member: "c:6379" }
+            exp_annotations:
+              summary: The member c:6379 is down, behind, or has an alarm.
+              runbook: docs/alerts.md#miniredismemberunhealthy
+  - name: MiniRedisMemberAlarm
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_cluster_alarm{job="mini-redis", instance="bad", alarm="disk-stalled"}', values: 1x5 }
+      - { series: 'miniredis_cluster_alarm{job="mini-redis", instance="good", alarm="disk-stalled"}', values: 0x5 }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: MiniRedisMemberAlarm }
+      - eval_time: 5m
+        alertname: MiniRedisMemberAlarm
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad, alarm: disk-stalled }
+            exp_annotations:
+              summary: bad has the alarm disk-stalled, and serves no reads.
+              runbook: docs/alerts.md#miniredismemberalarm
+  - name: MiniRedisMemberLagging
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_cluster_lag_seconds{job="mini-redis", instance="bad"}', values: 30x5 }
+      - { series: 'miniredis_cluster_has_leader{job="mini-redis", instance="bad"}', values: 1x5 }
+      - { series: 'miniredis_cluster_lag_seconds{job="mini-redis", instance="good"}', values: 1x5 }
+      - { series: 'miniredis_cluster_has_leader{job="mini-redis", instance="good"}', values: 1x5 }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: MiniRedisMemberLagging }
+      - eval_time: 5m
+        alertname: MiniRedisMemberLagging
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: bad is more than 10 seconds behind its leader.
+              runbook: docs/alerts.md#miniredismemberlagging
+  - name: MiniRedisDataMismatch
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_cluster_digest_mismatch{job="mini-redis", instance="bad"}', values: 0x30 }
+      - { series: 'miniredis_cluster_digest_mismatches_total{job="mini-redis", instance="bad"}', values: 0 0 1x60 }
+      - { series: 'miniredis_cluster_digest_mismatch{job="mini-redis", instance="good"}', values: 0x30 }
+      - { series: 'miniredis_cluster_digest_mismatches_total{job="mini-redis", instance="good"}', values: 1x30 }
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: MiniRedisDataMismatch
+        exp_alerts:
+          - exp_labels: { severity: critical, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: A consistency check on bad has found members with different data.
+              runbook: docs/alerts.md#miniredisdatamismatch
+  - name: MiniRedisConsistencyCheckIncomplete
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_cluster_digest_checks_total{job="mini-redis", instance="bad"}', values: 0+0.2x60 }
+      - { series: 'miniredis_cluster_digest_last_match_timestamp_seconds{job="mini-redis", instance="bad"}', values: 0x50 }
+      - { series: 'miniredis_cluster_digest_checks_total{job="mini-redis", instance="good"}', values: 0+0.2x60 }
+      - { series: 'miniredis_cluster_digest_last_match_timestamp_seconds{job="mini-redis", instance="good"}', values: 0+60x60 }
+    alert_rule_test:
+      - { eval_time: 14m, alertname: MiniRedisConsistencyCheckIncomplete }
+      - eval_time: 50m
+        alertname: MiniRedisConsistencyCheckIncomplete
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: No consistency check on bad has found all members equal for 3 hours.
+              runbook: docs/alerts.md#miniredisconsistencycheckincomplete
+  - name: MiniRedisClockDrift
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_cluster_clock_offset_seconds{job="mini-redis", instance="bad"}', values: -0.7x5 }
+      - { series: 'miniredis_cluster_clock_offset_seconds{job="mini-redis", instance="good"}', values: -0.1x5 }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: MiniRedisClockDrift }
+      - eval_time: 5m
+        alertname: MiniRedisClockDrift
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: The clock of bad is more than 0.5 seconds from that of the majority.
+              runbook: docs/alerts.md#miniredisclockdrift
+  - name: MiniRedisMemoryNearLimit
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_memory_used_bytes{job="mini-redis", instance="bad"}', values: 95x10 }
+      - { series: 'miniredis_cluster_memory_limit_bytes{job="mini-redis", instance="bad"}', values: 100x10 }
+      - { series: 'miniredis_cluster_leader{job="mini-redis", instance="bad"}', values: 1x10 }
+      - { series: 'miniredis_memory_used_bytes{job="mini-redis", instance="good"}', values: 80x10 }
+      - { series: 'miniredis_cluster_memory_limit_bytes{job="mini-redis", instance="good"}', values: 100x10 }
+      - { series: 'miniredis_cluster_leader{job="mini-redis", instance="good"}', values: 1x10 }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: MiniRedisMemoryNearLimit }
+      - eval_time: 10m
+        alertname: MiniRedisMemoryNearLimit
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: The data on bad takes more than 90 % of what its smallest member can hold.
+              runbook: docs/alerts.md#miniredismemorynearlimit
+  - name: MiniRedisDiskStalls
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_cluster_disk_stalls_total{job="mini-redis", instance="bad"}', values: 0 0 1x60 }
+      - { series: 'miniredis_cluster_disk_stalls_total{job="mini-redis", instance="good"}', values: 1x20 }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: MiniRedisDiskStalls
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: The disk of bad has exceeded cluster-disk-timeout.
+              runbook: docs/alerts.md#miniredisdiskstalls
+  - name: MiniRedisSlowFsync
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_cluster_fsync_duration_seconds_bucket{job="mini-redis", instance="bad", le="0.128"}', values: 0+900x30 }
+      - { series: 'miniredis_cluster_fsync_duration_seconds_bucket{job="mini-redis", instance="bad", le="1.024"}', values: 0+1000x30 }
+      - { series: 'miniredis_cluster_fsync_duration_seconds_bucket{job="mini-redis", instance="bad", le="+Inf"}', values: 0+1000x30 }
+      - { series: 'miniredis_cluster_fsync_duration_seconds_bucket{job="mini-redis", instance="good", le="0.128"}', values: 0+995x30 }
+      - { series: 'miniredis_cluster_fsync_duration_seconds_bucket{job="mini-redis", instance="good", le="1.024"}', values: 0+1000x30 }
+      - { series: 'miniredis_cluster_fsync_duration_seconds_bucket{job="mini-redis", instance="good", le="+Inf"}', values: 0+1000x30 }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: MiniRedisSlowFsync }
+      - eval_time: 20m
+        alertname: MiniRedisSlowFsync
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: The 99th percentile of fsync on bad is above 250 ms.
+              runbook: docs/alerts.md#miniredisslowfsync
+  - name: MiniRedisSlowCommits
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_cluster_commit_duration_seconds_bucket{job="mini-redis", instance="bad", le="0.128"}', values: 0+900x30 }
+      - { series: 'miniredis_cluster_commit_duration_seconds_bucket{job="mini-redis", instance="bad", le="1.024"}', values: 0+1000x30 }
+      - { series: 'miniredis_cluster_commit_duration_seconds_bucket{job="mini-redis", instance="bad", le="+Inf"}', values: 0+1000x30 }
+      - { series: 'miniredis_cluster_commit_duration_seconds_bucket{job="mini-redis", instance="good", le="0.128"}', values: 0+995x30 }
+      - { series: 'miniredis_cluster_commit_duration_seconds_bucket{job="mini-redis", instance="good", le="1.024"}', values: 0+1000x30 }
+      - { series: 'miniredis_cluster_commit_duration_seconds_bucket{job="mini-redis", instance="good", le="+Inf"}', values: 0+1000x30 }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: MiniRedisSlowCommits }
+      - eval_time: 20m
+        alertname: MiniRedisSlowCommits
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: The 99th percentile of commits on bad is above 500 ms.
+              runbook: docs/alerts.md#miniredisslowcommits
+  - name: MiniRedisSnapshotFailed
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_cluster_snapshots_total{job="mini-redis", instance="bad", event="failed"}', values: 0 0 1x60 }
+      - { series: 'miniredis_cluster_snapshots_total{job="mini-redis", instance="good", event="failed"}', values: 1x30 }
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: MiniRedisSnapshotFailed
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad, event: failed }
+            exp_annotations:
+              summary: bad could not save a snapshot, so its Raft log keeps growing.
+              runbook: docs/alerts.md#miniredissnapshotfailed
+  - name: MiniRedisLogNotCompacted
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_cluster_log_bytes{job="mini-redis", instance="bad"}', values: 400000000x15 }
+      - { series: 'miniredis_cluster_snapshot_threshold_bytes{job="mini-redis", instance="bad"}', values: 67108864x15 }
+      - { series: 'miniredis_cluster_log_bytes{job="mini-redis", instance="good"}', values: 200000000x15 }
+      - { series: 'miniredis_cluster_snapshot_threshold_bytes{job="mini-redis", instance="good"}', values: 67108864x15 }
+    alert_rule_test:
+      - { eval_time: 14m, alertname: MiniRedisLogNotCompacted }
+      - eval_time: 15m
+        alertname: MiniRedisLogNotCompacted
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: The Raft log of bad is far larger than the size at which a snapshot is due.
+              runbook: docs/alerts.md#miniredislognotcompacted
+  - name: MiniRedisDiskSpaceLow
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_cluster_disk_free_bytes{job="mini-redis", instance="bad"}', values: 2000000000x5 }
+      - { series: 'miniredis_cluster_snapshot_threshold_bytes{job="mini-redis", instance="bad"}', values: 1000000000x5 }
+      - { series: 'miniredis_cluster_disk_free_bytes{job="mini-redis", instance="good"}', values: 3000000000x5 }
+      - { series: 'miniredis_cluster_snapshot_threshold_bytes{job="mini-redis", instance="good"}', values: 1000000000x5 }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: MiniRedisDiskSpaceLow }
+      - eval_time: 5m
+        alertname: MiniRedisDiskSpaceLow
+        exp_alerts:
+          - exp_labels: { severity: critical, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: The disk of bad has little more room than its next snapshot and its log need.
+              runbook: docs/alerts.md#miniredisdiskspacelow
+  - name: MiniRedisDiskFillingUp
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_cluster_disk_free_bytes{job="mini-redis", instance="bad"}', values: 2000-10x120 }
+      - { series: 'miniredis_cluster_disk_free_bytes{job="mini-redis", instance="good"}', values: 2000-1x120 }
+    alert_rule_test:
+      - { eval_time: 59m, alertname: MiniRedisDiskFillingUp }
+      - eval_time: 90m
+        alertname: MiniRedisDiskFillingUp
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: At the present rate, the disk of bad is full within 4 hours.
+              runbook: docs/alerts.md#miniredisdiskfillingup
+  - name: MiniRedisBackupTooOld
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_backup_age_seconds{job="mini-redis", instance="bad"}', values: 8000x5 }
+      - { series: 'miniredis_backup_interval_seconds{job="mini-redis", instance="bad"}', values: 3600x5 }
+      - { series: 'miniredis_backup_age_seconds{job="mini-redis", instance="good"}', values: 8000x5 }
+      - { series: 'miniredis_backup_interval_seconds{job="mini-redis", instance="good"}', values: 0x5 }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: MiniRedisBackupTooOld }
+      - eval_time: 5m
+        alertname: MiniRedisBackupTooOld
+        exp_alerts:
+          - exp_labels: { severity: critical, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: bad has missed two scheduled backups.
+              runbook: docs/alerts.md#miniredisbackuptooold
+  - name: MiniRedisBackupFailing
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_backup_consecutive_failures{job="mini-redis", instance="bad"}', values: 2x15 }
+      - { series: 'miniredis_backup_consecutive_failures{job="mini-redis", instance="good"}', values: 0x15 }
+    alert_rule_test:
+      - { eval_time: 14m, alertname: MiniRedisBackupFailing }
+      - eval_time: 15m
+        alertname: MiniRedisBackupFailing
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: The backups of bad are failing.
+              runbook: docs/alerts.md#miniredisbackupfailing
+  - name: MiniRedisUpgradeNotFinalized
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_cluster_feature_version_available{job="mini-redis", instance="bad"}', values: 2x1440 }
+      - { series: 'miniredis_cluster_feature_version{job="mini-redis", instance="bad"}', values: 1x1440 }
+      - { series: 'miniredis_cluster_leader{job="mini-redis", instance="bad"}', values: 1x1440 }
+      - { series: 'miniredis_cluster_feature_version_available{job="mini-redis", instance="good"}', values: 1x1440 }
+      - { series: 'miniredis_cluster_feature_version{job="mini-redis", instance="good"}', values: 1x1440 }
+      - { series: 'miniredis_cluster_leader{job="mini-redis", instance="good"}', values: 1x1440 }
+    alert_rule_test:
+      - { eval_time: 1439m, alertname: MiniRedisUpgradeNotFinalized }
+      - eval_time: 1440m
+        alertname: MiniRedisUpgradeNotFinalized
+        exp_alerts:
+          - exp_labels: { severity: info, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: All nodes around bad support a newer feature version than the active one.
+              runbook: docs/alerts.md#miniredisupgradenotfinalized
+  - name: MiniRedisSecretRotationUnfinished
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_cluster_bus_previous_secret{job="mini-redis", instance="bad"}', values: 1x1440 }
+      - { series: 'miniredis_cluster_bus_previous_secret{job="mini-redis", instance="good"}', values: 0x1440 }
+    alert_rule_test:
+      - { eval_time: 1439m, alertname: MiniRedisSecretRotationUnfinished }
+      - eval_time: 1440m
+        alertname: MiniRedisSecretRotationUnfinished
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: bad still accepts the previous secret of the cluster bus.
+              runbook: docs/alerts.md#miniredissecretrotationunfinished
+  - name: MiniRedisBusConnectionsRefused
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_cluster_bus_refused_total{job="mini-redis", instance="bad"}', values: 0+1x60 }
+      - { series: 'miniredis_cluster_bus_refused_total{job="mini-redis", instance="good"}', values: 3x20 }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: MiniRedisBusConnectionsRefused }
+      - eval_time: 20m
+        alertname: MiniRedisBusConnectionsRefused
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: bad keeps refusing connections to its cluster bus.
+              runbook: docs/alerts.md#miniredisbusconnectionsrefused
