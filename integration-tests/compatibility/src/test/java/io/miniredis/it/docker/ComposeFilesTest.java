@@ -2,6 +2,7 @@ package io.miniredis.it.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.it.docs.DocPage;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.ServerImage;
 import io.miniredis.testkit.TestClient;
@@ -66,6 +67,15 @@ class ComposeFilesTest {
                   project.compose("run --rm " + service(survivor) + " restore backups --replace"))
               .contains("Restored /data/backups/backup-", "1 keys");
         });
+  }
+
+  @Test
+  void theCommandsOfTheDeploymentPageSurviveTheLossOfAContainer() throws IOException {
+    project = new ComposeProject("docker-compose.replication-group.yml", image, directory);
+    try (ComposeProject running = project) {
+      assertThat(running.runPage(DocPage.of("high-availability-deployment.md").block("Compose")))
+          .endsWith("value");
+    }
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.miniredis.it.docker;
 
+import static java.util.stream.Collectors.joining;
+
 import io.miniredis.testkit.FreePorts;
 import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.Programs;
@@ -21,10 +23,12 @@ final class ComposeProject implements AutoCloseable {
   private static final Pattern PUBLISHED_PORT = Pattern.compile("\\b7\\d{3}\\b");
 
   final String name = "mini-redis-test-" + UUID.randomUUID();
+  private final String file;
   private final Map<Integer, Integer> ports = new HashMap<>();
   private final List<String> program = new ArrayList<>();
 
   ComposeProject(String file, String image, Path directory) throws IOException {
+    this.file = file;
     String text =
         PUBLISHED_PORT
             .matcher(Files.readString(FILES.resolve(file)))
@@ -47,6 +51,17 @@ final class ComposeProject implements AutoCloseable {
   /** Runs a command of Compose, whose words are separated by blanks. Returns its output. */
   String compose(String command) {
     return run(program, command.split(" "));
+  }
+
+  /** Runs the commands of a page, with this project and its ports. Returns their output. */
+  String runPage(String commands) {
+    String compose = program.stream().map(word -> "'" + word + "'").collect(joining(" "));
+    String script =
+        PUBLISHED_PORT
+            .matcher(commands)
+            .replaceAll(found -> "" + port(Integer.parseInt(found.group())))
+            .replace("docker compose -f distribution/standalone/" + file, compose);
+    return run(Programs.require("bash"), "-ec", script);
   }
 
   /** The IP address of the running container of a service. */

@@ -68,6 +68,8 @@ final class CountedWrites implements AutoCloseable {
                     port -> {
                       try (TestClient client = new TestClient(port)) {
                         reply.set(client.send(words));
+                      } catch (UncheckedIOException down) {
+                        return false;
                       }
                       return !reply
                           .get()
@@ -81,7 +83,7 @@ final class CountedWrites implements AutoCloseable {
   Set<String> stopAndFindLost() {
     close();
     Set<String> lost = new HashSet<>(acknowledged);
-    KEYS.forEach(key -> List.of(send("GET", key).split(",")).forEach(lost::remove));
+    KEYS.forEach(key -> List.of(send("GET", key).split("[,']")).forEach(lost::remove));
     System.out.println(acknowledged.size() + " writes acknowledged, " + lost.size() + " lost");
     return lost;
   }

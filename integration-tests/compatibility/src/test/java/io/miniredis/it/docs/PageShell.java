@@ -13,12 +13,14 @@ import io.miniredis.testkit.Programs;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +42,7 @@ public final class PageShell implements AutoCloseable {
       """
       #!/bin/bash
       case ${1-} in
+        --prepare) exit ;;
         '' | --* | *.conf)
           echo "$$ $* " >>'STATE/servers'
           exec >>'STATE/log' 2>&1
@@ -123,14 +126,40 @@ public final class PageShell implements AutoCloseable {
 
   /** The port that stands for one of the page. Its cluster bus is 10000 above it. */
   public int port(int pagePort) {
-    return freePorts.computeIfAbsent(
-        pagePort,
-        any -> {
-          int port = FreePorts.next();
-          pagePorts.put("" + port, "" + pagePort);
-          pagePorts.put("" + (port + 10_000), "" + (pagePort + 10_000));
-          return port;
-        });
+    return freePorts.computeIfAbsent(pagePort, any -> standIn(pagePort, FreePorts.next()));
+  }
+
+  /**
+   * Installs {@code bin/mini-redis-cluster} for three nodes. It derives all ports from the first,
+   * so they need a free range. Call this before a command names one of them.
+   */
+  public void installClusterScript() {
+    List<Integer> offsets = List.of(0, 1, 2, 100, 101, 102, 200, 201, 202);
+    int first =
+        IntStream.iterate(17_000, port -> port < 20_000, port -> port + 3)
+            .filter(port -> offsets.stream().allMatch(offset -> isFree(port + offset)))
+            .findFirst()
+            .orElseThrow();
+    offsets.forEach(offset -> freePorts.put(7000 + offset, standIn(7000 + offset, first + offset)));
+    Path script = state.resolveSibling("bin/mini-redis-cluster");
+    String original = read(DocPage.ROOT.resolve("bin/mini-redis-cluster"));
+    write(script, original.replace("first=7000", "first=" + first));
+    script.toFile().setExecutable(true);
+  }
+
+  private static boolean isFree(int port) {
+    try (ServerSocket unused = new ServerSocket(port);
+        ServerSocket unusedBus = new ServerSocket(port + 10_000)) {
+      return true;
+    } catch (IOException taken) {
+      return false;
+    }
+  }
+
+  private int standIn(int pagePort, int port) {
+    pagePorts.put("" + port, "" + pagePort);
+    pagePorts.put("" + (port + 10_000), "" + (pagePort + 10_000));
+    return port;
   }
 
   /** Ends the server that was started with {@code --port pagePort}, as {@code kill -9} does. */
