@@ -108,6 +108,7 @@ final class InfoMetrics {
       gauge cluster_bus_open cluster_bus_open Whether the cluster bus accepts peers without a secret.
       gauge cluster_bus_previous_secret cluster_bus_previous_secret Whether the cluster bus accepts a second secret, as during a rotation.
       gauge cluster_bus_previous_secret_connections cluster_bus_previous_secret_connections Connections whose peers know only the previous secret.
+      gauge cluster_bus_previous_certificate_connections cluster_bus_previous_certificate_connections Connections of the cluster bus from before the last reload of the TLS files.
       """;
 
   /**

@@ -33,7 +33,8 @@ abstract class Link extends ByteToMessageDecoder {
 
   boolean authenticated;
   @Nullable PeerTrust trust;
-  @Nullable TlsContext certificates; // this side's, when the connection was made
+  volatile @Nullable TlsContext certificates; // this side's, when the connection was made
+  boolean isAskedToRenew;
   private boolean failed;
 
   /** Takes a frame of the handshake, and returns whether it was the last. */
@@ -43,7 +44,7 @@ abstract class Link extends ByteToMessageDecoder {
 
   abstract void handshakeFailed(String reason);
 
-  /** Replaces the connection when no request is open, since it has outdated certificates. */
+  /** Replaces the connection, which has outdated certificates. Its open requests may finish. */
   abstract void renew(Channel channel);
 
   /** Ends an authenticated connection whose peer is no longer trusted. */

@@ -74,6 +74,11 @@ final class OutboundLink extends Link {
     return closed != null && (authenticated || System.nanoTime() - lastEvent > RECONNECT_NANOS);
   }
 
+  /** Whether it only finishes its open requests. Under load, it would never be without one. */
+  boolean isDraining() {
+    return outdated && closed == null;
+  }
+
   void request(byte[] message, long timeoutMillis, CompletableFuture<byte[]> response) {
     if (closed != null) {
       response.completeExceptionally(closed);
@@ -157,6 +162,7 @@ final class OutboundLink extends Link {
             .map(Map.Entry::getKey)
             .toList();
     overdue.forEach(id -> remove(id).completeExceptionally(failure("the request timed out")));
+    closeIfRenewable();
     if (!overdue.isEmpty() && now - lastEvent > MAX_SILENCE_NANOS) {
       close("the request timed out");
     } else if (reachesOtherNode && (pending.isEmpty() || now - created > MAX_DETOUR_NANOS)) {

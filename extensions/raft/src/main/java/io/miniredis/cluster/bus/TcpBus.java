@@ -10,7 +10,6 @@ import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.net.AcceptFailureHandler;
-import io.miniredis.server.tls.TlsContext;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -32,6 +31,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -75,6 +75,7 @@ public final class TcpBus implements ClusterBus {
   private final Map<BusService, Function<byte[], CompletableFuture<byte[]>>> handlers =
       new ConcurrentHashMap<>();
   private final Map<Route, OutboundLink> links = new HashMap<>();
+  private final Set<OutboundLink> draining = new HashSet<>(); // already replaced in links
   private final Set<Channel> handshakes = new LinkedHashSet<>(); // of the bus thread
   private volatile Consumer<NodeAddress> disconnectListener = node -> {};
   private volatile boolean quarantined = true;
@@ -287,6 +288,9 @@ public final class TcpBus implements ClusterBus {
   public void addStatistics(Map<String, Long> fields) {
     fields.put("cluster_bus_refused_connections", refusedConnections());
     security.addStatistics(fields);
+    fields.put(
+        "cluster_bus_previous_certificate_connections",
+        channels.stream().filter(this::hasOldCertificates).count());
   }
 
   /** The number of connections that failed the handshake. */
@@ -296,7 +300,9 @@ public final class TcpBus implements ClusterBus {
 
   private OutboundLink link(Route route) {
     OutboundLink existing = links.get(route);
-    if (existing != null && !existing.isSpent()) {
+    if (existing != null && existing.isDraining()) {
+      draining.add(existing);
+    } else if (existing != null && !existing.isSpent()) {
       return existing;
     }
     OutboundLink link = new OutboundLink(this, self, route.node, route.service);
@@ -348,6 +354,8 @@ public final class TcpBus implements ClusterBus {
     reviewLinks();
     links.values().forEach(link -> link.expire(now));
     links.values().removeIf(OutboundLink::isSpent);
+    draining.forEach(link -> link.expire(now));
+    draining.removeIf(OutboundLink::isSpent);
   }
 
   /** The reply to CONFIG SET promises that a revoked secret opens nothing any more. */
@@ -362,17 +370,25 @@ public final class TcpBus implements ClusterBus {
    * the others are renewed, so that none is left to be cut when the old authority is removed.
    */
   private void reviewLinks() {
-    TlsContext current = security.tlsContext();
+    boolean mayRenew = true; // one in each round: many handshakes at once would delay heartbeats
     for (Channel channel : channels) {
       Link link = channel.pipeline().get(Link.class);
       if (link != null && link.authenticated) {
         link.review(channel);
-        if (!Objects.equals(link.certificates, current) && channel.isActive()) {
-          link.certificates = current; // it is asked once
+        if (mayRenew && !link.isAskedToRenew && hasOldCertificates(channel)) {
+          mayRenew = false;
+          link.isAskedToRenew = true;
           link.renew(channel);
         }
       }
     }
+  }
+
+  private boolean hasOldCertificates(Channel channel) {
+    Link link = channel.pipeline().get(Link.class);
+    return link != null
+        && channel.isActive()
+        && !Objects.equals(link.certificates, security.tlsContext());
   }
 
   static String reason(Throwable error) {

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -170,6 +171,29 @@ class TcpBusTest {
   }
 
   @Test
+  void aConnectionThatIsNeverIdleIsRenewedToo() throws Exception {
+    X509Bundle authority = authority("ours");
+    Config config = tls(authority, authority);
+    TcpBus acceptor = echo(address, tls(authority, authority));
+    TcpBus connector = echo(Addresses.next(), config);
+    AtomicReference<CompletableFuture<byte[]>> open =
+        new AtomicReference<>(new CompletableFuture<>());
+    var unused = hold(connector, acceptor, open.get());
+
+    config.restore(tls(authority, authority), setting -> true);
+    assertThat(field(connector, "cluster_bus_previous_certificate_connections")).isOne();
+
+    until(
+        "no connection has the old certificate",
+        () -> {
+          CompletableFuture<byte[]> next = new CompletableFuture<>();
+          var unusedResponse = hold(connector, acceptor, next);
+          open.getAndSet(next).complete(MESSAGE);
+          return field(connector, "cluster_bus_previous_certificate_connections") == 0;
+        });
+  }
+
+  @Test
   void withoutASecretOnlyKnownHostsAreAdmitted() throws IOException {
     BusSecurity security = new BusSecurity(new Config(), () -> {});
     security.addKnownHost(InetAddress.getByName("192.0.2.1"));
@@ -294,9 +318,13 @@ class TcpBusTest {
   }
 
   private static long needPrevious(TcpBus bus) {
+    return field(bus, "cluster_bus_previous_secret_connections");
+  }
+
+  private static long field(TcpBus bus, String name) {
     Map<String, Long> fields = new HashMap<>();
     bus.addStatistics(fields);
-    return fields.getOrDefault("cluster_bus_previous_secret_connections", -1L);
+    return fields.getOrDefault(name, -1L);
   }
 
   /** The secret, and after a blank the previous one. */
