@@ -20,6 +20,7 @@ final class OutboundLink extends Link {
   private static final long RECONNECT_NANOS = MILLISECONDS.toNanos(50);
   private static final long MAX_SILENCE_NANOS = SECONDS.toNanos(5);
   private static final long MAX_DETOUR_NANOS = SECONDS.toNanos(5);
+  private static final long RENEWAL_RETRY_NANOS = SECONDS.toNanos(5);
   private static final long MAX_PENDING_BYTES = 32 << 20;
 
   private record Request(byte[] message, long deadline, CompletableFuture<byte[]> response) {}
@@ -36,6 +37,7 @@ final class OutboundLink extends Link {
   private boolean reachesOtherNode;
   private boolean outdated;
   private boolean renewed;
+  private long nextRenewal = created;
   private long lastId;
   private long pendingBytes;
   private long lastEvent = System.nanoTime();
@@ -72,11 +74,6 @@ final class OutboundLink extends Link {
   /** Whether a new connection is due. After a failed attempt, requests fail at once for a while. */
   boolean isSpent() {
     return closed != null && (authenticated || System.nanoTime() - lastEvent > RECONNECT_NANOS);
-  }
-
-  /** Whether it only finishes its open requests. Under load, it would never be without one. */
-  boolean isDraining() {
-    return outdated && closed == null;
   }
 
   void request(byte[] message, long timeoutMillis, CompletableFuture<byte[]> response) {
@@ -132,18 +129,31 @@ final class OutboundLink extends Link {
     } else {
       remove(id).complete(payload);
     }
-    closeIfRenewable();
+    closeIfDrained();
   }
 
   @Override
   void renew(Channel connection) {
     outdated = true;
-    closeIfRenewable();
   }
 
-  private void closeIfRenewable() {
-    if (outdated && pending.isEmpty()) {
-      renewed = true;
+  /** Whether an attempt to replace this link is due. If so, the next one is due later. */
+  boolean takeRenewal(long now) {
+    if (!outdated || now - nextRenewal < 0) {
+      return false;
+    }
+    nextRenewal = now + RENEWAL_RETRY_NANOS;
+    return true;
+  }
+
+  /** Closes the link after its open requests: another one has taken its place. */
+  void drain() {
+    renewed = true;
+    closeIfDrained();
+  }
+
+  private void closeIfDrained() {
+    if (renewed && pending.isEmpty()) {
       close("the certificates have changed");
     }
   }
@@ -162,7 +172,7 @@ final class OutboundLink extends Link {
             .map(Map.Entry::getKey)
             .toList();
     overdue.forEach(id -> remove(id).completeExceptionally(failure("the request timed out")));
-    closeIfRenewable();
+    closeIfDrained();
     if (!overdue.isEmpty() && now - lastEvent > MAX_SILENCE_NANOS) {
       close("the request timed out");
     } else if (reachesOtherNode && (pending.isEmpty() || now - created > MAX_DETOUR_NANOS)) {

@@ -45,6 +45,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +61,8 @@ public final class TcpBus implements ClusterBus {
   static final int MAX_HANDSHAKES = 48; // of inbound connections
 
   private record Route(NodeAddress node, BusService service) {}
+
+  private record Renewal(Route route, OutboundLink link) {}
 
   final BusSecurity security;
   final ThrottledLog warnings = new ThrottledLog();
@@ -77,6 +80,7 @@ public final class TcpBus implements ClusterBus {
   private final Map<Route, OutboundLink> links = new HashMap<>();
   private final Set<OutboundLink> draining = new HashSet<>(); // already replaced in links
   private final Set<Channel> handshakes = new LinkedHashSet<>(); // of the bus thread
+  private @Nullable Renewal renewal; // of the bus thread
   private volatile Consumer<NodeAddress> disconnectListener = node -> {};
   private volatile boolean quarantined = true;
   private volatile boolean closed;
@@ -300,16 +304,19 @@ public final class TcpBus implements ClusterBus {
 
   private OutboundLink link(Route route) {
     OutboundLink existing = links.get(route);
-    if (existing != null && existing.isDraining()) {
-      draining.add(existing);
-    } else if (existing != null && !existing.isSpent()) {
+    if (existing != null && !existing.isSpent()) {
       return existing;
     }
+    OutboundLink link = open(route);
+    links.put(route, link);
+    return link;
+  }
+
+  private OutboundLink open(Route route) {
     OutboundLink link = new OutboundLink(this, self, route.node, route.service);
     if (closed) {
       link.close("this node is shutting down");
     } else {
-      links.put(route, link);
       CompletableFuture.supplyAsync(
               () -> new InetSocketAddress(route.node.host(), route.node.busPort()), resolver)
           .thenAcceptAsync(address -> connect(address, link), loop);
@@ -356,6 +363,30 @@ public final class TcpBus implements ClusterBus {
     links.values().removeIf(OutboundLink::isSpent);
     draining.forEach(link -> link.expire(now));
     draining.removeIf(OutboundLink::isSpent);
+    renewNext(now);
+  }
+
+  /**
+   * Replaces the links with outdated certificates one by one, since handshakes delay heartbeats. An
+   * old link serves until the new one is ready, and stays if the peer refuses that.
+   */
+  private void renewNext(long now) {
+    Renewal current = renewal;
+    if (current == null) {
+      links.entrySet().stream()
+          .filter(each -> each.getValue().takeRenewal(now))
+          .findFirst()
+          .ifPresent(each -> renewal = new Renewal(each.getKey(), open(each.getKey())));
+    } else if (current.link.isSpent()) {
+      renewal = null;
+    } else if (current.link.authenticated) {
+      OutboundLink old = links.put(current.route, current.link);
+      if (old != null) {
+        draining.add(old);
+        old.drain();
+      }
+      renewal = null;
+    }
   }
 
   /** The reply to CONFIG SET promises that a revoked secret opens nothing any more. */
@@ -370,13 +401,11 @@ public final class TcpBus implements ClusterBus {
    * the others are renewed, so that none is left to be cut when the old authority is removed.
    */
   private void reviewLinks() {
-    boolean mayRenew = true; // one in each round: many handshakes at once would delay heartbeats
     for (Channel channel : channels) {
       Link link = channel.pipeline().get(Link.class);
       if (link != null && link.authenticated) {
         link.review(channel);
-        if (mayRenew && !link.isAskedToRenew && hasOldCertificates(channel)) {
-          mayRenew = false;
+        if (!link.isAskedToRenew && hasOldCertificates(channel)) {
           link.isAskedToRenew = true;
           link.renew(channel);
         }

@@ -162,7 +162,9 @@ class TcpBusTest {
         node -> node.restore(renewed, setting -> !setting.equals(Settings.TLS_CA_CERT_FILE)));
     answer.complete(MESSAGE);
     assertThat(ofNode.join()).isEqualTo(MESSAGE);
-    until("the old connection has ended", () -> connector.channels.size() == 1); // its listener
+    until(
+        "the old connection has ended",
+        () -> field(connector, "cluster_bus_previous_certificate_connections") == 0);
     assertThat(ofThief).isNotDone();
 
     nodes.forEach(node -> node.restore(renewed, setting -> true));
@@ -191,6 +193,21 @@ class TcpBusTest {
           open.getAndSet(next).complete(MESSAGE);
           return field(connector, "cluster_bus_previous_certificate_connections") == 0;
         });
+  }
+
+  @Test
+  void aConnectionStaysIfThePeerRefusesTheNewCertificate() throws Exception {
+    X509Bundle ours = authority("ours");
+    Config config = tls(ours, ours);
+    TcpBus acceptor = echo(address, tls(ours, ours));
+    TcpBus connector = echo(Addresses.next(), config);
+    connector.request(address, MESSAGE).join();
+
+    config.restore(tls(authority("unknown"), ours), setting -> true);
+    until("the new connection is refused", () -> acceptor.refusedConnections() > 0);
+
+    assertThat(connector.request(address, MESSAGE).join()).isEqualTo(MESSAGE);
+    assertThat(field(connector, "cluster_bus_previous_certificate_connections")).isPositive();
   }
 
   @Test
