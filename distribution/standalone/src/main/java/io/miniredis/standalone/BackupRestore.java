@@ -87,7 +87,9 @@ final class BackupRestore {
       RestoredConfiguration configuration =
           isDataOnly ? null : new RestoredConfiguration(backup, config);
       requireFit(backup.manifest());
-      if (configuration != null && !isMember) {
+      if (configuration != null && isMember) {
+        configuration.requireClosedBus();
+      } else if (configuration != null) {
         configuration.requirePlace(line, environment);
         requireConsent(configuration.changedFiles());
       }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.miniredis.server.acl.AclRuleException;
 import io.miniredis.server.acl.InitialUsers;
 import io.miniredis.server.acl.Users;
+import io.miniredis.server.cluster.spi.BusSecrets;
 import io.miniredis.server.command.Commands;
 import io.miniredis.server.config.AtomicFileWriter;
 import io.miniredis.server.config.CommandLine;
@@ -40,6 +41,7 @@ final class RestoredConfiguration {
   private final Config config;
   private final Map<String, String> users;
   private final boolean usersDiffer;
+  private final boolean restrictsAccess;
   private final Map<Setting<?>, String> settings; // those that differ
 
   RestoredConfiguration(StoredBackup backup, Config config) throws IOException {
@@ -57,6 +59,8 @@ final class RestoredConfiguration {
         throw new IOException("a user of the backup is invalid here: " + e.getMessage(), e);
       }
     }
+    restrictsAccess =
+        users.entrySet().stream().anyMatch(it -> !configured.isUnconfigured(it.getKey(), it.getValue()));
     settings = new LinkedHashMap<>(backup.settings());
     settings.entrySet().removeIf(each -> each.getValue().equals(config.text(each.getKey())));
   }
@@ -83,6 +87,16 @@ final class RestoredConfiguration {
   private static Stream<String> lines(Map<Setting<?>, String> settings) {
     return settings.entrySet().stream()
         .map(each -> StoredBackup.line(each.getKey(), each.getValue()));
+  }
+
+  /** Checks that a member with this configuration may have the users. */
+  void requireClosedBus() throws IOException {
+    if (restrictsAccess && BusSecrets.of(config).isOpen()) {
+      throw new IOException(
+          "a member with a password or an ACL user needs cluster-secret. Set it here and on all"
+              + " nodes"
+              + WAY_OUT);
+    }
   }
 
   /** Checks that a single server with this command line would read what {@link #write} writes. */

@@ -93,7 +93,7 @@ class BackupRestoreTest {
             try (TestClient client = new TestClient(address.port())) {
               reply[0] = client.send(words);
               return !reply[0].matches(
-                  "(?s)-(CLUSTERDOWN|MASTERDOWN|TRYAGAIN|LOADING|READONLY|.*has no leader).*");
+                  "(?s)closed|-(CLUSTERDOWN|MASTERDOWN|TRYAGAIN|LOADING|READONLY|.*has no leader).*");
             } catch (UncheckedIOException e) {
               return false;
             }
@@ -283,6 +283,24 @@ class BackupRestoreTest {
     }
     assertThat(first.send("GET b")).isEqualTo("first");
     assertThat(second.send("GET a")).isEqualTo("second");
+  }
+
+  @Test
+  void theUsersOfABackupAreNotDroppedForLackOfAClusterSecret() throws IOException {
+    Server single = new Server().start();
+    single.send("ACL SETUSER later on nopass");
+    String backup = single.send("BACKUP CREATE");
+    Server member = new Server();
+
+    member.memberOf(member.address).settings.remove("cluster-secret");
+    assertThatThrownBy(() -> member.restore(backup)).hasMessageContaining("cluster-secret");
+
+    member.memberOf(member.address).restore(backup);
+    member.settings.remove("cluster-secret");
+    member.start().awaitExit();
+    assertThat(TestLogs.takeErrors()).singleElement().asString().contains("needs cluster-secret");
+
+    assertThat(member.memberOf(member.address).start().send("AUTH later any")).isEqualTo("+OK");
   }
 
   private static boolean refusesBackups(Server server) {
