@@ -60,7 +60,8 @@ final class RestoredConfiguration {
       }
     }
     restrictsAccess =
-        users.entrySet().stream().anyMatch(it -> !configured.isUnconfigured(it.getKey(), it.getValue()));
+        users.entrySet().stream()
+            .anyMatch(it -> !configured.isUnconfigured(it.getKey(), it.getValue()));
     settings = new LinkedHashMap<>(backup.settings());
     settings.entrySet().removeIf(each -> each.getValue().equals(config.text(each.getKey())));
   }

@@ -304,7 +304,8 @@ public final class Founding {
           users.size());
     }
     Change record = new Change(0, String.join(" ", agreed.fingerprints()));
-    gossip.learnStored(ofBackup); // from the disk: the filter of an open bus must not drop its users
+    gossip.learnStored(
+        ofBackup); // from the disk: the filter of an open bus must not drop its users
     return new ClusterMetadata(Map.of(), Set.of(), users, Map.of(group + RECORD, record));
   }
 
