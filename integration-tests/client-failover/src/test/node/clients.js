@@ -79,7 +79,7 @@ function start(probe) {
 
   const [commands, blocking] = [1, 2].map(() => connect(configured ? timeouts : {}));
   const subscriber =
-    configured && route === 'cluster' ? watch(byAddress('redis', 6379, timeouts)) : connect(configured ? timeouts : {});
+    configured && route === 'cluster' ? watch(byAddress('all-nodes', 6379, timeouts)) : connect(configured ? timeouts : {});
   repeat('WRITE', (value) => commands.rpush(`written:${probe}`, value));
   repeat('POP', async () => {
     for (;;) {
