@@ -7,6 +7,7 @@ import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.EngineAccess;
 import io.miniredis.server.MiniRedis;
+import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.persistence.GroupSnapshot;
 import io.miniredis.server.testing.TestLogs;
@@ -14,6 +15,7 @@ import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -71,6 +73,31 @@ class ConsistencyCheckTest {
         .startsWith("-ERR The check is incomplete")
         .endsWith(port + " does not respond");
     assertThat(fields(group.nodes().subList(0, 2), "last_match_time")).containsOnly(0L);
+  }
+
+  @Test
+  void aMemberThatAppliesNoEntriesSaysSoAtOnce() {
+    EmbeddedReplicationGroup group = groups.start();
+    ClusterNode small = requireNonNull(EngineAccess.parts(group.node(2)).cluster().node());
+    small.alarms().raise(Alarm.INSUFFICIENT_MEMORY, "too small");
+
+    assertThat(send(group.leader(), "CLUSTER VERIFY")).contains("incomplete", "see its alarms");
+    assertThat(TestLogs.takeErrors()).hasSize(1);
+  }
+
+  @Test
+  void slotsThatMoveRaiseNoAlarm() {
+    EmbeddedCluster cluster = clusters.start(2, 1);
+    for (int i = 0; i < 500; i++) {
+      cluster.execute("SET", "key" + i, "value");
+    }
+    List<MiniRedis> masters = cluster.masters();
+
+    var move = CompletableFuture.runAsync(() -> cluster.moveSlots(0, 5000, masters.get(1)));
+    do {
+      masters.forEach(master -> assertThat(send(master, "CLUSTER VERIFY")).isEqualTo("+OK"));
+    } while (!move.isDone());
+    move.join();
   }
 
   @Test

@@ -19,7 +19,7 @@ record DigestReport(State state, @Nullable DataDigest digest, boolean isDiverged
     WORKING("has not finished"),
     DONE("has finished"),
     BUSY("was writing a snapshot, or lacked the memory for one"),
-    UNFIT("does not hold the group's data now"),
+    UNFIT("cannot take part now; see its alarms and its log"),
     OTHER_VERSION("runs a version that computes other digests"),
     UNREACHABLE("does not respond");
 

@@ -456,7 +456,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   CompletableFuture<Boolean> replaceKeys(SeekableByteChannel rdb, CommittedEntry entry)
       throws IOException {
     AtomicReference<ReplicatedData.@Nullable Image> captured = new AtomicReference<>();
-    shards.exclusively(
+    withinHeap(
         () -> {
           data.replaceKeys(rdb);
           captured.set(data.capture());

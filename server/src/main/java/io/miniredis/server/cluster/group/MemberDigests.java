@@ -123,7 +123,11 @@ final class MemberDigests {
         last == null || !last.position.equals(position)
             ? DigestReport.of(State.BEHIND)
             : last.result.getNow(DigestReport.of(State.WORKING));
-    return new DigestReport(report.state(), report.digest(), repair.isDiverged());
+    boolean isStuck =
+        member.alarms().isActive(Alarm.INSUFFICIENT_MEMORY) // it applies no entries
+            || member.alarms().isActive(Alarm.DISK_STALLED);
+    State state = isStuck && report.state() != State.DONE ? State.UNFIT : report.state();
+    return new DigestReport(state, report.digest(), repair.isDiverged());
   }
 
   private void record(WireReader in) {

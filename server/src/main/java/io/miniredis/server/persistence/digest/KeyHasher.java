@@ -165,7 +165,7 @@ final class KeyHasher {
   }
 
   private void addArray(long seed, ArrayValue array) {
-    out.begin(seed);
+    out.begin(seed).add(array.insertIndex());
     for (ArrayCursor cursor = array.range(0, ArrayValue.MAX_INDEX); cursor.next(); ) {
       out.add(cursor.index()).add(cursor.value(a));
     }
