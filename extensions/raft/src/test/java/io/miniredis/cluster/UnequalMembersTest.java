@@ -27,11 +27,11 @@ import org.junit.jupiter.api.io.TempDir;
 class UnequalMembersTest {
   private static final long MIB = 1 << 20;
   private static final long HOUR = 3_600_000;
-  private static final String VALUE = "x".repeat(32 << 10);
+  private static final String VALUE = "x".repeat(96 << 10);
 
   @TempDir Path directory;
-  private final List<NodeAddress> members = Stream.generate(Addresses::next).limit(3).toList();
-  private final List<MachineClock> clocks = Stream.generate(MachineClock::new).limit(3).toList();
+  private final List<NodeAddress> members = Stream.generate(Addresses::next).limit(4).toList();
+  private final List<MachineClock> clocks = Stream.generate(MachineClock::new).limit(4).toList();
   private final Map<Integer, MiniRedis> running = new TreeMap<>();
 
   /** A clock whose time of day can be set, as that of a machine. */
@@ -78,11 +78,21 @@ class UnequalMembersTest {
     assertThat(field(1, "used_memory")).isLessThan(7 * MIB);
     long evicted = field(1, "evicted_keys");
 
+    start(3, 4);
+    NodeAddress added = members.get(3);
+    assertThat(send(1, "CLUSTER", "MEET", added.host(), "" + added.port(), "" + added.busPort()))
+        .contains("cannot be added", "jvm_heap_limit is " + 3 * MIB);
+
     start(2, 4);
     awaitAlarm(2, "insufficient-memory");
     assertThat(send(2, "CLUSTER", "FAILOVER")).contains("insufficient-memory", "heapLimit");
     assertThat(field(1, "cluster_memory_limit")).isEqualTo(6 * MIB);
     assertThat(field(1, "evicted_keys")).isEqualTo(evicted);
+
+    long snapshots = field(2, "cluster_raft_snapshots_saved");
+    patiently(
+        "the leader's snapshots compact its log",
+        () -> fill(1).equals("+OK") && field(2, "cluster_raft_snapshots_saved") > snapshots);
 
     stop(0);
     assertThat(send(1, "FLUSHALL")).as("it still counts for the majority").isEqualTo("+OK");
@@ -126,6 +136,14 @@ class UnequalMembersTest {
     send(0, "SET", "second", "B", "EX", "600");
     assertThat(Long.parseLong(send(2, "TTL", "second").substring(1))).isBetween(500L, 602L);
 
+    stop(2);
+    stop(0);
+    start(0, 32);
+    start(1, 32);
+    patiently("of two clocks that nobody has confirmed, the earlier prevails", () -> leads(1));
+    awaitAlarm(0, "no majority agrees on the time");
+    assertThat(send(1, "GET", "lock")).isEqualTo("A");
+
     clocks.get(0).ahead = 0;
     patiently("the alarm is cleared", () -> Math.abs(field(0, "cluster_clock_offset_ms")) < 1000);
     clocks.forEach(clock -> clock.ahead = HOUR);
@@ -134,6 +152,7 @@ class UnequalMembersTest {
 
   private void start(int member, long heapMib) throws IOException {
     NodeAddress address = members.get(member);
+    List<NodeAddress> nodes = members.subList(0, Math.max(3, member + 1));
     running.put(
         member,
         MiniRedis.builder()
@@ -142,7 +161,7 @@ class UnequalMembersTest {
             .heapLimit(heapMib * MIB)
             .config("io-threads", "1")
             .config("dir", Files.createDirectories(directory.resolve(address.id())).toString())
-            .config("cluster-nodes", members.stream().map(Object::toString).collect(joining(",")))
+            .config("cluster-nodes", nodes.stream().map(Object::toString).collect(joining(",")))
             .config("cluster-snapshot-log-size", "1mb")
             .config("cluster-ping-interval", "100")
             .start());

@@ -246,7 +246,8 @@ public final class ClusterNode implements ReplicationRole {
         new MemberList(
             view, exclusion, member, heartbeats, rpc, services.bus(), this::isCaughtUp, clock);
     MemberChanges changes =
-        new MemberChanges(view, member, failover, memberList, heartbeats, rpc, threads);
+        new MemberChanges(
+            view, member, failover, memberList, heartbeats, memoryLimits, rpc, threads);
     membership =
         new ClusterMembership(
             view, exclusion, member, changes, heartbeats, features, rpc, services.log());

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +34,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A clock is <em>confirmed</em> from when it is near those of a majority until it jumps or is
  * outvoted. It is wrong if a majority agrees on another time. While members are down, an
- * unconfirmed clock also yields to a confirmed one.
+ * unconfirmed clock also yields to a confirmed one. If none is confirmed, the larger side prevails
+ * for now, and in a tie the earlier clock, by which no stored key expires too soon.
  *
  * <p>The timer calls the methods that change something.
  */
@@ -67,6 +70,7 @@ public final class ClockSkew {
   private final MonotonicMillis ticks;
   private final long startOffset;
   private final Map<NodeAddress, Sample> samples = new HashMap<>();
+  private final Set<NodeAddress> silent = new HashSet<>();
   private final Set<NodeAddress> logged = new HashSet<>();
   private volatile long confirmedJumps = UNCONFIRMED;
   private volatile boolean decided;
@@ -123,6 +127,7 @@ public final class ClockSkew {
     Sample sample =
         new Sample(report.timeMillis() + error - now, error, report.clockConfirmed(), start.jumps);
     samples.put(node, sample);
+    silent.remove(node);
     log(node, sample);
     judge();
   }
@@ -130,11 +135,15 @@ public final class ClockSkew {
   /** Forgets a node that has not answered. */
   void missed(NodeAddress node) {
     samples.remove(node);
+    if (isOwn && silent.add(node)) {
+      judge();
+    }
   }
 
   /** Forgets all but these nodes, and judges the clock: a sole member gets no answers. */
   void update(Set<NodeAddress> peers) {
     samples.keySet().retainAll(peers);
+    silent.retainAll(peers);
     logged.retainAll(peers);
     if (isOwn) {
       judge();
@@ -166,14 +175,29 @@ public final class ClockSkew {
       return;
     }
     List<Sample> far = others.stream().filter(other -> other.distance() > maxSkew()).toList();
-    far.stream()
-        .filter(
-            one ->
-                (one.confirmed && confirmedJumps != jumps)
-                    || far.stream().filter(other -> one.agreesWith(other, maxSkew())).count()
-                        >= majority)
-        .min(Comparator.comparingLong(Sample::error))
-        .ifPresent(this::yieldTo);
+    boolean isUnconfirmed = confirmedJumps != jumps;
+    Optional<Sample> right =
+        mostExact(far, one -> (one.confirmed && isUnconfirmed) || side(one, far) >= majority);
+    long answering = 1 + others.size();
+    if (right.isPresent()) {
+      yieldTo(right.get(), "the majority's");
+      decide();
+    } else if (isUnconfirmed
+        && answering >= majority
+        && answering + members.stream().filter(silent::contains).count() == members.size()) {
+      long ownSide = answering - far.size();
+      mostExact(far, one -> side(one, far) + (one.ahead < 0 ? 1 : 0) > ownSide)
+          .ifPresent(other -> yieldTo(other, "another member's (no majority agrees on the time)"));
+    }
+  }
+
+  private static Optional<Sample> mostExact(List<Sample> clocks, Predicate<Sample> condition) {
+    return clocks.stream().filter(condition).min(Comparator.comparingLong(Sample::error));
+  }
+
+  /** The number of these clocks that agree with one of them. */
+  private long side(Sample one, List<Sample> clocks) {
+    return clocks.stream().filter(other -> one.agreesWith(other, maxSkew())).count();
   }
 
   private void confirm(List<Sample> others, int majority, long jumps) {
@@ -190,7 +214,7 @@ public final class ClockSkew {
     member.alarms().clear(Alarm.CLOCK_SKEW);
   }
 
-  private void yieldTo(Sample right) {
+  private void yieldTo(Sample right, String whose) {
     confirmedJumps = UNCONFIRMED;
     if (Math.abs(clock.correction() - right.ahead) > right.error + JITTER_MILLIS) {
       clock.correct(right.ahead, right.jumps);
@@ -202,9 +226,10 @@ public final class ClockSkew {
             Alarm.CLOCK_SKEW,
             "this member's clock is "
                 + describe(offset)
-                + " the majority's, which exceeds cluster-max-clock-skew. Set the clock, and check"
+                + " "
+                + whose
+                + ", which exceeds cluster-max-clock-skew. Set the clock, and check"
                 + " the time synchronization (NTP) of this machine");
-    decide();
   }
 
   /** The ticks of leases and delays count from the time of the start, which may have been wrong. */

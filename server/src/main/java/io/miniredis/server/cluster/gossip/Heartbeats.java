@@ -260,6 +260,16 @@ public final class Heartbeats {
             rpc.call(other, ClusterRpc.Request.HEARTBEAT, gossip.metadata()::write)));
   }
 
+  /** Asks a node, which may be unknown, for its report, and waits for that. */
+  MemberReport askForReport(NodeAddress other) {
+    ClusterMetadata noNews = new ClusterMetadata(Map.of(), Set.of(), Map.of(), Map.of());
+    WireReader in = rpc.call(other, ClusterRpc.Request.HEARTBEAT, noNews::write);
+    ClusterMetadata.read(in);
+    in.number(); // its offset
+    Announcement.read(in);
+    return MemberReport.read(in);
+  }
+
   private void updatePeers() {
     Topology topology = view.topology();
     Set<NodeAddress> wanted = new HashSet<>(topology.nodes());

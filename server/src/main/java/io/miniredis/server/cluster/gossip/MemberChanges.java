@@ -62,6 +62,7 @@ public final class MemberChanges {
   private final Failover failover;
   private final MemberList list;
   private final Heartbeats heartbeats;
+  private final MemoryLimits memoryLimits;
   private final ClusterRpc rpc;
   private final ClusterThreads threads;
   private final AtomicReference<@Nullable Attempt> last = new AtomicReference<>();
@@ -72,6 +73,7 @@ public final class MemberChanges {
       Failover failover,
       MemberList list,
       Heartbeats heartbeats,
+      MemoryLimits memoryLimits,
       ClusterRpc rpc,
       ClusterThreads threads) {
     this.view = view;
@@ -79,6 +81,7 @@ public final class MemberChanges {
     this.failover = failover;
     this.list = list;
     this.heartbeats = heartbeats;
+    this.memoryLimits = memoryLimits;
     this.rpc = rpc;
     this.threads = threads;
     rpc.handleBlocking(
@@ -222,6 +225,7 @@ public final class MemberChanges {
 
   /** The new member catches up before it counts, so it cannot cost the majority. */
   private Progress add(NodeAddress node, List<NodeAddress> members) {
+    memoryLimits.requireRoomOn(node);
     member.changeMembers(Stream.concat(members.stream(), Stream.of(node)).toList());
     return Progress.DONE;
   }

@@ -7,6 +7,7 @@ import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.cluster.topology.MemoryLimit;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.spec.CommandError;
 import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -59,6 +60,22 @@ public final class MemoryLimits {
           limits.setting());
     }
     memory.limits(limits);
+  }
+
+  /** Refuses a new member that would have to stay out. For the leader; it waits for that node. */
+  void requireRoomOn(NodeAddress node) {
+    long limit = heartbeats.askForReport(node).memoryLimit().data();
+    long needed = Math.min(memory.heapLimit(), memory.stored());
+    if (limit < needed) {
+      throw CommandError.of(
+          "ERR "
+              + node.endpoint()
+              + " cannot be added: the data takes "
+              + needed
+              + " bytes, but its jvm_heap_limit is "
+              + limit
+              + ". Restart it with more heap, or delete keys");
+    }
   }
 
   /** This member has stopped leading. All shards are locked. */
