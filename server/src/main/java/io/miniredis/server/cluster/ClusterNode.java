@@ -42,7 +42,7 @@ import io.miniredis.server.cluster.group.ReadIndex;
 import io.miniredis.server.cluster.group.ReplicaAcknowledgements;
 import io.miniredis.server.cluster.group.ReplicatedData;
 import io.miniredis.server.cluster.group.ReplicatedKeyspace;
-import io.miniredis.server.cluster.group.SnapshotTransfer;
+import io.miniredis.server.cluster.group.SnapshotOffers;
 import io.miniredis.server.cluster.group.UncommittedMessages;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.rpc.ClusterThreads;
@@ -229,7 +229,7 @@ public final class ClusterNode implements ReplicationRole {
             clocks);
     memoryLimits = new MemoryLimits(view, member, heartbeats, memory);
     member.transferSnapshotsBy(
-        new SnapshotTransfer(self, member, keyspace, rpc, memoryLimits::lackingMemory));
+        new SnapshotOffers(self, member, keyspace, rpc, memoryLimits::lackingMemory));
     alarmHandover = new AlarmHandover(self, member, heartbeats, failover, engine.busy(), threads);
     health = new GroupHealth(self, member, readIndex, heartbeats, services.log(), config);
     features =

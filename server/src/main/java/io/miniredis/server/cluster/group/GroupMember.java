@@ -77,7 +77,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private volatile boolean postponed; // elected, but the listener is not ready
   private volatile long appliedOffset;
   private volatile @Nullable MemberDigests digests;
-  private @Nullable SnapshotTransfer transfer;
+  private @Nullable SnapshotOffers transfer;
   private boolean started; // whether the first entry of the leadership is committed
 
   public GroupMember(
@@ -353,7 +353,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   }
 
   /** Sets how members that lack memory get their snapshots, before the log starts. */
-  public void transferSnapshotsBy(SnapshotTransfer next) {
+  public void transferSnapshotsBy(SnapshotOffers next) {
     transfer = next;
   }
 

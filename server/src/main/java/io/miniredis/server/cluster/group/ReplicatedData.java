@@ -239,14 +239,14 @@ public final class ReplicatedData implements CommittedEntry.History {
     private final List<byte[]> scripts = keyspace.scripts();
     private final WireWriter trailer = new WireWriter();
     private final CompletableFuture<Boolean> stored = new CompletableFuture<>();
-    private volatile SnapshotTransfer.@Nullable Copy copy;
+    private volatile SnapshotOffers.@Nullable Copy copy;
 
     private Image(GroupSnapshot keys) {
       this.keys = keys;
     }
 
     /** Has the image also written to a copy. */
-    void copyTo(SnapshotTransfer.Copy next) {
+    void copyTo(SnapshotOffers.Copy next) {
       copy = next;
     }
 
@@ -271,7 +271,7 @@ public final class ReplicatedData implements CommittedEntry.History {
 
     @Override
     public void writeTo(WritableByteChannel out) throws IOException {
-      SnapshotTransfer.Copy second = copy;
+      SnapshotOffers.Copy second = copy;
       snapshotBytes = keys.writeTo(second == null ? out : second.beside(out), trailer.toBytes());
       if (second != null) {
         second.complete();
@@ -281,7 +281,7 @@ public final class ReplicatedData implements CommittedEntry.History {
     @Override
     public void close() {
       keys.close();
-      SnapshotTransfer.Copy second = copy;
+      SnapshotOffers.Copy second = copy;
       if (second != null) {
         second.end();
       }

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * snapshot while it writes it, and names the receivers in the snapshot's entry. At that entry they
  * download the copy and store it as their own snapshot. Those that it fits also load it.
  */
-public final class SnapshotTransfer {
-  private static final Logger LOG = LoggerFactory.getLogger(SnapshotTransfer.class);
+public final class SnapshotOffers {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotOffers.class);
   private static final int PIECE_BYTES = 256 << 10;
   private static final long POLL_MILLIS = 20;
   private static final long UNUSED_NANOS = SECONDS.toNanos(10);
@@ -53,7 +53,7 @@ public final class SnapshotTransfer {
   /**
    * @param receivers the members that have the alarm, each with whether the data fits it now
    */
-  public SnapshotTransfer(
+  public SnapshotOffers(
       NodeAddress self,
       GroupMember member,
       ReplicatedKeyspace keyspace,
