@@ -174,8 +174,9 @@ public final class MemberChanges {
 
   private Progress respond(String command, Change change) {
     CompletableFuture<Progress> result = attempt(command, change);
-    return ClusterThreads.await(
-        result.copy().completeOnTimeout(Progress.RUNNING, RESPONSE_MILLIS, MILLISECONDS));
+    return ClusterThreads.await(result::isDone, RESPONSE_MILLIS)
+        ? ClusterThreads.await(result)
+        : Progress.RUNNING;
   }
 
   private CompletableFuture<Progress> attempt(String command, Change change) {

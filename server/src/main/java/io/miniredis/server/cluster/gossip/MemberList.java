@@ -1,6 +1,6 @@
 package io.miniredis.server.cluster.gossip;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
@@ -81,6 +81,17 @@ public final class MemberList {
       @Nullable Long offset,
       @Nullable String release,
       @Nullable Long silentMillis) {}
+
+  /** A node may run, and yet be unable to tell its status. */
+  private record Question(CompletableFuture<Status> status, CompletableFuture<Boolean> runs) {
+    boolean isAnswered() {
+      return status.isDone() && !status.isCompletedExceptionally();
+    }
+
+    boolean isSettled() {
+      return isAnswered() || (status.isDone() && runs.isDone());
+    }
+  }
 
   private final ClusterView view;
   private final Exclusion exclusion;
@@ -168,33 +179,30 @@ public final class MemberList {
   }
 
   private Map<NodeAddress, Status> ask(List<NodeAddress> nodes) {
-    Map<NodeAddress, CompletableFuture<@Nullable Status>> answers = new HashMap<>();
-    nodes.forEach(node -> answers.put(node, ask(node)));
+    Map<NodeAddress, Question> questions = new HashMap<>();
+    nodes.forEach(node -> questions.put(node, ask(node)));
+    ClusterThreads.await(
+        () -> questions.values().stream().allMatch(Question::isSettled), PATIENCE_MILLIS);
     Map<NodeAddress, Status> statuses = new HashMap<>();
-    answers.forEach(
-        (node, answer) -> {
-          Status status = ClusterThreads.await(answer);
-          statuses.put(node, status != null ? status : lastKnown(node, DOWN));
-        });
+    questions.forEach(
+        (node, question) ->
+            statuses.put(
+                node,
+                question.isAnswered()
+                    ? question.status.join()
+                    : lastKnown(node, question.runs.getNow(false) ? UNKNOWN : DOWN)));
     return statuses;
   }
 
-  /** The result is null if the node does not answer. */
-  private CompletableFuture<@Nullable Status> ask(NodeAddress node) {
+  private Question ask(NodeAddress node) {
     if (node.equals(view.self())) {
       WireReader own = new WireReader(new WireWriter().value(this::writeOwnStatus).toBytes());
-      return CompletableFuture.completedFuture(readStatus(own));
+      return new Question(completedFuture(readStatus(own)), completedFuture(true));
     }
-    CompletableFuture<Boolean> runs = bus.probe(node);
-    CompletableFuture<@Nullable Status> answer =
+    return new Question(
         rpc.send(node, ClusterRpc.Request.MEMBER_STATUS, out -> {})
-            .thenApply(MemberList::readStatus);
-    return answer
-        .orTimeout(PATIENCE_MILLIS, MILLISECONDS)
-        .exceptionally(failure -> null)
-        .thenCombine(
-            runs.completeOnTimeout(false, PATIENCE_MILLIS, MILLISECONDS),
-            (status, isRunning) -> status == null && isRunning ? lastKnown(node, UNKNOWN) : status);
+            .thenApply(MemberList::readStatus),
+        bus.probe(node));
   }
 
   private Status lastKnown(NodeAddress node, String state) {
