@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.testkit.Launcher.Result;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,6 +24,7 @@ class MembersPageTest {
   private static final DocPage PAGE = DocPage.of("members.md");
   private static final DocPage CLUSTER = DocPage.of("cluster.md");
   private static final DocPage RECOVERY = DocPage.of("recovery.md");
+  private static final String DAMAGED = "`The Raft log is damaged or incomplete at byte N of FILE`";
   private static final String INFO =
       "redis-cli -p 7000 INFO cluster; redis-cli -p 7000 CLUSTER INFO";
 
@@ -85,6 +88,26 @@ class MembersPageTest {
     }
   }
 
+  @Test
+  void theSnapshotOfADamagedMemberLoadsIntoASingleServer() {
+    shell.run(
+        "mkdir 7000 single; bin/mini-redis --port 7000 --dir 7000 --cluster-nodes 127.0.0.1:7000"
+            + " --cluster-snapshot-log-size 64kb &");
+    shell.await("redis-cli -p 7000 SETRANGE key 0 $(printf %070000d 0)", "70000");
+    shell.await(INFO, "snapshots_saved:1");
+    shell.kill(7000);
+    String state = RECOVERY.inline(DAMAGED, "raft/snapshots").replace("INDEX", "*");
+    shell.run("cp 7000/" + state + " single; cd single; cp state dump.rdb");
+
+    assertThat(shell.tryRun("mini-redis --port 7001").status()).isEqualTo(1);
+    Matcher end = Pattern.compile("byte (\\d+): there are \\d+ bytes after").matcher(shell.logs());
+    assertThat(end.find()).as(shell.logs()).isTrue();
+    shell.run(RECOVERY.inline(DAMAGED, "head").replace("N", end.group(1)));
+
+    shell.run("mini-redis --port 7001 &");
+    shell.await("redis-cli -p 7001 STRLEN key", "70000");
+  }
+
   private void replaceAMember(CountedWrites writes) {
     writes.during(() -> shell.run(PAGE.block("Choose the leader")));
     shell.await(PAGE.block("List the members"), "addr=127.0.0.1:7001 role=leader state=ok");
@@ -111,7 +134,6 @@ class MembersPageTest {
   }
 
   private void repairADamagedMember() {
-    String section = "`The Raft log is damaged or incomplete at byte N of FILE`";
     shell.run("redis-cli -p 7003 SHUTDOWN");
     shell.awaitExit(7003);
     shell.run(
@@ -120,9 +142,9 @@ class MembersPageTest {
     assertThat(start.status()).isEqualTo(1);
     assertThat(shell.logs()).contains("The Raft log is damaged or incomplete at byte");
 
-    shell.run(RECOVERY.inline(section, "redis-cli").replace("OTHER", "127.0.0.1 -p 7000"));
-    shell.run("(cd 7003 && " + RECOVERY.inline(section, "mv ") + "); start 7003");
-    shell.await("redis-cli -p 7003 INFO cluster", RECOVERY.inline(section, "cluster_raft"));
+    shell.run(RECOVERY.inline(DAMAGED, "redis-cli").replace("OTHER", "127.0.0.1 -p 7000"));
+    shell.run("(cd 7003 && " + RECOVERY.inline(DAMAGED, "mv ") + "); start 7003");
+    shell.await("redis-cli -p 7003 INFO cluster", RECOVERY.inline(DAMAGED, "cluster_raft"));
     assertMembers(7000, 7001, 7003);
   }
 
