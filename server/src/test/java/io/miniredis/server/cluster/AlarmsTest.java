@@ -10,6 +10,7 @@ import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
+import java.util.EnumSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -25,7 +26,8 @@ class AlarmsTest {
     TestClient client = groups.client(follower);
     TestClient sentinel = groups.client(group.sentinelPort(group.leader()));
 
-    for (Alarm alarm : Alarm.values()) {
+    // a node that is still a member would clear REMOVED at once
+    for (Alarm alarm : EnumSet.complementOf(EnumSet.of(Alarm.REMOVED))) {
       raise(node(follower), alarm);
       node(group.leader()).refresh();
 
