@@ -3,10 +3,11 @@
 All nodes run on this machine: 50 connections, 100,000 keys, values of 64 bytes. The single server and Redis have
 appendfsync always. Redis is a master with two replicas, and gets WAIT 1 after each SET. redis-benchmark cannot send
 that pair, so this program is the client of both clusters in those rows.
+With --before, it measures only the writes of the two builds.
 """
 import contextlib, random, selectors, socket, time
 
-from harness import OURS, REDIS
+from harness import BEFORE, OURS, REDIS
 from harness.builds import programs
 from harness.load import redis_benchmark
 from harness.resp import Connection, ErrorReply, command
@@ -90,7 +91,28 @@ def one_round(options, single, cluster, redis):
         yield row, REDIS_CLUSTER, scripted_rate(leader(redis), pipeline, options.requests, command("WAIT", 1, 0))
 
 
+def compare_builds(options, figures):
+    """Measures only the writes of two builds' clusters, in turn."""
+    ports = node_ports()
+    with contextlib.ExitStack() as servers:
+        clusters = {}
+        for name in OURS, BEFORE:
+            own = [next(ports) for _ in range(3)]
+            settings = "--cluster-enabled", "yes", "--cluster-nodes", ",".join(f"127.0.0.1:{port}" for port in own)
+            clusters[name] = [servers.enter_context(Server(name, programs(options)[name], *settings, port=port))
+                              for port in own]
+        for number in range(-options.warm_up, options.rounds):
+            for pipeline, requests in (1, options.requests), (16, 10 * options.requests):
+                for name, cluster in clusters.items():
+                    seconds = redis_benchmark(options, leader(cluster), requests, "-t", "SET", "-P", pipeline,
+                                              "-c", CONNECTIONS, "-r", KEYS, "-d", len(VALUE))[1]
+                    if number >= 0:
+                        figures.add(f"`SET`, pipeline {pipeline}, 1/s", name, requests / seconds)
+
+
 def measure(options, figures):
+    if options.before:
+        return compare_builds(options, figures)
     ports = node_ports()
     our_ports, redis_ports = ([next(ports) for _ in range(3)] for _ in range(2))
     with contextlib.ExitStack() as servers:
