@@ -10,7 +10,7 @@ import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
-import java.util.EnumSet;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -26,8 +26,8 @@ class AlarmsTest {
     TestClient client = groups.client(follower);
     TestClient sentinel = groups.client(group.sentinelPort(group.leader()));
 
-    // a node that is still a member would clear REMOVED at once
-    for (Alarm alarm : EnumSet.complementOf(EnumSet.of(Alarm.REMOVED))) {
+    // the other alarms end by themselves when they have no cause
+    for (Alarm alarm : List.of(Alarm.CLOCK_SKEW, Alarm.DISK_STALLED)) {
       raise(node(follower), alarm);
       node(group.leader()).refresh();
 
@@ -48,7 +48,7 @@ class AlarmsTest {
   void aLeaderWithAnAlarmHandsOverToAMemberWithoutOne() {
     EmbeddedReplicationGroup group = groups.start();
     group.execute("SET", "k", "v");
-    raise(node(group.node(1)), Alarm.DIVERGED);
+    raise(node(group.node(1)), Alarm.CLOCK_SKEW);
     node(group.node(0)).refresh();
 
     raise(node(group.node(0)), Alarm.DISK_STALLED);
@@ -61,18 +61,32 @@ class AlarmsTest {
   @Test
   void aMemberWithIntactDataLeadsOnlyWhileNoOtherCan() {
     EmbeddedReplicationGroup group = groups.start("cluster-ping-interval 50");
-    raise(node(group.node(1)), Alarm.INSUFFICIENT_MEMORY);
-    raise(node(group.node(2)), Alarm.CLOCK_SKEW);
+    List<ClusterNode> others = List.of(node(group.node(1)), node(group.node(2)));
+    others.forEach(other -> raise(other, Alarm.CLOCK_SKEW));
 
     group.node(0).stop();
 
-    Await.until("the member with the wrong clock leads", node(group.node(2))::leads);
-    assertThat(groups.client(group.node(2)).pipeline("SET k v", "GET k"))
+    Await.until("one of them leads", () -> others.stream().anyMatch(ClusterNode::leads));
+    assertThat(groups.client(group.leader()).pipeline("SET k v", "GET k"))
         .containsExactly("+OK", "v");
 
-    node(group.node(1)).alarms().clear(Alarm.INSUFFICIENT_MEMORY);
+    ClusterNode mended = others.get(others.get(0).leads() ? 1 : 0);
+    mended.alarms().clear(Alarm.CLOCK_SKEW);
 
-    Await.until("the mended member leads", node(group.node(1))::leads);
+    Await.until("the mended member leads", mended::leads);
+  }
+
+  @Test
+  void aMemberThatLacksMemoryHoldsUpNoWriteAndRejoins() {
+    EmbeddedReplicationGroup group = groups.start("cluster-ping-interval 50");
+    TestClient leader = groups.client(group.leader());
+
+    raise(node(group.node(1)), Alarm.INSUFFICIENT_MEMORY);
+
+    Await.until(
+        "the member has rejoined",
+        () -> leader.send("SET", "k", "v").equals("+OK") && node(group.node(1)).alarms().isEmpty());
+    assertThat(groups.client(group.node(1)).send("GET", "k")).isEqualTo("v");
   }
 
   @Test

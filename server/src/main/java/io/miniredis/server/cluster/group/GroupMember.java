@@ -363,6 +363,11 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     }
   }
 
+  @Override
+  public boolean waitsForLeader() {
+    return lacksMemory();
+  }
+
   private boolean lacksMemory() {
     return alarms.isActive(Alarm.INSUFFICIENT_MEMORY);
   }

@@ -146,8 +146,11 @@ final class LocalGroup {
       fail(requireNonNull(leader), e);
       return;
     }
-    connected().stream().filter(member -> member != leader).forEach(this::catchUp);
-    catchUp(requireNonNull(leader)); // last, as it replies
+    connected().stream()
+        .filter(member -> member != leader && !member.machine.waitsForLeader())
+        .forEach(this::catchUp);
+    catchUp(requireNonNull(leader)); // after them, as it replies
+    connected().forEach(this::catchUp);
   }
 
   private void catchUp(Member member) {

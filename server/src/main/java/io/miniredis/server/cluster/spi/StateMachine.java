@@ -29,6 +29,14 @@ public interface StateMachine {
     return true;
   }
 
+  /**
+   * Whether {@link #apply} may wait until the leader has applied the same entry. That matters to a
+   * log that serves all members on one thread.
+   */
+  default boolean waitsForLeader() {
+    return false;
+  }
+
   /** Another member leads. */
   void follows(NodeAddress leader, long term);
 
