@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 final class ClientThreads {
   static final int IMPATIENT_MILLIS = 200;
   static final int PATIENT_MILLIS = 10_000;
-  private static final int PAUSE_MILLIS = 10;
+  private static final int PAUSE_MILLIS = 25;
 
   /** Returns the last reply; after an error, the client changes its node. */
   interface Step {
