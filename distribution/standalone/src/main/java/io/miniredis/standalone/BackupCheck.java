@@ -58,11 +58,33 @@ final class BackupCheck {
     }
   }
 
+  /** Whether a backup with a lower number may be the one that the operator means. */
+  private static boolean rivals(Disk disk, Path backup, BackupManifest newest) throws IOException {
+    try {
+      BackupManifest manifest = StoredBackup.open(disk, backup).manifest();
+      return manifest.time().isAfter(newest.time())
+          || !manifest.origin().lineage().equals(newest.origin().lineage());
+    } catch (DataException damaged) {
+      return false;
+    }
+  }
+
   /** Opens a backup, or the newest one of a {@code backup-dir}. An older one is no substitute. */
   static StoredBackup find(Disk disk, Path path) throws IOException {
     List<Path> backups = new BackupDirectory(disk, path).list();
     if (!backups.isEmpty()) {
-      return StoredBackup.open(disk, backups.get(0));
+      StoredBackup newest = StoredBackup.open(disk, backups.get(0));
+      for (Path other : backups.subList(1, backups.size())) {
+        if (rivals(disk, other, newest.manifest())) {
+          throw new DataException(
+              path,
+              other.getFileName()
+                  + " is later than "
+                  + backups.get(0).getFileName()
+                  + ", or of another group: name the backup that you want");
+        }
+      }
+      return newest;
     }
     if (!disk.exists(path.resolve(StoredBackup.MANIFEST))) {
       throw new DataException(

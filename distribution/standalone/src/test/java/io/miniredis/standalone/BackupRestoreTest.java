@@ -7,6 +7,7 @@ import io.miniredis.server.MiniRedis;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.Directories;
 import io.miniredis.testkit.FreePorts;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
@@ -219,6 +220,8 @@ class BackupRestoreTest {
     kept.send("SET large " + "x".repeat(1 << 20));
     Await.patiently("a snapshot", () -> !kept.send("INFO cluster").contains("snapshots_saved:0"));
     String backup = kept.send("BACKUP CREATE");
+    kept.send("EVAL for\ti=1,30000\tdo\tredis.call('SET',i,i)\tend 0");
+    kept.send("CLUSTER VERIFY"); // its entry must not start a digest in the restore
     kept.send("SET later value");
     kept.send("ACL SETUSER later on nopass");
     kept.stop();
@@ -260,6 +263,24 @@ class BackupRestoreTest {
     added.settings.put("cluster-force-recovery", "yes");
     added.start().awaitExit();
     assertThat(TestLogs.takeErrors()).singleElement().asString().contains("restore has other data");
+  }
+
+  @Test
+  void aGroupThatHasLostItsLogNeitherDeletesNorHidesItsOldBackups() throws IOException {
+    Server member = new Server();
+    member.memberOf(member.address).settings.put("backup-keep", "1");
+    member.start().send("SET key value");
+    Path old = Path.of(member.send("BACKUP CREATE"));
+    member.stop();
+    Directories.delete(member.dir.resolve("raft"));
+
+    member.start().send("BACKUP CREATE");
+    member.stop();
+
+    assertThatThrownBy(() -> member.restore(old.getParent(), "--replace"))
+        .hasMessageContaining("name the backup");
+    member.restore(old, "--replace");
+    assertThat(member.start().send("GET key")).isEqualTo("value");
   }
 
   @Test

@@ -143,7 +143,9 @@ class BusGuardTest {
     sendIntruder("");
     assertThat(send(node, "SET key value")).isEqualTo("+OK");
 
-    assertThat(send(node, "CONFIG SET requirepass pw cluster-secret bus")).isEqualTo("+OK");
+    assertThat(send(node, "CONFIG SET requirepass pw cluster-secret bus")).contains("first");
+    assertThat(send(node, "CONFIG SET cluster-secret bus")).isEqualTo("+OK");
+    assertThat(send(node, "CONFIG SET requirepass pw")).isEqualTo("+OK");
     for (String guess : List.of("", "pw")) {
       assertThatThrownBy(() -> sendIntruder(guess)).isInstanceOf(CommandError.class);
     }

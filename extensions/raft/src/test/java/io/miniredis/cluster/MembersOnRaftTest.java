@@ -118,6 +118,20 @@ class MembersOnRaftTest {
     assertThat(members(leader)).filteredOn(line -> line.contains("state=down")).hasSize(3);
   }
 
+  @Test
+  void aNodeWithoutThePasswordOfTheMembersIsNotAdded() throws IOException {
+    start(a, nodes(a), "cluster-secret", "bus", "requirepass", "pw");
+    try (TestClient client = new TestClient(a.port())) {
+      client.send("AUTH", "pw");
+      patiently("it serves", () -> client.send("SET", "k", "v").equals("+OK"));
+      start(b, nodes(a, b), "cluster-secret", "bus");
+
+      assertThat(client.send(meeting(b).split(" "))).contains("without a password");
+      assertThat(client.send("CLUSTER", "MEET", a.host(), "1", "" + a.busPort()))
+          .contains("that bus port belongs to the member");
+    }
+  }
+
   private void awaitState(NodeAddress asked, String state, NodeAddress... nodes) {
     for (NodeAddress node : nodes) {
       patiently(node + " is " + state, () -> line(asked, node).contains("state=" + state));

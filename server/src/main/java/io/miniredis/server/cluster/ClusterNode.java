@@ -30,6 +30,7 @@ import io.miniredis.server.cluster.gossip.MetadataCommit;
 import io.miniredis.server.cluster.gossip.MetadataFile;
 import io.miniredis.server.cluster.gossip.SharedSettings;
 import io.miniredis.server.cluster.gossip.StartupCheck;
+import io.miniredis.server.cluster.gossip.UserChangeLease;
 import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.Alarms;
 import io.miniredis.server.cluster.group.ConsistencyCheck;
@@ -138,6 +139,7 @@ public final class ClusterNode implements ReplicationRole {
   final SharedSettings settings;
   private final MetadataFile metadataFile;
   private final MetadataCommit metadataCommit;
+  private final UserChangeLease userLease;
 
   // the ways to the leader of a group without slots
   private final LeaderWatch leaderWatch;
@@ -250,7 +252,15 @@ public final class ClusterNode implements ReplicationRole {
             view, member, failover, memberList, heartbeats, memoryLimits, rpc, threads);
     membership =
         new ClusterMembership(
-            view, exclusion, member, changes, heartbeats, features, rpc, services.log());
+            view,
+            exclusion,
+            member,
+            changes,
+            heartbeats,
+            features,
+            rpc,
+            engine.users(),
+            services.log());
     pubsub = new ClusterPubSub(view, rpc, threads, engine.pubsub(), engine.sessionRegistry());
     users = new ClusterUsers(view, heartbeats, engine.users(), engine.access(), config, clock);
     busGuard = new BusGuard(services.bus().access(), config, engine.users(), gossip, member, clock);
@@ -259,6 +269,7 @@ public final class ClusterNode implements ReplicationRole {
     metadataCommit =
         new MetadataCommit(
             view, gossip, member, editor, rpc, threads, metadataFile, this::adoptMetadata);
+    userLease = new UserChangeLease(self, member, rpc);
 
     longRequests = new LongRequests(self, rpc, threads, memory);
     consistency =
@@ -386,7 +397,22 @@ public final class ClusterNode implements ReplicationRole {
   /** Announces that a command has changed or deleted users. Returns the barrier for its reply. */
   public CommitBarrier usersChanged(Collection<User> changed) {
     users.announce(changed.stream().map(User::name).toList());
-    return metadataCommit;
+    return (batching, result) ->
+        metadataCommit.await(
+            batching,
+            committed -> {
+              userLease.release();
+              result.accept(committed);
+            });
+  }
+
+  /**
+   * Waits until this node may change users, and has all earlier changes of its group.
+   *
+   * @return false if that has not happened within seconds
+   */
+  public boolean awaitUserLease() {
+    return !router.lacksMajority() && userLease.acquire() && readIndex.awaitCurrent();
   }
 
   /** Announces that a command has changed shared settings. Returns the barrier for its reply. */

@@ -92,6 +92,7 @@ public final class BackupScheduler {
   // confined to the turn
   private final Set<Path> verified = new HashSet<>();
   private final Set<Path> damaged = new HashSet<>();
+  private final Set<Path> foreign = new HashSet<>();
   private @Nullable Closeable lock;
   private @Nullable BackupDirectory locked;
 
@@ -268,7 +269,7 @@ public final class BackupScheduler {
           backup.directory(),
           backup.manifest().keys(),
           backup.manifest().bytes());
-      deleteOldest(directory);
+      deleteOldest(directory, backup.manifest().origin().lineage());
       consecutiveFailures.set(0);
       return backup.directory();
     } catch (IOException | RuntimeException | OutOfMemoryError e) {
@@ -381,8 +382,16 @@ public final class BackupScheduler {
 
   // ---- the directory
 
-  private void deleteOldest(BackupDirectory directory) throws IOException {
-    List<Path> intact = scan(directory);
+  /** A group that has lost its log and begun anew must not push out the backups of its data. */
+  private void deleteOldest(BackupDirectory directory, String lineage) throws IOException {
+    List<Path> intact = new ArrayList<>();
+    for (Path path : scan(directory)) {
+      if (StoredBackup.open(disk, path).manifest().origin().lineage().equals(lineage)) {
+        intact.add(path);
+      } else if (foreign.add(path)) {
+        LOG.warn("The backup {} is of another group, and is kept until you delete it", path);
+      }
+    }
     int keep = engine.config().integer(Settings.BACKUP_KEEP);
     for (int i = intact.size() - 1; i >= keep; i--) {
       directory.delete(intact.get(i));

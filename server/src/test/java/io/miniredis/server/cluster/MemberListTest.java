@@ -31,14 +31,14 @@ class MemberListTest {
 
     cluster.partition(cluster.node(silent));
     nodes.node(unfit).alarms().raise(Alarm.DISK_STALLED, "a test");
-    nodes.node(unfit).alarms().raise(Alarm.DIVERGED, "a test");
+    nodes.node(unfit).alarms().raise(Alarm.CLOCK_SKEW, "a test");
     cluster.execute("SET", "a", "x".repeat(1000));
     cluster.execute("SET", "b", "x".repeat(1000));
 
     assertThat(members()).hasSize(6).filteredOn(it -> it.contains("role=leader")).hasSize(2);
     assertThat(line(silent))
         .containsPattern("role=- state=down lag=1\\d{3} version=\\w\\S+ last-contact=\\d+ ");
-    assertThat(line(unfit)).contains("role=follower state=diverged,disk-stalled lag=0 ");
+    assertThat(line(unfit)).contains("role=follower state=clock-skew,disk-stalled lag=0 ");
     assertThat(TestLogs.takeErrors()).hasSize(2);
   }
 

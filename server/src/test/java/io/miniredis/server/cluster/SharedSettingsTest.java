@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +60,25 @@ class SharedSettingsTest {
     group.failover();
     assertThat(nodes.client(group.leader()).pipeline("PING", "AUTH secret"))
         .containsExactly("-NOAUTH Authentication required.", "+OK");
+  }
+
+  @Test
+  void aChangeOfAUserOnOneMemberDoesNotUndoThatOnAnother() {
+    EmbeddedReplicationGroup group = nodes.start();
+    for (int round = 0; round < 20; round++) {
+      group.execute("ACL", "SETUSER", "bob", "reset", "on", ">leaked", "+@all");
+
+      CompletableFuture<?> revocation =
+          CompletableFuture.runAsync(
+              () -> group.node(1).execute("ACL", "SETUSER", "bob", "resetpass", ">fresh"));
+      group.node(2).execute("ACL", "SETUSER", "bob", "-keys");
+      revocation.join();
+
+      assertThat(
+              nodes.client(group.leader()).pipeline("AUTH bob leaked", "AUTH bob fresh", "KEYS *"))
+          .extracting(reply -> reply.split(" ")[0])
+          .containsExactly("-WRONGPASS", "+OK", "-NOPERM");
+    }
   }
 
   @Test

@@ -85,6 +85,7 @@ class TcpBusTest {
   @ParameterizedTest
   @CsvSource({
     "new old, old, true",
+    "'same\n', same, true",
     "old, new old, true",
     "new old, new, true",
     "new old, newer new, true",

@@ -172,14 +172,15 @@ final class Nemesis {
   // ---- memory
 
   private void fillCache(String tag) throws IOException {
-    cluster.reply(0, "CONFIG SET maxmemory 1gb maxmemory-policy volatile-lru");
+    List<NodeProcess> group = cluster.group(cluster.owner(tag));
+    cluster.reply(group, 0, "CONFIG SET maxmemory 1gb maxmemory-policy volatile-lru");
     for (int index = 0; index < MAX_FILLERS; index++) { // more than the heap
       cluster.reply(0, fill(tag, index));
     }
     kill(cluster.owner(tag));
     cluster.awaitReady();
     deleteFillers(tag, MAX_FILLERS);
-    cluster.reply(0, "CONFIG SET maxmemory 0 maxmemory-policy noeviction");
+    cluster.reply(group, 0, "CONFIG SET maxmemory 0 maxmemory-policy noeviction");
   }
 
   private void fillLargerLeader(String tag, NodeProcess larger) throws IOException {

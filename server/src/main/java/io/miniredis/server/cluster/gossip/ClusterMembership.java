@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.gossip;
 
+import io.miniredis.server.acl.Users;
 import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
@@ -47,7 +48,8 @@ public final class ClusterMembership {
       ClusterMetadata metadata,
       String form,
       String obstacle,
-      String alarm) {
+      String alarm,
+      boolean needsPassword) {
     static Description read(WireReader in) {
       return new Description(
           in.address(),
@@ -56,7 +58,8 @@ public final class ClusterMembership {
           ClusterMetadata.read(in),
           in.text(),
           in.text(),
-          in.text());
+          in.text(),
+          in.flag());
     }
   }
 
@@ -67,6 +70,7 @@ public final class ClusterMembership {
   private final Heartbeats heartbeats;
   private final FeatureNegotiation features;
   private final ClusterRpc rpc;
+  private final Users users;
 
   public ClusterMembership(
       ClusterView view,
@@ -76,7 +80,9 @@ public final class ClusterMembership {
       Heartbeats heartbeats,
       FeatureNegotiation features,
       ClusterRpc rpc,
+      Users users,
       GroupLog log) {
+    this.users = users;
     this.view = view;
     this.exclusion = exclusion;
     this.member = member;
@@ -97,6 +103,7 @@ public final class ClusterMembership {
             .map(alarm -> alarm.getKey() + ": " + alarm.getValue())
             .findFirst()
             .orElse(""));
+    out.flag(users.needPassword());
   }
 
   /** The command that adds a node. */
@@ -169,8 +176,7 @@ public final class ClusterMembership {
             + address.busPort()
             + " ("
             + cause.line().replace("ERR ", "").replace(address.endpoint() + ": ", "")
-            + "). Start it first, with an empty directory, and with the cluster-secret and"
-            + " the TLS settings of the members");
+            + "). Start it first, with the cluster-secret and the TLS settings of the members");
   }
 
   /** The known group that a node belongs to, or names in its settings. */
@@ -186,6 +192,15 @@ public final class ClusterMembership {
   }
 
   private void add(Description other, GroupInfo group, NodeAddress address) {
+    if (address.host().equals(other.address.host())
+        && address.port() != other.address.port()
+        && group.members().contains(other.address)) {
+      throw CommandError.of(
+          "ERR "
+              + address.endpoint()
+              + " was not added, since that bus port belongs to the member "
+              + other.address.endpoint());
+    }
     if (group.members().contains(other.address)) {
       return;
     }
@@ -204,6 +219,13 @@ public final class ClusterMembership {
     }
     if (!other.group.id().isEmpty() && !other.group.id().equals(group.id())) {
       throw refusal(other, "it has the data of another group. Start it with an empty directory");
+    }
+    boolean logHasPassword = view.metadata().users().containsKey(Users.DEFAULT);
+    if (users.needPassword() && !other.needsPassword && !logHasPassword) {
+      throw refusal(
+          other,
+          "it would serve the data without a password. Start it with the requirepass or the users"
+              + " of the members");
     }
     Description started = other;
     for (int i = 0; i < ADMISSION_POLLS && !started.obstacle.isEmpty(); i++) {
@@ -245,7 +267,9 @@ public final class ClusterMembership {
       throw CommandError.of(
           "ERR Unknown node "
               + name
-              + (id.equals(name) ? "" : ": give an addr or an id of CLUSTER MEMBERS"));
+              + (id.equals(name) && view.hasSlots()
+                  ? ""
+                  : ": give an addr or an id of CLUSTER MEMBERS"));
     }
     requireMember();
     boolean leadsOtherGroup = group.leader().id().equals(id) && !group.equals(topology.own());

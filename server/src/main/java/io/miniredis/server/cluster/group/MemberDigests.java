@@ -61,6 +61,9 @@ final class MemberDigests {
   void replayed(ReplicationEntry entry, CommittedEntry committed) throws IOException {
     LogPosition position = LogPosition.of(entry);
     if (entry.kind() == Kind.DIGEST) {
+      if (member.leader() == null) {
+        return; // an old entry, as in a restore: nobody asks for its digest
+      }
       member.exclusively(() -> task = new Task(position, begin()));
       return;
     }

@@ -28,6 +28,8 @@ public final class ClusterRpc {
     OFFSET,
     READ_INDEX,
     COMMIT_METADATA,
+    ACQUIRE_USER_LEASE,
+    RELEASE_USER_LEASE,
     NEXT_ENTRY,
     SNAPSHOT_PIECE,
     DESCRIBE,

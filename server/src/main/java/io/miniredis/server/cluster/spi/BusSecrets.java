@@ -20,13 +20,14 @@ public final class BusSecrets {
   }
 
   /**
-   * Reads {@code cluster-secret} and {@code cluster-previous-secret}.
+   * Reads {@code cluster-secret} and {@code cluster-previous-secret}. White space around them does
+   * not count, since some ways to pass a file keep its last newline and others do not.
    *
    * @throws ConfigException if a value is a placeholder
    */
   public static BusSecrets of(Config config) {
-    String current = config.get(Settings.CLUSTER_SECRET);
-    String previous = config.get(Settings.CLUSTER_PREVIOUS_SECRET);
+    String current = config.get(Settings.CLUSTER_SECRET).strip();
+    String previous = config.get(Settings.CLUSTER_PREVIOUS_SECRET).strip();
     if (current.equals(NONE)
         || current.equals(Config.REDACTED)
         || previous.equals(Config.REDACTED)) {

@@ -46,7 +46,7 @@ final class AclSetUser implements Command {
 
   @Override
   public void execute(Call call) {
-    cluster.beforeSharedChange(call);
+    cluster.beforeUserChange(call);
     if (call.bytes() > MAX_REVOCATION_BYTES || users.find(call.arg(2).toString()) == null) {
       call.memory().admitClientState(Users.RULE_BYTES);
       call.memory().reserveWorking(2L * call.bytes()); // the rules as text, while they are parsed

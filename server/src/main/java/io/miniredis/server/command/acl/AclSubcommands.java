@@ -239,7 +239,7 @@ final class AclSubcommands {
         throw DEFAULT_STAYS;
       }
     }
-    cluster.beforeSharedChange(call);
+    cluster.beforeUserChange(call);
     cluster.usersChanged(call, List.of()); // an earlier deletion may not be committed yet
     for (int i = 2; i < call.argc(); i++) {
       User user = users.find(call.arg(i).toString());

@@ -31,6 +31,10 @@ import org.slf4j.LoggerFactory;
  */
 final class ConfigSet implements Command {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigSet.class);
+  private static final CommandError SECRET_FIRST =
+      CommandError.of(
+          "ERR requirepass changes on all nodes, but cluster-secret only on this one: set the"
+              + " secret on every node first, and the password by another command");
 
   private final Config config;
   private final LoadingState loading;
@@ -77,7 +81,12 @@ final class ConfigSet implements Command {
         shared.add(setting);
       }
     }
-    if (setsPassword || !shared.isEmpty()) {
+    if (setsPassword && cluster.hasLog() && pairs.stream().anyMatch(ConfigSet::isBusSecret)) {
+      throw SECRET_FIRST; // the new secret would cut the connections that show an open peer
+    }
+    if (setsPassword) {
+      cluster.beforeUserChange(call);
+    } else if (!shared.isEmpty()) {
       cluster.beforeSharedChange(call);
     }
     boolean local = call.session().clientConnection().isLocal();
@@ -98,6 +107,12 @@ final class ConfigSet implements Command {
       cluster.usersChanged(call, List.of(users.defaultUser()));
     }
     call.reply().simple(SharedReplies.OK);
+  }
+
+  private static boolean isBusSecret(Config.Pair pair) {
+    Setting<?> setting = Settings.find(pair.name());
+    return Settings.CLUSTER_SECRET.equals(setting)
+        || Settings.CLUSTER_PREVIOUS_SECRET.equals(setting);
   }
 
   private boolean repeatsRequirepass(Config.Pair pair) {

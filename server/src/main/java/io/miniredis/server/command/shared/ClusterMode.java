@@ -42,8 +42,8 @@ public final class ClusterMode {
   }
 
   /**
-   * Prepares a change of users or shared settings: a replica first gets all earlier changes. The
-   * command may run again from its beginning, as with {@link Call#offload}.
+   * Prepares a change of shared settings: a replica first gets all earlier changes. The command may
+   * run again from its beginning, as with {@link Call#offload}.
    *
    * @throws CommandError if the change could not be committed now
    */
@@ -53,6 +53,18 @@ public final class ClusterMode {
       call.offload(joined::awaitCurrent);
     }
     requireCurrent();
+  }
+
+  /** As {@link #beforeSharedChange}, for users, which one member of a group changes at a time. */
+  public void beforeUserChange(Call call) {
+    ClusterNode joined = node;
+    boolean mayChange = joined == null || !call.mayWait() || call.offload(joined::awaitUserLease);
+    requireCurrent();
+    if (!mayChange) {
+      throw CommandError.of(
+          "TRYAGAIN The leader has not confirmed that this node has the latest users. Nothing has"
+              + " changed");
+    }
   }
 
   /** Refuses a change of users or shared settings on a node that is out of touch with its group. */
