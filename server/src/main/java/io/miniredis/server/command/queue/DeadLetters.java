@@ -31,7 +31,7 @@ final class DeadLetters {
       QueueValue target = target(other);
       if (target != null && target != queue) {
         Slice id = job.id(new Slice());
-        QueueJob letter = copy(other, target, job, id, job.priority());
+        QueueJob letter = copy(other, target, job, id, job.payload(new Slice()), job.priority());
         boolean keepsId = letter.id(new Slice()).contentEquals(id);
         JobOrigin origin =
             new JobOrigin(
@@ -102,7 +102,7 @@ final class DeadLetters {
    * Moves a dead letter back to the queue that it comes from, created if absent. Returns false if
    * that queue is shut down, or its key has another type.
    */
-  static boolean sendBack(Call call, QueueValue letters, QueueJob letter, JobOrigin origin) {
+  static boolean sendBack(Call call, QueueValue letters, QueueJob letter, JobOrigin origin, Slice payload) {
     Call other = call.linked(origin.key());
     QueueValue target = target(other);
     if (target == null || target == letters) {
@@ -112,7 +112,7 @@ final class DeadLetters {
     if (target.find(id) != null) {
       QueuePropagation.lastId(other, target);
     }
-    copy(other, target, letter, id, origin.priority());
+    copy(other, target, letter, id, payload, origin.priority());
     other.changed(1, QueueEvents.PUT);
     letters.sendBack(letter);
     JobReply.notifyResultWaiters(call, letter);
@@ -121,11 +121,11 @@ final class DeadLetters {
 
   /** Copies a job to another queue: with an id, or if that has such a job, with a new one. */
   private static QueueJob copy(
-      Call other, QueueValue target, QueueJob job, Slice id, long priority) {
+      Call other, QueueValue target, QueueJob job, Slice id, Slice payload, long priority) {
     boolean free = target.find(id) == null;
     long now = other.monotonicMillis().now();
     QueueJob copy =
-        target.put(free ? id : null, job.payload(new Slice()), priority, 0, now, job.putAt());
+        target.put(free ? id : null, payload, priority, 0, now, job.putAt());
     target.error(copy, job.error());
     Slice group = job.group(new Slice());
     if (group != null) {

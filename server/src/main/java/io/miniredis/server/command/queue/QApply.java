@@ -67,7 +67,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class QApply implements Command {
   private static final CommandError NO_JOB = CommandError.of("ERR no such job in this state");
-  private static final CommandError NO_REPEAT = CommandError.of("ERR no such repeating job");
   private static final int FIRST = 3;
 
   static final CommandSpec Q_APPLY =
@@ -256,7 +255,7 @@ final class QApply implements Command {
   private static RepeatingJob repeat(Call call, QueueValue queue) {
     RepeatingJob repeat = queue.repeats().find(call.arg(FIRST));
     if (repeat == null) {
-      throw NO_REPEAT;
+      throw QueueErrors.NO_REPEAT;
     }
     return repeat;
   }

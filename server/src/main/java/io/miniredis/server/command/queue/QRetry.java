@@ -1,5 +1,7 @@
 package io.miniredis.server.command.queue;
 
+import io.miniredis.server.engine.spec.CommandError;
+import org.jspecify.annotations.Nullable;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -14,21 +16,23 @@ import java.util.List;
 /**
  * Makes a dead job ready again, with its deliveries counted anew, or a delayed one ready at once;
  * with ALL, all dead jobs. A dead letter that nobody has leased goes back to the queue that it
- * comes from. Replies with their number.
+ * comes from. Replies with their number. With PAYLOAD, the job runs with that payload; a job that
+ * is not retried keeps its own.
  *
- * <p>Checked in this order: that the queue exists (NOQUEUE) and is one, that it was not shut down
+ * <p>Checked in this order: the option, that the queue exists (NOQUEUE) and is one, that it was not shut down
  * with IMMEDIATE (QUEUESHUTDOWN), since no client could take the jobs, that the user may write the
- * queues of all these letters (NOPERM).
+ * queues of all these letters (NOPERM), that there is room for the payload (OOM).
  */
 final class QRetry implements Command {
   static final CommandSpec Q_RETRY =
-      CommandSpec.queue("Q.RETRY", 3, "key <id | ALL>")
+      CommandSpec.queue("Q.RETRY", -3, "key <id [PAYLOAD payload] | ALL>")
           .updates(1)
           .locksAll() // letters come from any queue
           .docs("1.0.0", "O(1); O(N) for N dead jobs with ALL", "Makes dead jobs ready again.");
 
   @Override
   public void execute(Call call) {
+    Slice payload = newPayload(call);
     QueueValue queue = QueueArguments.existing(call);
     if (queue.isEmptied()) {
       throw QueueErrors.SHUT_DOWN;
@@ -43,10 +47,13 @@ final class QRetry implements Command {
       jobs.add(job);
     }
     checkOrigins(call, jobs);
+    if (payload != null && job != null) {
+      call.memory().admitGrowth(payload.length());
+    }
     int n = 0;
     for (QueueJob each : jobs) {
-      if (retry(call, queue, each)) {
-        QueuePropagation.retry(call, each);
+      if (retry(call, queue, each, payload)) {
+        QueuePropagation.retry(call, each, payload);
         n++;
       }
     }
@@ -54,6 +61,16 @@ final class QRetry implements Command {
     if (n > 0) {
       call.changed(1, QueueEvents.RETRY);
     }
+  }
+
+  private static @Nullable Slice newPayload(Call call) {
+    if (call.argc() == 3) {
+      return null;
+    }
+    if (call.argc() != 5 || !call.argIs(3, "PAYLOAD") || call.argIs(2, "ALL")) {
+      throw CommandError.SYNTAX;
+    }
+    return call.arg(4);
   }
 
   private static void checkOrigins(Call call, List<QueueJob> jobs) {
@@ -71,16 +88,19 @@ final class QRetry implements Command {
     }
   }
 
-  private static boolean retry(Call call, QueueValue queue, QueueJob job) {
+  private static boolean retry(Call call, QueueValue queue, QueueJob job, @Nullable Slice payload) {
     JobOrigin origin = job.origin();
     if (job.state() == JobState.LEASED) {
       return false;
     }
     if (origin != null) {
-      return DeadLetters.sendBack(call, queue, job, origin);
+      return DeadLetters.sendBack(call, queue, job, origin, payload == null ? job.payload(new Slice()) : payload);
     }
     if (job.state() == JobState.READY) {
       return false;
+    }
+    if (payload != null) {
+      queue.payload(job, payload);
     }
     queue.retry(job, call.monotonicMillis().now());
     return true;

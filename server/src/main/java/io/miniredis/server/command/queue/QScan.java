@@ -1,5 +1,6 @@
 package io.miniredis.server.command.queue;
 
+import io.miniredis.server.value.queue.QueueOrder;
 import io.miniredis.server.command.shared.ScanArguments;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
@@ -24,18 +25,23 @@ import org.jspecify.annotations.Nullable;
  * id, the payload, the last error or the group. COUNT (100) bounds the work of a step, in which a
  * KiB of searched text counts as one more job.
  *
+ * <p>WITHDETAILS replies for each job with an array: the id, the priority, a rank, and the first line of the last
+ * error (256 bytes at most) or nil. Ranks order the jobs of one state by the time when they are due,
+ * died or finished, and the ready ones of one priority in the order of the queue.
+ *
  * <p>Checked in this order: the cursor, the options in their order, the key's type.
  */
 final class QScan implements Command {
   private static final int COUNT = 100;
   private static final int BYTES_PER_JOB = 1024;
   private static final int MAX_SEARCHED_BYTES = 1 << 20; // of one payload
+  private static final int MAX_ERROR_BYTES = 256;
 
   static final CommandSpec Q_SCAN =
       CommandSpec.queue(
               "Q.SCAN",
               -3,
-              "key cursor [STATE <READY | DELAYED | LEASED | DEAD | FINISHED>] [MATCH pattern] [COUNT count]")
+              "key cursor [STATE <READY | DELAYED | LEASED | DEAD | FINISHED>] [MATCH pattern] [COUNT count] [WITHDETAILS]")
           .reads(1)
           .docs(
               "1.0.0",
@@ -50,16 +56,47 @@ final class QScan implements Command {
     long next = queue == null ? 0 : step.take(queue, cursor, call.monotonicMillis().now());
     call.reply().array(2);
     call.reply().bulk(ScanArguments.text(next));
-    call.reply().array(step.ids.size());
-    step.ids.forEach(call.reply()::bulk);
+    call.reply().array(step.found.size());
+    for (Found job : step.found) {
+      if (step.withDetails) {
+        job.writeDetails(call);
+      } else {
+        JobReply.bulk(call.reply(), job.id);
+      }
+    }
+  }
+
+  private record Found(Slice id, long priority, long rank, @Nullable Slice error) {
+    void writeDetails(Call call) {
+      call.reply().array(4);
+      JobReply.bulk(call.reply(), id);
+      call.reply().integer(priority);
+      call.reply().integer(rank);
+      if (error == null || error.isEmpty()) {
+        call.reply().nil();
+        return;
+      }
+      int max = Math.min(error.length(), MAX_ERROR_BYTES);
+      int length = 0;
+      while (length < max && !isLineBreak(error.array()[error.offset() + length])) {
+        length++;
+      }
+      JobReply.bulk(call.reply(), call.scratch().wrap(error.array(), error.offset(), length));
+    }
+
+    private static boolean isLineBreak(byte b) {
+      return b == '\n' || b == '\r';
+    }
   }
 
   /** The filter of one call, with its findings. */
   private static final class Step {
-    private final List<byte[]> ids = new ArrayList<>();
+    private final List<Found> found = new ArrayList<>();
     private final Slice text = new Slice();
     private @Nullable JobState state;
     private boolean finished;
+    private boolean withDetails;
+    private boolean isLifo;
     private @Nullable Slice pattern;
     private long workLeft = COUNT;
 
@@ -74,6 +111,8 @@ final class QScan implements Command {
           pattern = Slice.of(call.arg(options.value()).toBytes());
         } else if (options.option("COUNT")) {
           workLeft = QueueArguments.within(call, options.value(), 1, Integer.MAX_VALUE);
+        } else if (options.accept("WITHDETAILS")) {
+          withDetails = true;
         } else {
           throw QueueArguments.unexpected(options.word());
         }
@@ -81,6 +120,11 @@ final class QScan implements Command {
     }
 
     long take(QueueValue queue, long cursor, long now) {
+      isLifo = queue.options().order() == QueueOrder.LIFO;
+      if (cursor == 0 && state == JobState.DEAD && pattern == null && queue.count(state) <= workLeft) {
+        queue.forEach(state, 0, workLeft, this::visit); // few dead jobs among many others
+        return 0;
+      }
       long next = cursor;
       do {
         next =
@@ -99,14 +143,15 @@ final class QScan implements Command {
               || matches(job.payload(text))
               || matches(job.group(text))
               || (error != null && matches(Slice.of(error))))) {
-        ids.add(job.id(text).toBytes());
+        long rank = isLifo && job.state() == JobState.READY ? -job.rank() : job.rank();
+ found.add(new Found(job.id(new Slice()), job.priority(), rank, error == null ? null : Slice.of(error)));
       }
     }
 
     private void visitFinished(FinishedJob job) {
       workLeft--;
       if (matches(job.id()) || matches(job.error()) || matches(job.group())) {
-        ids.add(job.id().toBytes());
+        found.add(new Found(job.id(), job.priority(), job.finishedAt(), job.error()));
       }
     }
 

@@ -43,6 +43,7 @@ public final class QueueCommands {
         command(QRetry.Q_RETRY, new QRetry()),
         command(QScan.Q_SCAN, new QScan()),
         command(QShutdown.Q_SHUTDOWN, new QShutdown()),
+        command(QueueRepeats.Q_TRIGGER, QueueRepeats::trigger),
         command(QueueRepeats.Q_UNREPEAT, QueueRepeats::end),
         command(QUpdate.Q_UPDATE, new QUpdate()));
   }

@@ -5,6 +5,7 @@ import io.miniredis.server.value.bytes.Slice;
 
 /** The errors of queues. */
 final class QueueErrors {
+  static final CommandError NO_REPEAT = CommandError.of("ERR no such repeating job");
   static final CommandError NO_QUEUE = CommandError.of("NOQUEUE no such queue");
   static final CommandError GONE =
       CommandError.of("NOQUEUE the queue was deleted or replaced while the client waited");

@@ -159,6 +159,45 @@ final class QueueRepeats {
     map.end();
   }
 
+  static final CommandSpec Q_TRIGGER =
+      CommandSpec.queue("Q.TRIGGER", 3, "key name")
+          .updates(1)
+          .denyOom()
+          .fast()
+          .docs("1.0.0", "O(1)", "Runs a repeating job now.");
+
+  /**
+   * Runs a repeating job now, and replies with the id of its job. The schedule stays as it is. As
+   * at a scheduled time, runs never overlap: a previous job that waits for its retry becomes ready
+   * instead, and while it is ready or running, the reply is 0 and nothing is put.
+   *
+   * <p>Checked in this order: that the queue exists (NOQUEUE) and is one, the name, that there is
+   * room for the payload (OOM).
+   */
+  static void trigger(Call call) {
+    QueueValue queue = QueueArguments.existing(call);
+    RepeatingJob repeat = queue.repeats().find(call.arg(2));
+    if (repeat == null) {
+      throw QueueErrors.NO_REPEAT;
+    }
+    QueueJob job = repeat.pending();
+    if (job == null) {
+      int bytes = repeat.payload(call.scratch()).length();
+      call.memory().reserve(bytes);
+      call.memory().reserveEffects(bytes);
+      job = RepeatScheduler.put(call, queue, repeat);
+      QueuePropagation.put(call, job, false, 0);
+      QueuePropagation.next(call, repeat);
+      call.changed(1, QueueEvents.PUT);
+    } else if (job.awaitsRetry()) {
+      QueueTimedWork.endDelay(call, queue, job);
+    } else {
+      call.reply().integer(0);
+      return;
+    }
+    JobReply.bulk(call.reply(), job.id(call.scratch()));
+  }
+
   static final CommandSpec Q_UNREPEAT =
       CommandSpec.queue("Q.UNREPEAT", 3, "key name")
           .deletesFrom(1)

@@ -83,7 +83,8 @@ final class RepeatScheduler {
         && DeadLetters.hasRoomForCopy(call, repeat.payload(new Slice()));
   }
 
-  private static QueueJob put(Call call, QueueValue queue, RepeatingJob repeat) {
+  /** Puts the next job of a repeating job. */
+  static QueueJob put(Call call, QueueValue queue, RepeatingJob repeat) {
     long now = call.monotonicMillis().now();
     QueueJob job = queue.put(null, repeat.payload(new Slice()), 0, 0, now, call.time());
     queue.repeats().pending(repeat, job);

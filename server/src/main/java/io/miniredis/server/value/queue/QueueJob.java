@@ -137,6 +137,11 @@ public class QueueJob extends QueueNode {
     deliveries = MoreMath.clamp((long) deliveries + change, 0, Integer.MAX_VALUE);
   }
 
+  /** Orders the jobs of one state: by the time when they are due, became ready, or died. */
+  public final long rank() {
+    return due;
+  }
+
   /** Whether the job has left the queue. */
   public final boolean hasEnded() {
     return ended;

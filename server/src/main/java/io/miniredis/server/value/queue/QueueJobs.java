@@ -311,11 +311,8 @@ final class QueueJobs {
     }
     attempts(job, List.of());
     job.throttled &= due == job.due;
-    bytes -= job.bytes();
-    job.payload(payload, text);
+    payload(job, payload);
     job.deliveries = 0;
-    job.delivery = 0;
-    bytes += job.bytes();
     boolean reorders = priority != job.priority() && !job.waitsForGroup();
     boolean moves = reorders || due != 0 || job.state == JobState.DELAYED || job.isSuspect();
     if (moves) {
@@ -328,6 +325,15 @@ final class QueueJobs {
     if (moves) {
       place(job, due, now);
     }
+  }
+
+  /** See {@link QueueValue#payload}. */
+  void payload(QueueJob job, Slice payload) {
+    beforeChange(job);
+    bytes -= job.bytes();
+    job.payload(payload, text);
+    job.delivery = 0;
+    bytes += job.bytes();
   }
 
   /**

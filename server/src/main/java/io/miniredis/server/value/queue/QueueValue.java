@@ -485,6 +485,11 @@ public final class QueueValue extends Value {
     jobs.replace(job, payload, priority, due, now);
   }
 
+  /** Changes the payload of a job that is not leased. A late consumer can no longer end it. */
+  public void payload(QueueJob job, Slice payload) {
+    jobs.payload(job, payload);
+  }
+
   /** Continues the numbers of leases as older files expect it, while {@link #put} is replayed. */
   public void continueDeliveries(long millis) {
     lastDelivery = nextDelivery(millis) - 1;

@@ -60,6 +60,17 @@ class QScanTest extends QueueTestBase {
     assertThat(found).hasSize(1050);
   }
 
+  @Test
+  void theDetailsHaveTheFirstLineOfTheErrorAndTheOrderOfDeaths() {
+    send("Q.MPUT q VALUES 2 a b");
+    send("Q.GET q COUNT 2");
+    client.send("Q.FAIL", "q", "2", "DEAD", "ERROR", "timeout\r\n\tat Mailer.send");
+    send("Q.FAIL q 1 DEAD");
+
+    assertThat(send("Q.SCAN q 0 STATE DEAD WITHDETAILS"))
+        .matches("\\[0 \\[\\[2 :0 :(\\d+)0 timeout] \\[1 :0 :\\1[1] nil]]]");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"x", "0 COUNT 0", "0 STATE LOST", "0 MATCH", "0 TYPE a"})
   void refusesBadArguments(String arguments) {

@@ -26,6 +26,21 @@ class QueueRepeatTest extends QueueTestBase {
   }
 
   @Test
+  void aTriggeredRunKeepsTheScheduleAndNeverOverlapsAnother() {
+    send("Q.REPEAT q tick EVERY 60000 work");
+    TestClient waiter = waiter("Q.GET q");
+
+    assertThat(send("Q.TRIGGER q tick")).isEqualTo("1");
+    assertThat(jobs(waiter.read())).isEqualTo("[[q 1 work :1]]");
+    assertThat(send("Q.TRIGGER q tick")).as("while it runs").isEqualTo(":0");
+    send("Q.FAIL q 1 DELAY 50000");
+    assertThat(send("Q.TRIGGER q tick")).as("its retry runs instead").isEqualTo("1");
+    assertThat(jobs(send("Q.GET q NOWAIT"))).isEqualTo("[[q 1 work :2]]");
+    assertThat(send("Q.REPEATS q")).contains("next :1700000060000 pending 1 skipped :0");
+    assertThat(send("Q.TRIGGER q other")).isEqualTo("-ERR no such repeating job");
+  }
+
+  @Test
   void oneIsPendingAtATimeAndMissedTimesAreNotMadeUpFor() {
     send("Q.REPEAT q tick EVERY 1000 work");
     pass(1000);

@@ -31,6 +31,7 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
             + perhaps("GROUPRATE 2 GROUPWINDOW 40")
             + perhaps("HISTORYBYTES 900"));
     send("Q.CREATE d");
+    send("Q.REPEAT q daily CRON @yearly p");
     for (int i = 0; i < 300; i++) {
       step();
     }
@@ -61,7 +62,7 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
       case 7, 8, 9, 10 -> endADelivery();
       case 11 -> send("Q.UPDATE q " + id + " PAYLOAD new" + change);
       case 12 ->
-          send(oneOf("Q.CANCEL q " + id, "Q.RETRY q " + id, "Q.RETRY q ALL", "Q.RETRY d ALL"));
+          send(oneOf("Q.CANCEL q " + id, "Q.RETRY q " + id, "Q.RETRY q ALL", "Q.RETRY d ALL", "Q.RETRY " + oneOf("q ", "d ") + id + " PAYLOAD edited"));
       case 13 -> changeTheWholeQueue();
       default -> local.advance(Duration.ofMillis(random.nextInt(20)));
     }
@@ -86,6 +87,7 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
         send("COPY q copy");
         send("RENAME copy q");
       }
+      case 3, 4 -> send("Q.TRIGGER q daily");
       case 2 -> {
         send("Q.ALTER q ORDER LIFO");
         send("Q.ALTER q ORDER PRIORITY");
