@@ -3,13 +3,14 @@
 /** The requests with one reply. */
 interface Calls {
   run: { parameters: { commands: readonly Command[] }; reply: unknown[] };
-  may: { parameters: { commands: readonly Command[] }; reply: boolean[] };
+  may: { parameters: { commands: readonly Command[]; onAnyKey?: boolean }; reply: boolean[] };
   change: {
     parameters: { key: Bytes; read: Command; expected: Scalar | null; commands: Command[] };
     reply: { conflict: true } | { conflict: false; replies: unknown[] };
   };
   overview: { parameters: {}; reply: OverviewReply };
   queues: { parameters: { text?: Bytes }; reply: { total: number; queues: Named<QueueInfo>[] } };
+  databases: { parameters: {}; reply: { count: number; keys: Record<string, number> } };
   indexes: { parameters: {}; reply: { indexes?: Named<IndexInfo>[] } };
   journal: { parameters: { text?: Bytes }; reply: { entries?: JournalEntry[] } };
   type: { parameters: { id: number; command: Bytes[] }; reply: {} };
@@ -18,9 +19,13 @@ interface Calls {
 /** The requests that are answered with one event in each line. */
 interface Streams {
   keys: { parameters: KeyQuery; event: TreeLevel };
-  'delete-keys': { parameters: KeyFilter & { limit: number }; event: BulkProgress };
-  jobs: { parameters: JobFilter; event: Walk & { count: number; ids: Bytes[] } };
-  'change-jobs': { parameters: JobFilter & { limit: number }; event: BulkProgress };
+  'delete-keys': { parameters: KeyFilter & Confirmed; event: BulkProgress };
+  jobs: { parameters: JobFilter & JobPage; event: FoundJobs };
+  download: {
+    parameters: { command: Command };
+    event: Walk & { rest?: Bytes; next?: (Bytes | null)[] };
+  };
+  'change-jobs': { parameters: JobFilter & Confirmed; event: BulkProgress };
   monitor: { parameters: { text?: Bytes }; event: Batch<MonitorEntry> };
   subscribe: { parameters: { pattern?: Bytes }; event: Batch<ChannelMessage> };
   terminal: {
@@ -41,10 +46,24 @@ type SignInReply = { token?: string; user?: Bytes };
 type Walk = { complete?: true };
 
 type KeyFilter = { prefix: Bytes; pattern: Bytes; type?: string };
-type KeyQuery = KeyFilter & { after?: Bytes; flat?: boolean; bySize?: boolean; countOnly?: true };
+type KeyQuery = KeyFilter & {
+  delimiter?: Bytes;
+  after?: Bytes;
+  flat?: boolean;
+  bySize?: boolean;
+  countOnly?: true;
+};
 
 type JobAction = 'retry' | 'start' | 'cancel';
-type JobFilter = { key: Bytes; state: JobState; pattern: Bytes; action?: JobAction };
+type JobFilter = { key: Bytes; state: JobState; pattern: Bytes; error?: Bytes; action?: JobAction };
+type JobPage = { skip?: number; size?: number; fromEnd?: boolean };
+type ErrorGroup = { error: Bytes; count: number };
+
+/** `errors` has the largest groups, and `failed` counts the jobs of all groups. */
+type FoundJobs = Walk & { count: number; ids: Bytes[]; errors: ErrorGroup[]; failed: number };
+
+/** What the user has seen before a change: the count, and the names if all were listed. */
+type Confirmed = { limit: number; only?: Bytes[] };
 
 interface TreeLevel extends Walk {
   keys: number;

@@ -37,6 +37,8 @@ interface Replies
     Record<LengthCommand, number> {
   'COMMAND DOCS': Record<string, CommandDoc>;
   'FT.SEARCH': { total_results: number; results: SearchResult[] };
+  COPY: number;
+  EXISTS: number;
   GET: Stored | null;
   GETRANGE: Stored;
   HGET: Stored | null;
@@ -50,6 +52,8 @@ interface Replies
   'Q.INFO': QueueInfo;
   'Q.JOB': QueueJob | null;
   'Q.PEEK': QueueJob[];
+  'Q.PUT': Stored | number;
+  'Q.TRIGGER': Stored | number;
   'Q.REPEATS': RepeatingJob[];
   RENAMENX: number;
   SISMEMBER: number;
@@ -67,7 +71,7 @@ interface Replies
 
 /** A command that reads one value, so that an edit can detect a conflict. */
 type ReadCommand = readonly [
-  'GET' | 'HGET' | 'JSON.GET' | 'LINDEX' | 'SISMEMBER' | 'ZSCORE',
+  'EXISTS' | 'GET' | 'HGET' | 'JSON.GET' | 'LINDEX' | 'SISMEMBER' | 'ZSCORE',
   ...(Bytes | number)[],
 ];
 

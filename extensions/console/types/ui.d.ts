@@ -37,12 +37,14 @@ interface CreateElement {
 type Load<T> = { data?: T; error?: Error; reload: () => void };
 type LoadedProps<T> = { from: Load<T>; children: (data: T) => Child };
 
-type Column<Row> = { title: string; cell: (row: Row) => Child; class?: string };
+type Column<Row> = { title: Child; cell: (row: Row) => Child; class?: string };
 
 /** Columns that are not objects are left out. */
 type TableProps<Row> = {
   label: string;
   rows: Row[];
+  /** Keeps the focus and a click with their row while the rows move. */
+  keyOf?: (row: NoInfer<Row>) => string;
   columns: (Column<NoInfer<Row>> | false | null | undefined)[];
 };
 
@@ -63,3 +65,6 @@ type OpenDialog = <Props extends { onClose: () => void }>(
   component: Component<Props>,
   props: NoInfer<Omit<Props, 'onClose'>>,
 ) => void;
+
+/** The text of a search, which is a glob pattern if `glob` is set. */
+type TextSearch = { q?: Bytes; glob?: string };

@@ -54,6 +54,13 @@ final class ConsoleUser implements ConsolePermissions {
   }
 
   @Override
+  public boolean mayWriteSomeKey(List<String> command) {
+    User user = users.find(name);
+    CommandTable.Row row = rowOf(arguments(command));
+    return user != null && row != null && user.mayWriteSomeKey(row.id());
+  }
+
+  @Override
   public boolean mayRead(String key) {
     User user = users.find(name);
     return user != null && user.hasPatternToRead(slice(key), readers);

@@ -75,6 +75,13 @@ public final class User {
     return false;
   }
 
+  /** Whether a selector allows a command, and writing some key. */
+  public boolean mayWriteSomeKey(int command) {
+    return userPermissions().selectors().stream()
+        .filter(selector -> selector.allows(command, new Slice()))
+        .anyMatch(selector -> selector.allKeys() || selector.keys().stream().anyMatch(KeyPermission::write));
+  }
+
   /** Whether a selector for one of the commands {@code readers} allows reading every key. */
   public boolean hasPatternToReadAnyKey(int[] readers) {
     return userPermissions().selectors().stream()

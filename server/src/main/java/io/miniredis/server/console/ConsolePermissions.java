@@ -14,6 +14,9 @@ public interface ConsolePermissions {
   /** Whether the user may run a command with these arguments. */
   boolean mayRun(List<String> command);
 
+  /** Whether the user may run a command that writes, if its keys are chosen accordingly. */
+  boolean mayWriteSomeKey(List<String> command);
+
   /** Whether a key pattern of the user allows reading a key. */
   boolean mayRead(String key);
 

@@ -38,6 +38,8 @@ public final class Api {
             route("delete-keys", KeyScan::delete),
             route("queues", request -> Catalogs.queues(request, server)),
             route("indexes", Catalogs::indexes),
+            route("databases", Databases::reply),
+            route("download", Download::reply),
             route("jobs", JobScan::find),
             route("change-jobs", JobScan::change),
             route("monitor", LiveLists::monitor),

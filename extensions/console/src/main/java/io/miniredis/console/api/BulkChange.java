@@ -1,5 +1,8 @@
 package io.miniredis.console.api;
 
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,14 +12,18 @@ import java.util.function.Predicate;
 
 /**
  * Runs a command for each key or job that a scan finds, up to the {@code limit} of the request.
- * That is the count which the user has confirmed.
+ * That is the count which the user has confirmed. If the user has seen all their names, the request
+ * has them as {@code only}, and no other key or job is changed.
  */
 final class BulkChange implements CursorWalk.Visitor {
   private final UserClient client;
   private final Predicate<RespValue> isVisible;
   private final Function<String, List<String>> command;
+  private final UnaryOperator<RespValue> nameOf;
+  private final @Nullable Set<String> only;
   private final int limit;
   private boolean stopped;
+  private boolean skipped;
   private long changed;
   private long failed;
   private String error = "";
@@ -24,24 +31,29 @@ final class BulkChange implements CursorWalk.Visitor {
   /**
    * Creates a change.
    *
+   * @param nameOf returns the name or id in an element of the scan
    * @param command makes a command that replies with the number of its changes
    */
   BulkChange(
-      UserRequest request, Predicate<RespValue> isVisible, Function<String, List<String>> command) {
+      UserRequest request, Predicate<RespValue> isVisible, UnaryOperator<RespValue> nameOf, Function<String, List<String>> command) {
     this.client = request.client();
     this.limit =
         request.parameters().has("limit")
             ? request.parameters().number("limit")
             : Integer.MAX_VALUE;
+    this.only = request.parameters().has("only") ? Set.copyOf(request.parameters().command("only")) : null;
     this.isVisible = isVisible;
+    this.nameOf = nameOf;
     this.command = command;
   }
 
   @Override
   public void visit(List<RespValue> found) throws IOException {
     List<List<String>> commands = new ArrayList<>();
-    for (RespValue name : found.stream().filter(isVisible).toList()) {
-      if (changed + failed + commands.size() >= limit) {
+    for (RespValue name : found.stream().filter(isVisible).map(nameOf).toList()) {
+      if (only != null && !only.contains(name.text())) {
+ skipped = true;
+} else if (changed + failed + commands.size() >= limit) {
         stopped = true;
       } else if (name.omitted() == 0) {
         commands.add(command.apply(name.text()));
@@ -78,6 +90,6 @@ final class BulkChange implements CursorWalk.Visitor {
 
   @Override
   public Map<String, Object> report() {
-    return Map.of("changed", changed, "failed", failed, "error", error, "stopped", stopped);
+    return Map.of("changed", changed, "failed", failed, "error", error, "stopped", stopped || skipped);
   }
 }

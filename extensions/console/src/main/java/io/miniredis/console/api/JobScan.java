@@ -4,6 +4,7 @@ import io.miniredis.console.http.Parameters;
 import io.miniredis.console.http.Refusal;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -12,45 +13,78 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Scans the jobs of the queue {@code key} that have the {@code state} and match {@code pattern}.
+ * Scans the jobs of the queue {@code key} that have the {@code state}, match {@code pattern}, and
+ * belong to the {@linkplain ErrorGroups group} {@code error}.
+ *
+ * <p>A scan has no order, and sorting a large queue would stall the server. So the order is made
+ * here: of all jobs, only those up to the end of the requested page are kept.
  */
 final class JobScan implements CursorWalk.Visitor {
   private static final String JOBS_PER_STEP = "250";
-  private static final int MAX_LISTED = 50;
+  private static final int MAX_LISTED = 100;
+  private static final int BYTES_PER_JOB = 128; // without its id
+
+  private record Job(String id, long priority, long rank) {}
 
   /** Automatic ids are numbers, so the shorter one is the older one. */
-  private final NavigableSet<String> firstIds =
-      new TreeSet<>(
-          Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
+  private static final Comparator<Job> OLDEST_FIRST =
+      Comparator.comparingLong(Job::priority)
+          .thenComparingLong(Job::rank)
+          .thenComparingInt(job -> job.id.length())
+          .thenComparing(Job::id);
 
+  private final Parameters parameters;
+  private final boolean byPriority;
+  private final boolean fromEnd;
+  private final int skip;
+  private final long maxKept;
+  private final NavigableSet<Job> kept;
+  private final ErrorGroups errors = new ErrorGroups();
+  private long keptBytes;
   private long count;
 
-  private JobScan() {}
+  private JobScan(Parameters parameters) {
+    String state = parameters.text("state");
+    boolean newestFirst = state.equals("dead") || state.equals("finished");
+    this.parameters = parameters;
+    this.byPriority = state.equals("ready");
+    this.fromEnd = parameters.isTrue("fromEnd");
+    this.skip = parameters.number("skip");
+    this.maxKept =
+        (long) skip + (parameters.has("size") ? Math.min(parameters.number("size"), MAX_LISTED) : MAX_LISTED);
+    this.kept = new TreeSet<>(newestFirst == fromEnd ? OLDEST_FIRST : OLDEST_FIRST.reversed());
+  }
 
-  /** Streams the number of the jobs, and the ids of the first ones. */
+  /**
+   * Streams the number of the jobs, their errors, and the ids of a page: {@code size} jobs after
+   * the first {@code skip}, or with {@code fromEnd} before the last {@code skip}.
+   */
   static void find(UserRequest request) throws IOException {
-    CursorWalk.run(request, steps(request.parameters()), new JobScan());
+    CursorWalk.run(request, steps(request.parameters()), new JobScan(request.parameters()));
   }
 
   /** Applies the {@code action} to the jobs, and streams their number. */
   static void change(UserRequest request) throws IOException {
-    String key = request.parameters().text("key");
+    Parameters parameters = request.parameters();
+    String key = parameters.text("key");
     Function<String, List<String>> command =
-        switch (request.parameters().text("action")) {
+        switch (parameters.text("action")) {
           case "retry" -> id -> List.of("Q.RETRY", key, id);
           case "start" -> id -> List.of("Q.UPDATE", key, id, "DELAY", "0");
           case "cancel" -> id -> List.of("Q.CANCEL", key, id);
           default -> throw new Refusal(400, "The action must be retry, start or cancel.");
         };
     CursorWalk.run(
-        request, steps(request.parameters()), new BulkChange(request, id -> true, command));
+        request,
+        steps(parameters),
+        new BulkChange(request, job -> isInGroup(parameters, errorOf(job)), job -> job.get(0), command));
   }
 
   private static Function<String, List<String>> steps(Parameters parameters) {
     return cursor -> {
       List<String> command =
           new ArrayList<>(
-              List.of("Q.SCAN", parameters.text("key"), cursor, "COUNT", JOBS_PER_STEP));
+              List.of("Q.SCAN", parameters.text("key"), cursor, "COUNT", JOBS_PER_STEP, "WITHDETAILS"));
       if (!parameters.text("state").isEmpty()) {
         command.addAll(List.of("STATE", parameters.text("state")));
       }
@@ -61,24 +95,48 @@ final class JobScan implements CursorWalk.Visitor {
     };
   }
 
+  private static String errorOf(RespValue job) {
+    return ErrorGroups.nameOf(job.get(3).text());
+  }
+
+  private static boolean isInGroup(Parameters parameters, String error) {
+    return !parameters.has("error") || parameters.text("error").equals(error);
+  }
+
   @Override
-  public void visit(List<RespValue> ids) {
-    count += ids.size();
-    for (RespValue id : ids) {
-      firstIds.add(id.text());
-      if (firstIds.size() > MAX_LISTED) {
-        firstIds.pollLast();
+  public void visit(List<RespValue> jobs) {
+    for (RespValue job : jobs) {
+      String error = errorOf(job);
+      errors.add(error);
+      if (isInGroup(parameters, error)) {
+        count++;
+        keep(new Job(job.get(0).text(), byPriority ? job.get(1).number() : 0, job.get(2).number()));
       }
+    }
+  }
+
+  private void keep(Job job) {
+    if (kept.add(job)) {
+      keptBytes += BYTES_PER_JOB + job.id.length();
+    }
+    if (kept.size() > maxKept) {
+      Job last = kept.last();
+      kept.remove(last);
+      keptBytes -= BYTES_PER_JOB + last.id.length();
     }
   }
 
   @Override
   public long heapBytes() {
-    return firstIds.stream().mapToLong(String::length).sum();
+    return keptBytes + errors.heapBytes();
   }
 
   @Override
   public Map<String, Object> report() {
-    return Map.of("count", count, "ids", List.copyOf(firstIds));
+    List<String> ids = new ArrayList<>(kept.stream().skip(skip).map(Job::id).toList());
+    if (fromEnd) {
+      Collections.reverse(ids);
+    }
+    return Map.of("count", count, "ids", ids, "errors", errors.largest(), "failed", errors.total());
   }
 }

@@ -1,5 +1,6 @@
 package io.miniredis.console.api;
 
+import java.util.function.Predicate;
 import io.miniredis.console.http.Parameters;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -10,7 +11,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Scans the keys that begin with {@code prefix}, whose rest matches {@code pattern}, and that have
+ * Scans the keys that begin with {@code prefix}, whose whole name matches {@code pattern}, and that have
  * the {@code type}. SCAN ignores the user's key patterns, so they are applied here.
  */
 final class KeyScan implements CursorWalk.Visitor {
@@ -27,7 +28,7 @@ final class KeyScan implements CursorWalk.Visitor {
     this.level =
         new TreeLevel(
             parameters.text("prefix"),
-            !parameters.isTrue("flat"),
+            parameters.isTrue("flat") ? "" : parameters.has("delimiter") ? parameters.text("delimiter") : ":",
             parameters.isTrue("bySize"),
             parameters.has("after") ? parameters.text("after") : null);
   }
@@ -42,7 +43,7 @@ final class KeyScan implements CursorWalk.Visitor {
     CursorWalk.run(
         request,
         steps(request),
-        new BulkChange(request, key -> isVisible(request, key), key -> List.of("UNLINK", key)));
+        new BulkChange(request, isVisible(request), key -> key, key -> List.of("UNLINK", key)));
   }
 
   private static Function<String, List<String>> steps(UserRequest request) {
@@ -50,8 +51,7 @@ final class KeyScan implements CursorWalk.Visitor {
     String pattern = request.parameters().text("pattern");
     String type = request.parameters().text("type");
     String match =
-        request.parameters().text("prefix").replaceAll("[\\\\*?\\[\\]]", "\\\\$0")
-            + (pattern.isEmpty() ? "*" : pattern);
+        pattern.isEmpty() ? request.parameters().text("prefix").replaceAll("[\\\\*?\\[\\]]", "\\\\$0") + "*" : pattern;
     return cursor ->
         type.isEmpty()
             ? List.of("SCAN", cursor, "MATCH", match, "COUNT", KEYS_PER_STEP)
@@ -59,15 +59,16 @@ final class KeyScan implements CursorWalk.Visitor {
   }
 
   /** A pattern cannot be checked against the mere beginning of a name. */
-  private static boolean isVisible(UserRequest request, RespValue key) {
-    return key.omitted() == 0
+  private static Predicate<RespValue> isVisible(UserRequest request) {
+ String prefix = request.parameters().text("prefix");
+    return key -> key.text().startsWith(prefix) && (key.omitted() == 0
         ? request.permissions().mayRead(key.text())
-        : request.permissions().mayReadAllKeys();
+        : request.permissions().mayReadAllKeys());
   }
 
   @Override
   public void visit(List<RespValue> found) throws IOException {
-    List<RespValue> keys = found.stream().filter(key -> isVisible(request, key)).toList();
+    List<RespValue> keys = found.stream().filter(isVisible(request)).toList();
     List<List<String>> commands =
         keys.stream().map(key -> List.of("MEMORY", "USAGE", key.text())).toList();
     boolean withSizes =

@@ -1,5 +1,6 @@
 package io.miniredis.console.api;
 
+import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.miniredis.console.http.Refusal;
@@ -21,6 +22,7 @@ final class RespReader {
   private static final int MIN_STRING_BYTES = 256; // are kept even beyond the budget
   private static final int BYTES_PER_VALUE = 64;
   private static final int HEAP_PER_VALUE = 128; // with its string, and its form for JSON
+  private static final int PIECE_BYTES = 16 << 10;
   private static final int LINE_STEP = 4096;
   private static final int MAX_DEPTH = 200;
   private static final long TIMEOUT_MILLIS = 15_000;
@@ -86,6 +88,38 @@ final class RespReader {
     }
     reserve(0);
     return replies;
+  }
+
+  /** Receives the scalars of a reply, in pieces. */
+  interface Scalars {
+    /** Begins the next scalar; null is nil. */
+    void next(@Nullable String start) throws IOException;
+
+    /** Continues the last scalar. */
+    void append(String piece) throws IOException;
+  }
+
+  /** Passes on one reply of any size, and keeps none of it. An error refuses the request. */
+  void stream(Scalars scalars) throws IOException {
+    for (long left = 1; left > 0; left--) {
+      keptBytes = 0;
+      char type = next();
+      String line = line();
+      if (type == '_') {
+        scalars.next(null);
+      } else if (type == '$') {
+        scalars.next("");
+        for (long rest = Long.parseLong(line); rest > 0; rest -= PIECE_BYTES) {
+          int length = (int) Math.min(rest, PIECE_BYTES);
+          scalars.append(bytes(length, length));
+        }
+        line();
+      } else if ("*~%".indexOf(type) >= 0) {
+        left += Long.parseLong(line) * (type == '%' ? 2 : 1);
+      } else {
+        scalars.next(new RespValue(type, line, List.of(), 0).orRefuse().text());
+      }
+    }
   }
 
   private RespValue value(int depth) throws IOException {

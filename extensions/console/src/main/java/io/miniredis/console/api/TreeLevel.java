@@ -23,7 +23,7 @@ final class TreeLevel {
   static final int MAX_RANKED_BRANCHES = 20_000;
   private static final int NODE_BYTES = 128; // with its string and its entry, without the name
   private static final int MAX_NAME_BYTES = 4096;
-  private static final int MAX_BRANCH_BYTES = 512; // a later colon begins no branch
+  private static final int MAX_BRANCH_BYTES = 512; // a later delimiter begins no branch
 
   enum Kind {
     BRANCH,
@@ -32,7 +32,7 @@ final class TreeLevel {
     LONG_KEY
   }
 
-  /** A branch, whose name ends with its colon, or a key. */
+  /** A branch, whose name ends with the delimiter, or a key. */
   record Node(String name, Kind kind, long keys, long bytes) {
     Node plus(Node other) {
       return new Node(name, kind, keys + other.keys, bytes + other.bytes);
@@ -44,7 +44,7 @@ final class TreeLevel {
       Comparator.comparingLong(Node::bytes).reversed().thenComparing(BY_NAME);
 
   private final String prefix;
-  private final boolean hasBranches;
+  private final String delimiter;
   private final boolean bySize;
   private final @Nullable String after;
   private final Comparator<Node> order;
@@ -59,12 +59,12 @@ final class TreeLevel {
   /**
    * Creates an empty level.
    *
-   * @param hasBranches false for a flat list of all keys below the prefix
+   * @param delimiter ends the name of a branch; empty for a flat list of all keys below the prefix
    * @param after the last name of the previous page, or null
    */
-  TreeLevel(String prefix, boolean hasBranches, boolean bySize, @Nullable String after) {
+  TreeLevel(String prefix, String delimiter, boolean bySize, @Nullable String after) {
     this.prefix = prefix;
-    this.hasBranches = hasBranches;
+    this.delimiter = delimiter;
     this.bySize = bySize;
     this.after = after;
     this.order = bySize ? LARGEST_FIRST : BY_NAME;
@@ -96,9 +96,9 @@ final class TreeLevel {
   }
 
   private Node nodeOf(String key, long size) {
-    int colon = hasBranches ? key.indexOf(':', prefix.length()) : -1;
-    if (colon >= 0 && colon < MAX_BRANCH_BYTES) {
-      return new Node(key.substring(0, colon + 1), Kind.BRANCH, 1, size);
+    int at = delimiter.isEmpty() ? -1 : key.indexOf(delimiter, prefix.length());
+    if (at >= 0 && at < MAX_BRANCH_BYTES) {
+      return new Node(key.substring(0, at + delimiter.length()), Kind.BRANCH, 1, size);
     }
     return key.length() > MAX_NAME_BYTES
         ? new Node(key.substring(0, MAX_NAME_BYTES), Kind.LONG_KEY, 1, size)

@@ -84,6 +84,12 @@ final class UserClient implements AutoCloseable {
     return replies.read(commands.size());
   }
 
+  /** Runs a command, and passes on its reply uncut. */
+  void stream(List<String> command, RespReader.Scalars scalars) throws IOException {
+    send(List.of(command));
+    replies.stream(scalars);
+  }
+
   /** Sends commands without reading their replies. Safe for use by any thread. */
   void send(List<List<String>> commands) {
     List<String> lines = new ArrayList<>();

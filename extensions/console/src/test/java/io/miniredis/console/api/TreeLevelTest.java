@@ -27,7 +27,7 @@ class TreeLevelTest {
       level =
           count(
               new TreeLevel(
-                  "u:", true, false, nodes.isEmpty() ? null : nodes.get(nodes.size() - 1).name()));
+                  "u:", ":", false, nodes.isEmpty() ? null : nodes.get(nodes.size() - 1).name()));
       nodes.addAll(level.page());
       assertThat(level.keys()).isEqualTo(keys.size());
     } while (level.hasMore());
@@ -45,14 +45,14 @@ class TreeLevelTest {
 
   @Test
   void theLargestKeysAreThoseOfAllKeys() {
-    assertThat(count(new TreeLevel("", false, true, null)).page())
+    assertThat(count(new TreeLevel("", "", true, null)).page())
         .hasSize(TreeLevel.PAGE)
         .allMatch(node -> node.bytes() == "u:999:2999".length());
   }
 
   @Test
   void aRankingOfTooManyBranchesIsMarkedAsPartial() {
-    TreeLevel level = new TreeLevel("", true, true, null);
+    TreeLevel level = new TreeLevel("", ":", true, null);
     IntStream.range(0, TreeLevel.MAX_RANKED_BRANCHES).forEach(i -> level.add(i + ":x", 1));
     assertThat(level.isPartial()).isFalse();
     level.add("more:x", 1);

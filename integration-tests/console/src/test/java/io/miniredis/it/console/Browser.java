@@ -1,5 +1,7 @@
 package io.miniredis.it.console;
 
+import java.util.Base64;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.testkit.Programs;
@@ -152,6 +154,31 @@ final class Browser {
   void confirm(String name) {
     click(name);
     until("the dialog closes", () -> script("return document.querySelector('dialog')") == null);
+  }
+
+  void tick(String label) {
+    act("input", label, WebElement::click);
+  }
+
+  /** Clicks a button, and returns the file that the page saves, with one character for each byte. */
+  String download(String name) {
+    script(
+        """
+        window.saved = null;
+        URL.createObjectURL = (file) => { window.saved = file; return ''; };
+        HTMLAnchorElement.prototype.click = () => {};
+        """);
+    click(name);
+    until("a file is saved", () -> script("return window.saved && true") != null);
+    String url =
+        (String)
+            script(
+                """
+                const reader = new FileReader();
+                reader.readAsDataURL(window.saved);
+                return new Promise((resolve) => (reader.onload = () => resolve(reader.result)));
+                """);
+    return new String(Base64.getDecoder().decode(url.substring(url.indexOf(',') + 1)), ISO_8859_1);
   }
 
   /** Replaces the content of a field. */

@@ -1,5 +1,6 @@
 package io.miniredis.it.console;
 
+import java.util.Random;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -36,13 +37,85 @@ class ConsoleKeysTest extends BrowserTestBase {
     browser.until(
         "the largest key is first",
         () -> browser.text().matches(".*Delete the branch 1499:photo string.*"));
-    browser.type("Search keys", "77:*", Keys.ENTER);
+    browser.type("Search keys", "user:77:", Keys.ENTER);
     browser.sees("2 keys", "77:cart", "77:name");
     browser.choose("Type", "hash");
     browser.sees("1 key ");
 
     browser.reload();
     browser.sees("1 key ", "77:cart");
+  }
+
+  @Test
+  void aSearchIsLiteralAndIgnoresCaseUnlessItIsAPattern() {
+    String url = "cache:/api/items?page=7&sort[0]=name";
+    given("MSET user:4242 x user:42 x old:user:42 x Ärger:Привет x " + url + " x");
+    open("keys?prefix=user:");
+    browser.type("Search keys", "user:4242", Keys.ENTER);
+    browser.sees("Exact match: user:4242", "1 key ·");
+    browser.click("All keys");
+
+    for (String[] search :
+        new String[][] {
+          {url, url}, {"ärger:пРИВЕТ", "Ärger:Привет"}, {"ITEMS?page=7&", url}
+        }) {
+      browser.type("Search keys", search[0], Keys.ENTER);
+      browser.until("it finds " + search[1], () -> browser.text().matches(".*1 key · [^·]*\\Q" + search[1] + " string\\E.*"));
+    }
+    browser.type("Search keys", "user:*2", Keys.ENTER);
+    browser.sees("Choose “Pattern” to use wildcards");
+    browser.click("Pattern");
+    browser.click("Delete the matching keys");
+    browser.sees("Database 0 Pattern user:*2 2 keys user:42 user:4242");
+    browser.confirm("Delete 2 keys");
+
+    assertThat(server.execute("KEYS", "*user*").texts()).containsExactly("old:user:42");
+  }
+
+  @Test
+  void aKeyIsAddedCopiedAndDownloadedInAnotherDatabaseAndWithAnotherDelimiter() {
+    given("SET shop/taken x", "MOVE shop/taken 3");
+    open("keys");
+    browser.sees("db3 · 1 key");
+    browser.choose("Database", "db3");
+    browser.sees("shop/taken");
+    browser.type("Delimiter", "/", Keys.TAB);
+    browser.click("shop/");
+    browser.script("localStorage.removeItem('delimiter')");
+
+    browser.click("Add key");
+    browser.choose("Key type", "Hash");
+    browser.type("Field", "f");
+    browser.type("Value", "\\xff");
+    browser.tick("Binary: \\xNN is one byte");
+    browser.type("TTL in seconds; empty for no expiry", "7200");
+    browser.type("Key name", "shop/taken", Keys.ENTER);
+    browser.sees("A key with this name exists");
+    browser.type("Key name", "shop/cart");
+    browser.confirm("Add key");
+    browser.click("Copy");
+    browser.type("Name of the copy", "shop/taken", Keys.ENTER);
+    browser.sees("A key with this name exists");
+    browser.type("Name of the copy", "shop/twin");
+    browser.confirm("Copy");
+
+    browser.sees("shop/twin", "expires in", "db3 · 3 keys");
+    assertThat(browser.download("Download")).isEqualTo("[\n[\"f\",{\"base64\":\"/w==\"}]\n]\n");
+  }
+
+  @Test
+  void aDownloadHasEveryByteOfAValueThatTheViewCuts() {
+    byte[] value = new byte[1_200_000];
+    new Random(1).nextBytes(value);
+    server.execute(latin1("RPUSH"), latin1("list"), latin1("a"), latin1(""), latin1("x".repeat(70_000)));
+    server.execute(latin1("SET"), latin1("photo"), value);
+
+    open("keys?key=list");
+    browser.sees("3 elements");
+    assertThat(browser.download("Download")).isEqualTo("[\n\"a\",\n\"\",\n\"" + "x".repeat(70_000) + "\"\n]\n");
+    open("keys?key=photo");
+    browser.sees("only its beginning is shown");
+    assertThat(latin1(browser.download("Download"))).isEqualTo(value);
   }
 
   @Test
@@ -66,8 +139,8 @@ class ConsoleKeysTest extends BrowserTestBase {
     given("MSET a:2 x a:3 x");
 
     browser.click("Delete 1 key");
-    browser.sees("More keys match now");
-    assertThat(server.execute("DBSIZE").number()).isEqualTo(2);
+    browser.sees("Other keys match now");
+    assertThat(server.execute("KEYS", "*").texts()).containsExactlyInAnyOrder("a:2", "a:3");
 
     browser.confirm("Delete 2 keys");
     browser.sees("No keys here");

@@ -17,13 +17,106 @@ class ConsoleQueuesTest extends BrowserTestBase {
         "Q.FAIL mail 3 DEAD ERROR timeout");
     open("queues");
     browser.click("3");
-    browser.type("Search jobs", "timeout", Keys.ENTER);
+    browser.type("Search jobs", "TimeOut", Keys.ENTER);
     browser.sees("2 jobs", "anna", "chloe");
 
     browser.click("Retry all");
     browser.confirm("Retry 2 jobs");
 
     browser.sees("Ready 2", "Dead 1", "No dead jobs match");
+  }
+
+  @Test
+  void listsFollowTheQueueAndArePagedInOrderToTheirEnd() {
+    given("Q.MPUT mail DELAY 1728000000 VALUES 2100" + " later".repeat(2100), "Q.PUT mail soon DELAY 600000",
+        "Q.PUT mail never DELAY 9000000000", "Q.MPUT mail VALUES 60" + " now".repeat(59) + " final");
+    open("queues?queue=mail&state=delayed");
+    browser.sees("1–25 of 2,102 jobs", "Ready in 2101 soon");
+    browser.click("Last");
+    browser.sees("2,078–2,102 of 2,102 jobs", "2102 never");
+    browser.type("Search jobs", "later", Keys.ENTER);
+    browser.sees("1–25 of 2,100 jobs");
+    browser.click("Next");
+    browser.sees("26–50 of 2,100 jobs", "Ready in 26 later", " 50 later");
+
+    open("queues?queue=mail&start=25");
+    browser.sees("26–50 of 60 jobs");
+    given("Q.GET mail COUNT 59 LEASE 0");
+    browser.sees("1 job ", "2162 final");
+  }
+
+  @Test
+  void failuresAreGroupedByErrorWithTheNewestFirstAndAreSelected() {
+    given("Q.MPUT mail VALUES 4 anna ben chloe david", "Q.GET mail COUNT 4");
+    fail("2", "Mailbox 70012 is full");
+    fail("4", "HTTP 503");
+    fail("1", "Mailbox 70013 is full\n\tat shop.Mailer.send(Mailer.java:7)");
+    fail("3", "HTTP 404");
+    open("queues?queue=mail&state=dead");
+    browser.sees("Mailbox # is full 2 HTTP 404 1 HTTP 503 1");
+    assertThat(browser.text()).containsSubsequence("chloe", "anna", "david", "ben").doesNotContain("Mailer");
+
+    browser.click("anna");
+    browser.sees("at shop.Mailer.send(Mailer.java:7)");
+    browser.confirm("Close");
+    browser.tick("Select 3");
+    browser.tick("Select 4");
+    browser.click("Retry");
+    given("Q.CANCEL mail 4");
+    browser.click("Retry 2 jobs");
+    browser.sees("1 of 2 done");
+    browser.confirm("Back");
+    given("Q.GET mail");
+    fail("3", "HTTP 404");
+    browser.click("Mailbox # is full");
+    browser.sees("All errors");
+    browser.click("Cancel all");
+    browser.confirm("Cancel 2 jobs");
+
+    assertThat(server.execute("Q.SCAN", "mail", "0").list().get(1).texts()).containsExactly("3");
+  }
+
+  private void fail(String id, String error) {
+    server.execute("Q.FAIL", "mail", id, "DEAD", "ERROR", error);
+  }
+
+  @Test
+  void aUserWithKeyPatternsAddsAJobEditsAndRetriesItAndRunsARepeatingOne() {
+    given("ACL SETUSER ops on >pw ~mail* +@all", "ACL SETUSER default resetpass >admin", "Q.REPEAT mail digest CRON @yearly weekly");
+    open("queues");
+    signIn("ops", "pw");
+    browser.click("Add job");
+    browser.type("Queue", "secret");
+    browser.type("Payload", "a\\xff");
+    browser.tick("Binary: \\xNN is one byte");
+    browser.click("Add job");
+    browser.sees("NOPERM");
+    browser.type("Queue", "mail");
+    browser.click("Add job");
+    browser.sees("State ready");
+    given("Q.GET mail");
+    fail("1", "bad address");
+
+    browser.click("Edit and retry");
+    browser.sees("Save and retry");
+    browser.press(Keys.END, "\\x00");
+    browser.click("Save and retry");
+    browser.sees("State ready");
+    assertThat(browser.download("Download")).isEqualTo("a\u00ff\0");
+    browser.click("Edit the payload");
+    browser.sees("The job keeps its id");
+    given("Q.GET mail");
+    browser.click("Save");
+    browser.sees("Nothing was saved");
+    browser.click("Back");
+    browser.sees("State leased");
+    browser.confirm("Close");
+
+    browser.click("Run now");
+    browser.sees("Job 2", "weekly");
+    browser.confirm("Close");
+    browser.click("Run now");
+    browser.sees("runs never overlap", "Ready 1", "Leased 1", "Dead 0");
   }
 
   @Test

@@ -90,6 +90,34 @@ export function show(value, limit = 300) {
   return isLong ? `${text}…` : text;
 }
 
-/** The glob pattern for a search. Text without wildcards is found anywhere. */
-export const toPattern = (bytes = '') =>
-  !bytes || /[*?]/.test(bytes) ? bytes : `*${bytes.replace(/[\\[\]]/g, '\\$&')}*`;
+/**
+ * The glob pattern that matches these bytes, and no others.
+ *
+ * @param {Bytes} bytes
+ */
+export const toLiteral = (bytes) => bytes.replace(/[\\*?[\]]/g, '\\$&');
+
+/**
+ * The glob pattern for a character in either case. Redis matches bytes, so each has its own class.
+ *
+ * @param {string} char
+ */
+function inAnyCase(char) {
+  const bytes = toBytes(char);
+  const forms = [bytes, toBytes(char.toLowerCase()), toBytes(char.toUpperCase())].filter(
+    (form) => form.length === bytes.length && [...(toText(form) ?? '')].length === 1,
+  );
+  const classes = [...bytes].map((_, i) => [...new Set(forms.map((form) => form[i]))].join(''));
+  return classes.map((each) => (each.length > 1 ? `[${each}]` : toLiteral(each))).join('');
+}
+
+/**
+ * The glob pattern for a search. Text is literal, and is found anywhere and in any case.
+ *
+ * @param {TextSearch} search
+ */
+export function toPattern({ q = '', glob }) {
+  if (!q || glob) return q;
+  const text = toText(q);
+  return `*${text === null ? toLiteral(q) : [...text].map(inAnyCase).join('')}*`;
+}

@@ -22,7 +22,8 @@ const isTemporary = (error) =>
  * @template T
  * @param {(signal: AbortSignal, showPartial: (data: T) => void) => T | Promise<T>} load
  * @param {unknown[]} inputs
- * @param {number} everyMillis repeats the load after this pause, while the page is visible
+ * @param {number | ((tookMillis: number) => number)} everyMillis repeats the load after this pause,
+ *   while the page is visible
  * @returns {Load<T>}
  */
 export function useLoad(load, inputs, everyMillis = 0) {
@@ -50,9 +51,12 @@ export function useLoad(load, inputs, everyMillis = 0) {
         timer = setTimeout(() => (document.hidden ? later(millis) : attempt()), millis);
     };
     async function attempt() {
+      const begin = performance.now();
       try {
         update({ data: await load(abort.signal, (data) => update({ data })) });
-        later(everyMillis);
+        later(
+          typeof everyMillis === 'number' ? everyMillis : everyMillis(performance.now() - begin),
+        );
       } catch (thrown) {
         const error = toError(thrown);
         update({ error });
@@ -96,11 +100,12 @@ export function useAction(action) {
  *
  * @template {string} Name
  * @param {Record<Name, Command>} commands
+ * @param {{ onAnyKey?: boolean }} options `onAnyKey` is for a key that the user has yet to name
  * @returns {Record<Name, boolean>}
  */
-export function usePermissions(commands) {
+export function usePermissions(commands, { onAnyKey } = {}) {
   const { data = [] } = useLoad(
-    () => call('may', { commands: Object.values(commands) }),
+    () => call('may', { commands: Object.values(commands), onAnyKey }),
     [commands],
   );
   const pairs = Object.keys(commands).map((name, i) => [name, data[i] ?? false]);

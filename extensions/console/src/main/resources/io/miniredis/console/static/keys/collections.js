@@ -6,8 +6,9 @@ import { h, tags } from '../core/dom.js';
 import { plural } from '../core/format.js';
 import { useLoad, usePermissions } from '../core/hooks.js';
 import { Dialog, FormDialog, useDialog } from '../ui/dialog.js';
-import { Empty, IconButton, Loaded, mono, SearchBox, smallButton } from '../ui/parts.js';
+import { Empty, IconButton, Loaded, mono, smallButton } from '../ui/parts.js';
 import { column, Table } from '../ui/table.js';
+import { TextSearchBox } from '../ui/text-search.js';
 import { Value } from '../ui/value.js';
 import { BytesField, changeIfUnchanged, EditDialog, readBytes } from './edit.js';
 
@@ -163,7 +164,7 @@ export const collection = (kind) => (props) => h(Collection, { ...props, kind })
 
 /** @param {ValueViewProps & { kind: Kind }} props */
 function Collection({ kind, name, onChange }) {
-  const [search, setSearch] = useState('');
+  const [search, setSearch] = useState(/** @type {TextSearch} */ ({}));
   const [positions, setPositions] = useState(/** @type {Position[]} */ ([0]));
   const [dialog, open] = useDialog();
   const may = usePermissions({
@@ -183,9 +184,9 @@ function Collection({ kind, name, onChange }) {
     page.reload();
     onChange();
   };
-  /** @param {Bytes | null} text */
-  const onSearch = (text) => {
-    setSearch(text ?? '');
+  /** @param {{ q: Bytes | null, glob: string | null }} chosen */
+  const onSearch = ({ q, glob }) => {
+    setSearch({ q: q ?? undefined, glob: glob ?? undefined });
     setPositions([0]);
   };
   /** @type {(id: Id, value: Stored) => Guard} */
@@ -241,7 +242,13 @@ function Collection({ kind, name, onChange }) {
   const toolbar = (length) =>
     div(
       { class: 'toolbar' },
-      kind.searchable && h(SearchBox, { label: `Search ${kind.noun}s`, value: search, onSearch }),
+      kind.searchable &&
+        h(TextSearchBox, {
+          label: `Search ${kind.noun}s`,
+          placeholder: `Search ${kind.noun}s`,
+          search,
+          onSearch,
+        }),
       span({ class: 'muted grow' }, plural(length, kind.noun)),
       may.add && smallButton('Add', () => open(Add, { kind, name, onDone })),
     );

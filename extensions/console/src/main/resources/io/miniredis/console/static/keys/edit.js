@@ -7,10 +7,11 @@ import { h, tags } from '../core/dom.js';
 import { FormDialog } from '../ui/dialog.js';
 import { mono } from '../ui/parts.js';
 
-const { label, p, span, textarea } = tags;
+const { input, label, p, span, textarea } = tags;
 
 /**
- * A field for bytes. Bytes that a text field would change are edited with escapes.
+ * A field for bytes. Bytes that a text field would change are edited with escapes. A field of several
+ * lines offers them for text too.
  *
  * @param {{ label: string, name: string, bytes?: Bytes, rows?: number }} props
  */
@@ -23,7 +24,7 @@ export function BytesField({ label: text, name, bytes = '', rows = 1 }) {
       event.currentTarget.form?.requestSubmit();
     }
   };
-  return label(
+  const field = label(
     { class: 'field' },
     span(text, plain === null && ' (binary: \\xNN is one byte)'),
     textarea({
@@ -35,6 +36,16 @@ export function BytesField({ label: text, name, bytes = '', rows = 1 }) {
       onKeyDown: submitOnEnter,
     }),
   );
+  return [
+    field,
+    rows > 1 &&
+      plain !== null &&
+      label(
+        { class: 'choice' },
+        span('Binary: \\xNN is one byte'),
+        input({ type: 'checkbox', name: `${name}-binary` }),
+      ),
+  ];
 }
 
 /**
@@ -44,7 +55,7 @@ export function BytesField({ label: text, name, bytes = '', rows = 1 }) {
  * @param {string} name
  */
 export const readBytes = (fields, name, original = '') =>
-  (toPlainText(original) === null ? unescape : toBytes)(fields[name]);
+  (toPlainText(original) === null || fields[`${name}-binary`] ? unescape : toBytes)(fields[name]);
 
 /**
  * Runs `commands` if `read` still replies `expected`, and returns whether it did.

@@ -4,14 +4,15 @@ import { isError, orThrow, run, tryAll } from '../core/api.js';
 import { show } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { duration, size } from '../core/format.js';
-import { useLoad, usePermissions } from '../core/hooks.js';
+import { useAction, useLoad, usePermissions } from '../core/hooks.js';
 import { go, hrefWith } from '../core/router.js';
 import { FormDialog, useDialog } from '../ui/dialog.js';
-import { Card, Empty, Field, IconButton, Loaded, mono, smallButton } from '../ui/parts.js';
+import { Card, Empty, Field, IconButton, Loaded, mono, Problem, smallButton } from '../ui/parts.js';
 import { BytesField, readBytes } from './edit.js';
+import { copy, download, readCommand } from './export.js';
 import { TYPES, typeBadge } from './types.js';
 
-const { a, div, h2, p, span } = tags;
+const { a, button, div, h2, p, span } = tags;
 
 /**
  * @typedef {object} KeyFacts
@@ -42,7 +43,10 @@ export function Key({ name, onTreeChange }) {
     rename: ['RENAMENX', name, name],
     expire: ['EXPIRE', name, 1],
     remove: ['UNLINK', name],
+    download: readCommand(name, facts.data?.type ?? 'string'),
   });
+  const mayCopy = usePermissions({ copy: ['COPY', name, name] }, { onAnyKey: true }).copy;
+  const save = useAction(download);
   const [dialog, open] = useDialog();
   /** @type {preact.RefObject<HTMLHeadingElement>} */
   const heading = useRef(null);
@@ -57,10 +61,16 @@ export function Key({ name, onTreeChange }) {
     onTreeChange();
   };
 
-  /** @param {number} ttl */
-  const actions = (ttl) =>
+  /** @type {(type: string, ttl: number) => Child} */
+  const actions = (type, ttl) =>
     div(
       { class: 'actions' },
+      may.download &&
+        button(
+          { class: 'small', 'aria-busy': save.busy, onClick: () => save.run(name, type) },
+          'Download',
+        ),
+      mayCopy && smallButton('Copy', () => open(Copy, { name, onDone: showOther })),
       may.rename && smallButton('Rename', () => open(Rename, { name, onDone: showOther })),
       may.expire && smallButton('Expire', () => open(Expire, { name, ttl, onDone: refresh })),
       may.remove &&
@@ -80,8 +90,9 @@ export function Key({ name, onTreeChange }) {
         { class: 'toolbar key-facts' },
         typeBadge(type),
         h(SizeAndExpiry, { bytes, ttl }),
-        actions(ttl),
+        actions(type, ttl),
       ),
+      h(Problem, { error: save.error }),
       h(view, { key: version, name, bytes, onChange: facts.reload }),
     ];
   }
@@ -141,6 +152,22 @@ function Rename({ name, onDone, onClose }) {
     FormDialog,
     { title: 'Rename the key', verb: 'Rename', action, onClose },
     h(BytesField, { label: 'New name', name: 'target', bytes: name }),
+  );
+}
+
+/** @param {{ name: Bytes, onDone: (target: Bytes) => void, onClose: () => void }} props */
+function Copy({ name, onDone, onClose }) {
+  /** @param {Fields} fields */
+  async function action(fields) {
+    const target = readBytes(fields, 'target', name);
+    if (target === name || !(await copy(name, target)))
+      throw new Error('A key with this name exists. Choose another name.');
+    onDone(target);
+  }
+  return h(
+    FormDialog,
+    { title: 'Copy the key', verb: 'Copy', action, onClose },
+    h(BytesField, { label: 'Name of the copy', name: 'target', bytes: `${name}-copy` }),
   );
 }
 

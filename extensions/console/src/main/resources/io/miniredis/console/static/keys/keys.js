@@ -1,8 +1,10 @@
 // The tree of keys beside the selected key.
 import { useState } from 'preact/hooks';
 import { h, tags } from '../core/dom.js';
-import { Card, DatabasePicker, Empty, PageHead } from '../ui/parts.js';
+import { DatabasePicker } from '../ui/database-picker.js';
+import { Card, Empty, PageHead } from '../ui/parts.js';
 import { Key } from './key.js';
+import { NewKeyButton } from './new-key.js';
 import { Tree } from './tree.js';
 
 const { div } = tags;
@@ -13,7 +15,12 @@ export function Keys({ params }) {
   const name = params.key;
   const onTreeChange = () => setChanges(changes + 1);
   return [
-    h(PageHead, { title: 'Keys' }, h(DatabasePicker)),
+    h(
+      PageHead,
+      { title: 'Keys' },
+      h(DatabasePicker, { changes }),
+      h(NewKeyButton, { prefix: params.prefix ?? '', onDone: onTreeChange }),
+    ),
     div(
       { class: name === undefined ? 'split' : 'split has-detail' },
       h(Tree, { params, changes }),

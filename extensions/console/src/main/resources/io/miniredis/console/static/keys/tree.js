@@ -1,7 +1,7 @@
 // One level of the tree, or the flat result of a search. The server counts it, and streams its
 // progress.
-import { stream } from '../core/api.js';
-import { show, toPattern } from '../core/bytes.js';
+import { call, run, stream } from '../core/api.js';
+import { show, toBytes, toLiteral, toPattern, toText } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { plural, size } from '../core/format.js';
 import { useLoad, usePermissions } from '../core/hooks.js';
@@ -9,20 +9,11 @@ import { go, hrefWith } from '../core/router.js';
 import { BulkDialog } from '../ui/bulk-dialog.js';
 import { useDialog } from '../ui/dialog.js';
 import { icon } from '../ui/icons.js';
-import {
-  Card,
-  Empty,
-  IconButton,
-  Loaded,
-  mono,
-  Notice,
-  SearchBox,
-  smallButton,
-  Tabs,
-} from '../ui/parts.js';
+import { Card, Empty, IconButton, Loaded, mono, Notice, smallButton, Tabs } from '../ui/parts.js';
+import { searchAdvice, searchFacts, TextSearchBox } from '../ui/text-search.js';
 import { TYPES, typeBadge } from './types.js';
 
-const { a, div, li, nav, option, p, select, span, ul } = tags;
+const { a, div, input, label, li, nav, option, p, select, span, ul } = tags;
 
 /** @type {[title: string, order?: string][]} */
 const ORDERS = [
@@ -32,11 +23,25 @@ const ORDERS = [
 ];
 
 /** @param {{ params: Params, changes: number }} props */
-export function Tree({ params: { prefix = '', q, type, order, after, key }, changes }) {
-  const filter = { prefix, pattern: toPattern(q), type };
+export function Tree({
+  params: {
+    prefix = '',
+    q,
+    glob,
+    type,
+    order,
+    after,
+    key,
+    delimiter = localStorage.delimiter ?? ':',
+  },
+  changes,
+}) {
+  const search = { q, glob };
+  const filter = { prefix, pattern: toPattern(search), type };
   const query = {
     ...filter,
     after,
+    delimiter,
     flat: Boolean(q) || order === 'largest',
     bySize: Boolean(order),
   };
@@ -45,12 +50,20 @@ export function Tree({ params: { prefix = '', q, type, order, after, key }, chan
     (signal, update) => stream('keys', query, signal, update),
     [query, changes],
   );
+  const exact = useLoad(() => (q ? findExactly([q, prefix + q]) : []), [q, prefix, changes]);
   const isFiltered = Boolean(q || type);
+
+  const reload = () => {
+    level.reload();
+    exact.reload();
+  };
 
   /** @param {TreeLevel} data */
   const content = (data) => [
-    h(Summary, { ...data, filter, isFiltered, onDeleted: level.reload }),
-    data.complete && data.keys === 0 && h(NoKeys, { isWhole: !isFiltered && !prefix }),
+    h(Summary, { ...data, filter, search, isFiltered, onDeleted: reload }),
+    data.complete &&
+      data.keys === 0 &&
+      h(NoKeys, { search, prefix, isWhole: !isFiltered && !prefix }),
     h(Rows, { level: data, prefix, selected: key }),
     data.partial &&
       h(
@@ -64,27 +77,41 @@ export function Tree({ params: { prefix = '', q, type, order, after, key }, chan
   return h(
     Card,
     { class: 'master', 'aria-label': 'Tree of keys' },
-    h(Filters, { search: q, type }),
-    h(Orders, { order, onRefresh: level.reload }),
-    h(Path, { prefix }),
+    h(Filters, { search, type }),
+    h(Orders, { order, delimiter, onRefresh: reload }),
+    h(Path, { prefix, delimiter }),
+    exact.data?.map((name) =>
+      p({ class: 'notice' }, 'Exact match: ', a({ href: hrefWith({ key: name }) }, mono(name))),
+    ),
     h(Loaded, { from: level }, content),
   );
 }
 
-/** @param {{ search?: Bytes, type?: string }} props */
+/**
+ * Those of some names that are keys. That needs no scan, so they are shown at once.
+ *
+ * @param {Bytes[]} candidates
+ */
+async function findExactly(candidates) {
+  const names = [...new Set(candidates)];
+  const may = await call('may', { commands: names.map((name) => ['TYPE', name]) });
+  const readable = names.filter((_, i) => may[i]);
+  const types = await Promise.all(readable.map((name) => run('TYPE', name)));
+  return readable.filter((_, i) => types[i] !== 'none');
+}
+
+/** @param {{ search: TextSearch, type?: string }} props */
 function Filters({ search, type = '' }) {
-  /** @param {Bytes | null} q */
-  const onSearch = (q) => go({ q, after: null });
   /** @type {preact.GenericEventHandler<HTMLSelectElement>} */
   const onChange = ({ currentTarget }) => go({ type: currentTarget.value || null, after: null });
   const types = [...TYPES].map(([name, { title }]) => option({ value: name }, title));
   return div(
     { class: 'toolbar' },
-    h(SearchBox, {
+    h(TextSearchBox, {
       label: 'Search keys',
-      placeholder: 'Text or a pattern',
-      value: search,
-      onSearch,
+      placeholder: 'Part of a name',
+      search,
+      onSearch: (chosen) => go({ ...chosen, after: null }),
     }),
     select(
       { 'aria-label': 'Type', value: type, onChange },
@@ -94,8 +121,13 @@ function Filters({ search, type = '' }) {
   );
 }
 
-/** @param {{ order?: string, onRefresh: () => void }} props */
-function Orders({ order, onRefresh }) {
+/** @param {{ order?: string, delimiter: Bytes, onRefresh: () => void }} props */
+function Orders({ order, delimiter, onRefresh }) {
+  /** @type {preact.GenericEventHandler<HTMLInputElement>} */
+  const onChange = ({ currentTarget }) => {
+    localStorage.delimiter = toBytes(currentTarget.value);
+    go({ delimiter: localStorage.delimiter, prefix: null, after: null });
+  };
   const tabs = ORDERS.map(([title, each]) => ({
     title,
     href: hrefWith({ order: each, after: null }),
@@ -105,6 +137,17 @@ function Orders({ order, onRefresh }) {
     { class: 'toolbar' },
     h(Tabs, { label: 'Order', tabs }),
     span({ class: 'grow' }),
+    label(
+      { class: 'delimiter' },
+      'Delimiter',
+      input({
+        key: delimiter,
+        class: 'mono',
+        defaultValue: toText(delimiter) ?? '',
+        maxLength: 8,
+        onChange,
+      }),
+    ),
     h(IconButton, { name: 'refresh', label: 'Recount', onClick: onRefresh }),
   );
 }
@@ -120,9 +163,11 @@ function Pager({ level, isFirst }) {
   );
 }
 
-/** @param {{ prefix: Bytes }} props */
-function Path({ prefix }) {
-  const segments = prefix.match(/[^:]*:|[^:]+/g) ?? [];
+/** @param {{ prefix: Bytes, delimiter: Bytes }} props */
+function Path({ prefix, delimiter }) {
+  const segments = (delimiter ? prefix.split(delimiter) : [prefix])
+    .map((part, i, all) => (i + 1 < all.length ? part + delimiter : part))
+    .filter(Boolean);
   /** @type {(title: Child, depth: number) => Child} */
   const step = (title, depth) =>
     a(
@@ -139,21 +184,28 @@ function Path({ prefix }) {
   );
 }
 
-/** @param {TreeLevel & { filter: KeyFilter, isFiltered: boolean, onDeleted: () => void }} props */
-function Summary({ keys, bytes, complete, filter, isFiltered, onDeleted }) {
-  const may = usePermissions({ remove: ['UNLINK', `${filter.prefix}*`] });
+/**
+ * @param {TreeLevel & {
+ *   filter: KeyFilter,
+ *   search: TextSearch,
+ *   isFiltered: boolean,
+ *   onDeleted: () => void,
+ * }} props
+ */
+function Summary({ keys, bytes, complete, filter, search, isFiltered, onDeleted }) {
+  const may = usePermissions({ remove: ['UNLINK', filter.prefix] }, { onAnyKey: true });
   const [dialog, open] = useDialog();
   const title = isFiltered ? 'Delete the matching keys' : 'Delete the branch';
-  const description = [
-    'This deletes ',
-    isFiltered ? 'the keys that the search finds in ' : 'all keys in ',
-    mono(`${filter.prefix}*`),
-    '. It cannot be undone.',
-  ];
+  const facts = {
+    Branch: filter.prefix ? mono(filter.prefix) : null,
+    Type: filter.type && typeBadge(filter.type),
+    ...(search.q ? searchFacts(search) : { Pattern: mono(`${toLiteral(filter.prefix)}*`) }),
+  };
   const confirm = () =>
     open(BulkDialog, {
       title,
-      description,
+      description: 'This deletes the keys below. It cannot be undone.',
+      facts,
       filter,
       verb: 'Delete',
       noun: 'key',
@@ -177,15 +229,20 @@ function Summary({ keys, bytes, complete, filter, isFiltered, onDeleted }) {
   );
 }
 
-/** @param {{ isWhole: boolean }} props */
-const NoKeys = ({ isWhole }) =>
+/** @param {{ isWhole: boolean, prefix: Bytes, search: TextSearch }} props */
+const NoKeys = ({ isWhole, prefix, search }) =>
   isWhole
     ? h(
         Empty,
         { title: 'No keys yet', example: 'SET greeting hello' },
         'Write one with any client, or on the command line.',
       )
-    : h(Empty, { title: 'No keys here' }, 'Change the search, or go up to “All keys”.');
+    : h(
+        Empty,
+        { title: 'No keys here' },
+        searchAdvice(search),
+        prefix && ' “All keys” covers the other branches.',
+      );
 
 /** @param {{ level: TreeLevel, prefix: Bytes, selected?: Bytes }} props */
 const Rows = ({ level, prefix, selected }) =>

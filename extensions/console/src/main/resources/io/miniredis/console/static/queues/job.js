@@ -1,16 +1,18 @@
 // One job, with its attempts and the actions for its state.
 import { run } from '../core/api.js';
-import { show, startOf, toText } from '../core/bytes.js';
+import { isCut, show, startOf, toText, withoutCutCharacter } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
+import { runWhole, saveFile } from '../core/download.js';
 import { dateTime, duration, moment } from '../core/format.js';
-import { useAction, useLoad } from '../core/hooks.js';
-import { Dialog } from '../ui/dialog.js';
+import { useAction, useLoad, usePermissions } from '../core/hooks.js';
+import { BytesField, readBytes } from '../keys/edit.js';
+import { Dialog, FormDialog, useDialog } from '../ui/dialog.js';
 import { Empty, Facts, Loaded, mono, Problem } from '../ui/parts.js';
 import { column, minor, numberColumn, Table } from '../ui/table.js';
 import { Value } from '../ui/value.js';
 import { POLL_MILLIS, stateBadge } from './figures.js';
 
-const { button, div, h3, progress, span } = tags;
+const { button, details, div, h3, p, pre, progress, span, summary } = tags;
 
 /**
  * @typedef {{ state: JobState | JobOutcome, origin?: Stored }} Candidate
@@ -55,18 +57,42 @@ export const ACTIONS = [
 export const actionsFor = (job) => ACTIONS.filter(({ fits }) => fits(job));
 
 /**
- * An error may be a stack trace, so its lines stay.
+ * An error without its stack trace.
+ *
+ * @param {Stored} error
+ */
+export const firstLine = (error) => startOf(error).split(/[\r\n]/, 1)[0];
+
+/**
+ * An error with all its lines. The server may have cut it in the middle of a character.
  *
  * @param {Stored} error
  */
 const errorText = (error) =>
-  span({ class: 'mono lines jobs-dead' }, toText(startOf(error)) ?? show(error));
+  toText(startOf(error)) ??
+  toText(withoutCutCharacter(startOf(error))) ??
+  startOf(error)
+    .split('\n')
+    .map((line) => show(line, 1000))
+    .join('\n');
+
+/** @param {Stored} error */
+const stackTrace = (error) =>
+  pre({ class: 'code trace', tabIndex: 0, role: 'group', 'aria-label': 'Error' }, errorText(error));
+
+/** @param {Stored} error */
+function attemptError(error) {
+  const line = span({ class: 'jobs-dead' }, show(firstLine(error), 120));
+  return firstLine(error) === error && error.length <= 120
+    ? line
+    : details(summary(line), stackTrace(error));
+}
 
 /** @type {Column<JobAttempt>[]} */
 const ATTEMPT_COLUMNS = [
   column('Started', ({ started }) => moment(started), 'unbroken'),
   minor(numberColumn('Duration', (attempt) => duration(attempt.duration))),
-  column('Error', ({ error }) => (error ? errorText(error) : '–'), 'wide'),
+  column('Error', ({ error }) => (error ? attemptError(error) : '–'), 'wide'),
 ];
 
 /** @param {QueueJob} job */
@@ -88,11 +114,6 @@ const facts = (job) => ({
     progress({ value: job.progress, max: 100, 'aria-label': 'Progress' }),
     ` ${job.progress} % ${show(job['progress-message'] ?? '')}`,
   ],
-  // An attempt has only the beginning of a long stack trace.
-  Error:
-    job.error &&
-    !job.attempts?.some(({ error }) => error && startOf(error) === startOf(job.error ?? '')) &&
-    errorText(job.error),
 });
 
 /**
@@ -106,10 +127,21 @@ const facts = (job) => ({
  */
 export function Job({ name, id, may, onChange, onClose }) {
   const job = useLoad(() => run('Q.JOB', name, id), [name, id], POLL_MILLIS);
-  const act = useAction(async (/** @type {Action['command']} */ command) => {
-    const changed = await run(...command(name, id));
+  const mayEdit = usePermissions({ update: ['Q.UPDATE', name, id, 'PAYLOAD', ''] }).update;
+  const [dialog, open] = useDialog();
+  const save = useAction(async () => {
+    const scalars = await runWhole('Q.JOB', name, id);
+    const payload = scalars[scalars.indexOf('payload', 2) + 1] ?? null;
+    if (payload === null) throw new Error('The job has left the queue, and so has its payload.');
+    saveFile(`${name}-${id}`, toText(payload) === null ? 'bin' : 'txt', [payload]);
+  });
+  const onDone = () => {
     job.reload();
     onChange();
+  };
+  const act = useAction(async (/** @type {Action['command']} */ command) => {
+    const changed = await run(...command(name, id));
+    onDone();
     if (changed === 0)
       throw new Error('The job has changed its state meanwhile, so nothing was done.');
   });
@@ -121,20 +153,81 @@ export function Job({ name, id, may, onChange, onClose }) {
       danger ? `${verb} the job` : verb,
     );
 
+  /** @param {QueueJob} data */
+  function editButton({ state, origin, payload }) {
+    const retries = ACTIONS[0].fits({ state, origin });
+    const isAllowed = retries ? may.retry : mayEdit && (state === 'ready' || state === 'delayed');
+    if (!isAllowed || payload === null || isCut(payload)) return null;
+    const onClick = () => open(EditPayload, { name, id, payload, retries, onDone });
+    return button({ onClick }, retries ? 'Edit and retry' : 'Edit the payload');
+  }
+
   /** @param {QueueJob | null} data */
   function content(data) {
     if (data === null) return h(Missing);
     return [
+      div(
+        { class: 'actions' },
+        actionsFor(data)
+          .filter(({ danger }) => !danger)
+          .map(actionButton),
+        editButton(data),
+        data.payload !== null && button({ 'aria-busy': save.busy, onClick: save.run }, 'Download'),
+        actionsFor(data)
+          .filter(({ danger }) => danger)
+          .map(actionButton),
+      ),
+      h(Problem, { error: act.error ?? save.error }),
       h(Details, { job: data }),
-      h(Problem, { error: act.error }),
-      div({ class: 'actions end' }, actionsFor(data).map(actionButton)),
     ];
   }
 
+  return (
+    dialog ??
+    h(
+      Dialog,
+      { title: `Job ${show(id, 80)}`, wide: true, onClose },
+      h(Loaded, { from: job }, content),
+    )
+  );
+}
+
+/**
+ * Changes a payload with one command, so the job is neither lost nor doubled.
+ *
+ * @param {{
+ *   name: Bytes,
+ *   id: Bytes,
+ *   payload: Bytes,
+ *   retries: boolean,
+ *   onDone: () => void,
+ *   onClose: () => void,
+ * }} props
+ */
+function EditPayload({ name, id, payload, retries, onDone, onClose }) {
+  /** @param {Fields} fields */
+  async function action(fields) {
+    const current = await run('Q.JOB', name, id);
+    const edited = readBytes(fields, 'payload', payload);
+    const changed =
+      current?.payload === payload &&
+      (await run(retries ? 'Q.RETRY' : 'Q.UPDATE', name, id, 'PAYLOAD', edited)) === 1;
+    onDone();
+    if (!changed)
+      throw new Error(
+        'Nothing was saved: the job has changed since you opened it, or its queue takes no jobs.',
+      );
+  }
   return h(
-    Dialog,
-    { title: `Job ${show(id, 80)}`, wide: true, onClose },
-    h(Loaded, { from: job }, content),
+    FormDialog,
+    {
+      title: `Edit job ${show(id, 80)}`,
+      verb: retries ? 'Save and retry' : 'Save',
+      action,
+      onClose,
+    },
+    h(BytesField, { label: 'Payload', name: 'payload', bytes: payload, rows: 12 }),
+    p({ class: 'muted' }, 'The job keeps its id, headers and job group.'),
   );
 }
 
@@ -148,6 +241,7 @@ const Missing = () =>
 /** @param {{ job: QueueJob }} props */
 const Details = ({ job }) => [
   h(Facts, { facts: facts(job) }),
+  job.error && [h3('Error'), stackTrace(job.error)],
   job.payload !== null && [h3('Payload'), h(Value, { bytes: job.payload, label: 'Payload' })],
   job.attempts && [
     h3('Attempts'),

@@ -1,68 +1,32 @@
-// The jobs of one state. Reading them takes none.
-import { useState } from 'preact/hooks';
-import { run, runAll, stream } from '../core/api.js';
+// The jobs of one state, which follow the queue, and the actions for several of them.
+import { useRef, useState } from 'preact/hooks';
+import { isError, run, tryAll } from '../core/api.js';
 import { isCut, show, startOf, toPattern } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { count, duration, moment, plural } from '../core/format.js';
 import { useLoad, usePermissions } from '../core/hooks.js';
 import { go, hrefWith } from '../core/router.js';
-import { BulkDialog } from '../ui/bulk-dialog.js';
-import { useDialog } from '../ui/dialog.js';
-import { Card, Empty, IconButton, Loaded, mono, SearchBox, smallButton } from '../ui/parts.js';
+import { BulkDialog, Names } from '../ui/bulk-dialog.js';
+import { FormDialog, useDialog } from '../ui/dialog.js';
+import { Card, Empty, Loaded, mono, smallButton } from '../ui/parts.js';
 import { column, minor, numberColumn, Table } from '../ui/table.js';
-import { ACTIONS, actionsFor, Job } from './job.js';
-import { stateBadge } from './figures.js';
+import { searchAdvice, searchFacts, TextSearchBox } from '../ui/text-search.js';
+import { POLL_MILLIS, stateBadge } from './figures.js';
+import { indexOf, loadJobs, PAGE } from './job-list.js';
+import { ACTIONS, actionsFor, firstLine, Job } from './job.js';
 
+/** @import { JobList } from './job-list.js' */
 /** @import { Action } from './job.js' */
 
-const { a, div, p, progress, span } = tags;
-
-const PAGE = 25;
-const MAX_SORTED_JOBS = 2000; // Q.PEEK sorts all delayed and leased jobs in one step
+const { a, button, div, input, li, p, progress, span, ul } = tags;
 
 /**
- * @typedef {object} JobList
- * @property {QueueJob[]} jobs
- * @property {boolean} [complete]
- * @property {boolean} [hasNext] only for a page
- * @property {number} [total] only for a scan
- * @property {QueueJob | null} [withId] the job, of any state, whose id is the search text
- */
-
-/**
- * @param {JobFilter} filter
- * @param {AbortSignal} signal
- * @param {(list: JobList) => void} update
- */
-async function scan(filter, signal, update) {
-  const { count: total, ids } = await stream('jobs', filter, signal, (found) =>
-    update({ total: found.count, jobs: [] }),
-  );
-  const jobs = await runAll(...ids.map((id) => /** @type {const} */ (['Q.JOB', filter.key, id])));
-  return { total, jobs: jobs.filter((job) => job !== null), complete: true };
-}
-
-/**
- * Lists a page in the queue's order if that is cheap, and otherwise the first findings of a scan.
+ * The scan of a large queue is repeated less often.
  *
- * @param {{ filter: JobFilter, search?: Bytes, start: number, info: QueueInfo }} query
- * @param {AbortSignal} signal
- * @param {(list: JobList) => void} update
- * @returns {Promise<JobList>}
+ * @param {number} tookMillis
  */
-async function loadJobs({ filter, search, start, info }, signal, update) {
-  const { key, state } = filter;
-  const isTimed = state === 'delayed' || state === 'leased';
-  if (search || (isTimed && info.delayed + info.leased > MAX_SORTED_JOBS)) {
-    const [found, withId] = await Promise.all([
-      scan(filter, signal, update),
-      search ? run('Q.JOB', key, search) : null,
-    ]);
-    return { ...found, withId };
-  }
-  const jobs = await run('Q.PEEK', key, 'STATE', state, start, PAGE + 1);
-  return { jobs: jobs.slice(0, PAGE), hasNext: jobs.length > PAGE, complete: true };
-}
+const pauseAfter = (tookMillis) =>
+  Math.min(Math.max(POLL_MILLIS, 4 * tookMillis), 10 * POLL_MILLIS);
 
 /** @param {QueueJob} job */
 const jobLink = ({ id }) =>
@@ -75,10 +39,16 @@ function contentCell({ id, state, payload, error, progress: percent }) {
     payload === null
       ? stateBadge(state)
       : a({ class: 'content', href }, mono(payload || '(empty)', 110)),
-    error && div({ class: 'jobs-dead' }, show(error, 110)),
+    error && div({ class: 'jobs-dead' }, show(firstLine(error), 110)),
     percent !== undefined &&
       div(progress({ value: percent, max: 100, 'aria-label': 'Progress' }), ` ${percent} %`),
   ];
+}
+
+/** @param {QueueJob} job */
+function failedAt({ attempts }) {
+  const last = attempts?.at(-1);
+  return last ? moment(last.started + last.duration) : '–';
 }
 
 /** @type {(state: JobState) => TableProps<QueueJob>['columns']} */
@@ -90,41 +60,66 @@ function columns(state) {
     minor(numberColumn('Deliveries', (job) => job.deliveries)),
     state === 'delayed' &&
       numberColumn('Ready in', (job) => (job['due-in'] < 0 ? '–' : duration(job['due-in']))),
-    ['ready', 'dead'].includes(state) && minor(numberColumn('Enqueued', (job) => moment(job.put))),
+    state === 'ready' && minor(numberColumn('Enqueued', (job) => moment(job.put))),
+    state === 'dead' && minor(numberColumn('Failed', failedAt)),
     state === 'finished' && numberColumn('Finished', (job) => job.finished && moment(job.finished)),
   ];
 }
 
 /**
- * @param {{
- *   name: Bytes,
- *   state: JobState,
- *   search?: Bytes,
- *   selected?: Bytes,
- *   info: QueueInfo,
- *   onChange: () => void,
- * }} props
+ * The checkboxes of a page. A selection is made of ids, so it stays right while the rows move.
+ *
+ * @param {QueueJob[]} jobs
+ * @param {Bytes[]} selection
+ * @param {(selection: Bytes[]) => void} select
+ * @returns {Column<QueueJob>}
  */
-export function Jobs({ name, state, search, selected, info, onChange }) {
-  const filter = { key: name, state, pattern: toPattern(search) };
-  const [paging, setPaging] = useState({ state, start: 0 });
-  const start = paging.state === state ? paging.start : 0;
+function selectionColumn(jobs, selection, select) {
+  /** @type {(label: string, ids: Bytes[]) => Child} */
+  function checkbox(label, ids) {
+    const checked = ids.every((id) => selection.includes(id));
+    const others = selection.filter((id) => !ids.includes(id));
+    const onChange = () => select(checked ? others : [...others, ...ids]);
+    return input({ type: 'checkbox', 'aria-label': label, checked, onChange });
+  }
+  return {
+    title: checkbox(
+      'Select this page',
+      jobs.flatMap(({ id }) => (isCut(id) ? [] : id)),
+    ),
+    cell: ({ id }) => !isCut(id) && checkbox(`Select ${show(id, 40)}`, [id]),
+    class: 'select',
+  };
+}
+
+/** @param {{ name: Bytes, state: JobState, params: Params, onChange: () => void }} props */
+export function Jobs({ name, state, params, onChange }) {
+  const { q, glob, error, job: opened } = params;
+  const search = { q, glob };
+  const filter = { key: name, state, pattern: toPattern(search), error };
+  const withErrors = state === 'dead' || Boolean(params.errors) || error !== undefined;
+  const query = { filter, start: Math.trunc(Number(params.start)) || 0, withErrors };
+  const isListed = useRef(false); // then a scan's progress would only make the rows flicker
   /** @type {Load<JobList>} */
   const list = useLoad(
-    (signal, update) => loadJobs({ filter, search, start, info }, signal, update),
-    [filter, start, !search && info[state] > 0],
+    (signal, update) => loadJobs(query, signal, (partial) => isListed.current || update(partial)),
+    [query],
+    pauseAfter,
   );
+  isListed.current = Boolean(list.data?.complete);
+  const withId = useLoad(() => (q ? run('Q.JOB', name, q) : null), [q], POLL_MILLIS).data;
   const may = usePermissions(
     Object.fromEntries(ACTIONS.map(({ action, command }) => [action, command(name, '1')])),
   );
   const [dialog, open] = useDialog();
+  const [selection, select] = useState(/** @type {Bytes[]} */ ([]));
 
   const refresh = () => {
     list.reload();
     onChange();
   };
   /** @param {Action} action */
-  const confirm = ({ action, verb, allVerb, danger }) =>
+  const confirmAll = ({ action, verb, allVerb, danger }) =>
     open(BulkDialog, {
       title: allVerb,
       verb,
@@ -134,84 +129,187 @@ export function Jobs({ name, state, search, selected, info, onChange }) {
       changing: 'change-jobs',
       filter: { ...filter, action },
       onDone: refresh,
-      description: [
-        `This applies to all ${state} jobs of `,
-        mono(name),
-        search && [' that match ', mono(search)],
-        '.',
-      ],
+      description: `This applies to the ${state} jobs below.`,
+      facts: { Queue: mono(name), ...searchFacts(search), Error: error && mono(error) },
     });
+  /** @param {Action} action */
+  const confirmSelected = (action) =>
+    open(SelectedDialog, {
+      name,
+      action,
+      ids: selection,
+      onDone: () => {
+        select([]);
+        refresh();
+      },
+    });
+  const origin = list.data?.jobs.find((job) => job.origin !== undefined)?.origin;
+  const actions = actionsFor({ state, origin }).filter(({ action }) => may[action]);
   /** @param {Action} each */
-  const bulkButton = (each) =>
-    may[each.action] &&
-    smallButton(each.allVerb, () => confirm(each), each.danger ? 'danger' : undefined);
-  const first = list.data?.jobs[0];
-  const toolbar = div(
-    { class: 'toolbar' },
-    h(SearchBox, {
-      label: 'Search jobs',
-      placeholder: 'Id, payload or error',
-      value: search,
-      onSearch: (text) => go({ q: text }),
-    }),
-    div(
-      { class: 'actions' },
-      first && actionsFor({ state, origin: first.origin }).map(bulkButton),
-      h(IconButton, { name: 'refresh', label: 'Reload', onClick: refresh }),
-    ),
-  );
-  /** @param {number} to */
-  const onTurn = (to) => setPaging({ state, start: to });
-  const onClose = () => go({ job: null });
+  function actionButton(each) {
+    const look = each.danger ? 'danger' : undefined;
+    return selection.length > 0
+      ? smallButton(each.verb, () => confirmSelected(each), look)
+      : smallButton(each.allVerb, () => confirmAll(each), look);
+  }
+
+  /** @param {JobList} data */
+  const content = (data) => [
+    h(ErrorGroups, { ...data, current: error }),
+    (data.total > 0 || !data.complete || selection.length > 0) &&
+      div(
+        { class: 'toolbar' },
+        h(Position, { ...data, selected: selection.length }),
+        selection.length > 0 && smallButton('Clear', () => select([])),
+        actions.map(actionButton),
+      ),
+    data.jobs.length > 0 &&
+      h(Table, {
+        label: `The ${state} jobs`,
+        rows: data.jobs,
+        keyOf: (job) => startOf(job.id),
+        columns: [
+          actions.length > 0 && selectionColumn(data.jobs, selection, select),
+          ...columns(state),
+        ],
+      }),
+    data.total === 0 && data.complete && h(NoJobs, { state, search, error }),
+    data.complete && h(Pager, data),
+  ];
+  const onGroup = () => go({ errors: withErrors ? null : 1, error: null, start: null });
 
   return h(
     Card,
     { 'aria-label': 'Jobs' },
-    toolbar,
-    h(Loaded, { from: list }, (data) => [
-      h(Found, { ...data, state, isSearch: Boolean(search) }),
-      h(Pager, { start, hasNext: data.hasNext, onTurn }),
-    ]),
-    selected !== undefined && h(Job, { name, id: selected, may, onChange: refresh, onClose }),
+    div(
+      { class: 'toolbar' },
+      h(TextSearchBox, {
+        label: 'Search jobs',
+        placeholder: 'Id, payload or error',
+        search,
+        onSearch: (chosen) => go({ ...chosen, start: null }),
+      }),
+      state !== 'dead' &&
+        button({ 'aria-pressed': withErrors, onClick: onGroup }, 'Group by error'),
+    ),
+    withId &&
+      p(
+        { class: 'notice' },
+        'The job with this id is ',
+        stateBadge(withId.state),
+        ': ',
+        jobLink(withId),
+      ),
+    h(Loaded, { from: list }, content),
+    opened !== undefined &&
+      h(Job, {
+        key: opened,
+        name,
+        id: opened,
+        may,
+        onChange: refresh,
+        onClose: () => go({ job: null }),
+      }),
     dialog,
   );
 }
 
-/** @param {JobList & { state: JobState, isSearch: boolean }} props */
-const Found = ({ jobs, total, complete, withId, state, isSearch }) => [
-  withId &&
-    p(
-      { class: 'notice' },
-      'The job with this id is ',
-      stateBadge(withId.state),
-      ': ',
-      jobLink(withId),
-    ),
-  total !== undefined && h(ScanStatus, { total, shown: jobs.length, complete }),
-  jobs.length > 0 && h(Table, { label: `The ${state} jobs`, rows: jobs, columns: columns(state) }),
-  jobs.length === 0 && complete && h(NoJobs, { state, isSearch }),
-];
+/**
+ * @param {{
+ *   name: Bytes,
+ *   action: Action,
+ *   ids: Bytes[],
+ *   onDone: () => void,
+ *   onClose: () => void,
+ * }} props
+ */
+function SelectedDialog({ name, action: { verb, danger, command }, ids, onDone, onClose }) {
+  const [hasRun, setHasRun] = useState(false);
+  async function action() {
+    const replies = await tryAll(...ids.map((id) => command(name, id)));
+    setHasRun(true);
+    onDone();
+    const done = replies.filter((reply) => reply === 1).length;
+    const refusal = replies.find(isError);
+    const cause = refusal ? show(refusal.$error) : 'The others have changed their state meanwhile.';
+    if (done < ids.length) throw new Error(`${count(done)} of ${count(ids.length)} done. ${cause}`);
+  }
+  return h(
+    FormDialog,
+    {
+      title: 'Selected jobs',
+      verb: `${verb} ${plural(ids.length, 'job')}`,
+      ready: !hasRun,
+      danger,
+      action,
+      onClose,
+    },
+    p('This applies to these jobs of ', mono(name), '.'),
+    h(Names, { names: ids, total: ids.length }),
+  );
+}
 
-/** @param {{ total: number, shown: number, complete?: boolean }} props */
-const ScanStatus = ({ total, shown, complete }) =>
-  p(
-    { class: 'muted', role: 'status', 'aria-busy': !complete },
+/** @param {JobList & { current?: Bytes }} props */
+function ErrorGroups({ errors, failed = 0, total, current }) {
+  if (!errors || (failed === 0 && current === undefined))
+    return errors && total > 0 && p({ class: 'muted' }, 'None of these jobs has an error.');
+  /** @type {(title: Child, error: Bytes | undefined, jobs?: number) => Child} */
+  const row = (title, error, jobs) =>
+    li(
+      { key: error },
+      a(
+        {
+          href: hrefWith({ error, start: null }),
+          'aria-current': error === current ? 'true' : undefined,
+        },
+        span({ class: 'grow' }, title),
+        jobs !== undefined && span({ class: 'badge bad' }, count(jobs)),
+      ),
+    );
+  const others = failed - errors.reduce((sum, group) => sum + group.count, 0);
+  return ul(
+    { class: 'error-groups', 'aria-label': 'Errors' },
+    current !== undefined && row('← All errors', undefined),
+    errors.map((group) => row(show(group.error), group.error, group.count)),
+    others > 0 && li({ class: 'muted' }, `${plural(others, 'job')} with other errors`),
+  );
+}
+
+/** @param {JobList & { selected: number }} props */
+function Position({ jobs, total, start, complete, selected }) {
+  const index = indexOf(start, total);
+  return p(
+    { class: 'muted grow', 'aria-busy': !complete },
+    total > PAGE && jobs.length > 0 && `${count(index + 1)}–${count(index + jobs.length)} of `,
     plural(total, 'job'),
     !complete && ' · searching…',
-    complete && total > shown && span(` · ${count(shown)} are shown`),
+    selected > 0 && ` · ${count(selected)} selected`,
   );
+}
 
-/** @param {{ state: JobState, isSearch: boolean }} props */
-const NoJobs = ({ state, isSearch }) =>
-  isSearch
-    ? h(Empty, { title: `No ${state} jobs match` }, 'Change the search, or try another state.')
+/** @param {{ state: JobState, search: TextSearch, error?: Bytes }} props */
+const NoJobs = ({ state, search, error }) =>
+  search.q || error
+    ? h(Empty, { title: `No ${state} jobs match` }, searchAdvice(search), ' Or try another state.')
     : h(Empty, { title: `No ${state} jobs` }, 'Try another state.');
 
-/** @param {{ start: number, hasNext?: boolean, onTurn: (start: number) => void }} props */
-const Pager = ({ start, hasNext, onTurn }) =>
-  (start > 0 || hasNext) &&
-  div(
-    { class: 'actions end' },
-    start > 0 && smallButton('Previous page', () => onTurn(start - PAGE)),
-    hasNext && smallButton('Next page', () => onTurn(start + PAGE)),
+/** @param {JobList} props */
+function Pager({ start, total }) {
+  const index = indexOf(start, total);
+  /** @type {(title: string, to: number, isPossible: boolean) => Child} */
+  const turn = (title, to, isPossible) =>
+    button(
+      { class: 'small', disabled: !isPossible, onClick: () => go({ start: to || null }) },
+      title,
+    );
+  return (
+    total > PAGE &&
+    div(
+      { class: 'actions end' },
+      turn('First', 0, index > 0),
+      turn('Previous', index > PAGE ? start - PAGE : 0, index > 0),
+      turn('Next', start + PAGE, index + PAGE < total),
+      turn('Last', -PAGE, index + PAGE < total),
+    )
   );
+}

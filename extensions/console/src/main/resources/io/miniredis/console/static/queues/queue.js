@@ -1,13 +1,15 @@
 // One queue: its counts, jobs, rates, consumers and repeating jobs.
 import { useRef } from 'preact/hooks';
 import { isError, orThrow, run, tryAll } from '../core/api.js';
+import { isCut, show, startOf } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { compact, count, dateTime, duration } from '../core/format.js';
 import { useAction, useLoad, usePermissions } from '../core/hooks.js';
-import { hrefInDatabase, hrefWith } from '../core/router.js';
+import { go, hrefInDatabase, hrefWith } from '../core/router.js';
 import { Chart } from '../ui/chart.js';
 import { Card, Empty, Facts, Loaded, mono, PageHead, Problem, Tabs } from '../ui/parts.js';
 import { column, numberColumn, Table } from '../ui/table.js';
+import { AddJobButton } from './add-job.js';
 import { oldest, POLL_MILLIS, STATES, statusBadge, withRates } from './figures.js';
 import { Jobs } from './jobs.js';
 
@@ -44,6 +46,9 @@ export function Queue({ name, params }) {
       PageHead,
       { title: [mono(name), ' ', info && statusBadge(info)] },
       info && may[command] && button({ onClick: toggle.run }, info.paused ? 'Resume' : 'Pause'),
+      queue.data !== undefined &&
+        !info?.shutdown &&
+        h(AddJobButton, { name, hasPriorities: info?.order === 'priority', onDone: queue.reload }),
     ),
     h(Problem, { error: toggle.error }),
     h(Loaded, { from: queue }, (data) =>
@@ -74,16 +79,12 @@ function Content({ name, params, info, consumers, repeats, samples, onChange }) 
     { class: 'stack' },
     h(Rates, { samples }),
     !isError(consumers) && h(Consumers, { consumers }),
-    !isError(repeats) && h(Repeats, { repeats }),
+    !isError(repeats) && h(Repeats, { name, repeats, onChange }),
     h(Rules, { info }),
   );
   return [
     h(StateTabs, { info, current: state }),
-    div(
-      { class: 'with-aside' },
-      h(Jobs, { name, state, search: params.q, selected: params.job, info, onChange }),
-      aside,
-    ),
+    div({ class: 'with-aside' }, h(Jobs, { key: state, name, state, params, onChange }), aside),
   ];
 }
 
@@ -91,7 +92,7 @@ function Content({ name, params, info, consumers, repeats, samples, onChange }) 
 function StateTabs({ info, current }) {
   const tabs = STATES.map(({ state, title }) => ({
     title,
-    href: hrefWith({ state, job: null }),
+    href: hrefWith({ state, job: null, start: null, error: null, errors: null }),
     current: state === current,
     detail: span({ class: `figure ${info[state] ? `jobs-${state}` : ''}` }, count(info[state])),
   }));
@@ -132,15 +133,42 @@ const Consumers = ({ consumers }) =>
 const schedule = ({ every, cron, zone }) =>
   every === null ? [mono(cron), ` ${zone ?? ''}`] : `every ${duration(every)}`;
 
-/** @type {Column<RepeatingJob>[]} */
-const REPEAT_COLUMNS = [
-  column('Name', (job) => [mono(job.name), div({ class: 'muted' }, schedule(job))], 'wide'),
-  numberColumn('Next', ({ next }) => (next > 0 ? dateTime(next) : '–')),
-];
+/** @type {Column<RepeatingJob>} */
+const REPEAT_COLUMN = column(
+  'Name',
+  (job) => [
+    mono(job.name),
+    div({ class: 'muted' }, schedule(job)),
+    job.next > 0 && div({ class: 'muted' }, `next at ${dateTime(job.next)}`),
+  ],
+  'wide',
+);
 
-/** @param {{ repeats: RepeatingJob[] }} props */
-const Repeats = ({ repeats }) =>
-  h(
+/** @param {{ name: Bytes, repeats: RepeatingJob[], onChange: () => void }} props */
+function Repeats({ name, repeats, onChange }) {
+  const may = usePermissions({ trigger: ['Q.TRIGGER', name, ''] });
+  const trigger = useAction(async (/** @type {Bytes} */ repeat) => {
+    const id = await run('Q.TRIGGER', name, repeat);
+    if (id === 0)
+      throw new Error(
+        `The last job of ${show(repeat, 40)} is still ready or running, and runs never overlap.`,
+      );
+    go({ job: startOf(id) });
+    onChange();
+  });
+  /** @param {RepeatingJob} job */
+  const runNow = ({ name: repeat }) =>
+    !isCut(repeat) &&
+    button(
+      {
+        class: 'small',
+        'aria-label': `Run now: ${show(repeat, 40)}`,
+        onClick: () => trigger.run(repeat),
+      },
+      'Run now',
+    );
+  const columns = [REPEAT_COLUMN, may.trigger && column('Actions', runNow, 'controls')];
+  return h(
     Card,
     { title: 'Repeating jobs' },
     repeats.length === 0
@@ -149,8 +177,10 @@ const Repeats = ({ repeats }) =>
           { title: 'No repeating jobs' },
           'Q.REPEAT adds one, with an interval or a cron expression.',
         )
-      : h(Table, { label: 'Repeating jobs', rows: repeats, columns: REPEAT_COLUMNS }),
+      : h(Table, { label: 'Repeating jobs', rows: repeats, columns }),
+    h(Problem, { error: trigger.error }),
   );
+}
 
 /** @param {{ info: QueueInfo }} props */
 function Rules({ info }) {

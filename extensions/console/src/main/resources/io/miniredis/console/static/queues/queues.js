@@ -5,17 +5,10 @@ import { h, tags } from '../core/dom.js';
 import { compact, count, plural } from '../core/format.js';
 import { useLoad } from '../core/hooks.js';
 import { go, hrefInDatabase } from '../core/router.js';
-import {
-  Card,
-  DatabasePicker,
-  Empty,
-  Loaded,
-  mono,
-  Notice,
-  PageHead,
-  SearchBox,
-} from '../ui/parts.js';
+import { Card, Empty, Loaded, mono, Notice, PageHead, SearchBox } from '../ui/parts.js';
+import { DatabasePicker } from '../ui/database-picker.js';
 import { column, minor, numberColumn, Table } from '../ui/table.js';
+import { AddJobButton } from './add-job.js';
 import { oldest, POLL_MILLIS, STATES, statusBadge, withRates } from './figures.js';
 import { Queue } from './queue.js';
 
@@ -78,6 +71,7 @@ function QueueList({ params: { q } }) {
       { title: 'Queues', note: list.data && plural(list.data.total, 'queue') },
       h(SearchBox, { label: 'Search queues', value: q, onSearch: (text) => go({ q: text }) }),
       h(DatabasePicker),
+      h(AddJobButton, { onDone: list.reload }),
     ),
     h(
       Card,

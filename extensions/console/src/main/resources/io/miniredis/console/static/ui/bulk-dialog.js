@@ -3,14 +3,15 @@ import { stream } from '../core/api.js';
 import { h, tags } from '../core/dom.js';
 import { count, plural } from '../core/format.js';
 import { useLoad } from '../core/hooks.js';
+import { route } from '../core/router.js';
 import { FormDialog } from './dialog.js';
-import { Problem } from './parts.js';
+import { Facts, mono, Problem } from './parts.js';
 
-const { p } = tags;
+const { li, p, ul } = tags;
 
 /**
- * Changes all keys or jobs that a filter finds, after it has shown their number, and never more
- * than that.
+ * Changes all keys or jobs that a filter finds, after it has shown their number and the first
+ * names. It never changes more than that number, and if it has shown all names, no other one.
  * Closing it stops the change.
  *
  * @param {{
@@ -22,6 +23,7 @@ const { p } = tags;
  *   changing: 'delete-keys' | 'change-jobs',
  *   filter: KeyFilter | JobFilter,
  *   description: Child,
+ *   facts: Record<string, Child>,
  *   onDone: () => void,
  *   onClose: () => void,
  * }} props `counting` and `changing` name the two streams, which take the same `filter`
@@ -35,25 +37,28 @@ export function BulkDialog({
   changing,
   filter,
   description,
+  facts,
   onDone,
   onClose,
 }) {
   const [round, setRound] = useState(0);
   /** @type {Load<Streams['keys' | 'jobs']['event']>} */
   const found = useLoad(
-    (signal, update) => stream(counting, { ...filter, countOnly: true }, signal, update),
+    (signal, update) =>
+      stream(counting, { ...filter, countOnly: true, flat: true }, signal, update),
     [filter, round],
   );
   const [progress, setProgress] = useState(/** @type {BulkProgress | null} */ (null));
   const abort = useMemo(() => new AbortController(), []);
   useEffect(() => () => abort.abort(), []);
   const total = !found.data ? 0 : 'count' in found.data ? found.data.count : found.data.keys;
+  const names = found.data ? namesOf(found.data) : [];
   const counted = Boolean(found.data?.complete);
 
   async function action() {
     const { changed, failed, error, stopped } = await stream(
       changing,
-      { ...filter, limit: total },
+      { ...filter, limit: total, only: names.length === total ? names : undefined },
       abort.signal,
       setProgress,
     ).finally(onDone);
@@ -61,7 +66,7 @@ export function BulkDialog({
     if (failed) throw new Error(`${count(changed)} done, ${count(failed)} refused: ${error}`);
     if (stopped)
       throw new Error(
-        `${count(changed)} done. More ${noun}s match now than were counted, so the rest needs your confirmation.`,
+        `${count(changed)} done. Other ${noun}s match now than were shown, so the rest needs your confirmation.`,
       );
   }
 
@@ -81,10 +86,27 @@ export function BulkDialog({
       verb: counted ? `${verb} ${plural(total, noun)}` : 'Counting…',
     },
     p(description),
+    h(Facts, { facts: { Database: route.value.params.db ?? 0, ...facts } }),
     p(
       { class: 'figure', role: 'status' },
       progress ? `${count(progress.changed)} of ${count(total)}` : plural(total, noun),
     ),
+    h(Names, { names, total }),
     h(Problem, { error: found.error }),
   );
 }
+
+/** @param {Streams['keys' | 'jobs']['event']} found */
+const namesOf = (found) =>
+  'ids' in found
+    ? found.ids
+    : found.rows.filter(({ kind }) => kind === 'key').map(({ name }) => name);
+
+/** @param {{ names: Bytes[], total: number }} props */
+export const Names = ({ names, total }) =>
+  names.length > 0 &&
+  ul(
+    { class: 'code names', tabIndex: 0, 'aria-label': 'Names' },
+    names.map((name) => li(mono(name))),
+    total > names.length && li({ class: 'muted' }, `and ${count(total - names.length)} more`),
+  );

@@ -2,7 +2,6 @@
 import { statusOf } from '../core/api.js';
 import { show, toBytes, toText } from '../core/bytes.js';
 import { h, onSubmit, tags } from '../core/dom.js';
-import { go, route } from '../core/router.js';
 import { icon } from './icons.js';
 
 /** @import { IconName } from './icons.js' */
@@ -160,20 +159,3 @@ export const SearchBox = ({ label: text, placeholder = text, value = '', onSearc
       onInput: (event) => event.currentTarget.value || onSearch(null),
     }),
   );
-
-export function DatabasePicker() {
-  /** @type {preact.GenericEventHandler<HTMLInputElement>} */
-  const choose = ({ currentTarget }) =>
-    go({
-      db: Number(currentTarget.value) || null,
-      key: null,
-      queue: null,
-      prefix: null,
-      after: null,
-    });
-  return label(
-    { class: 'database' },
-    'Database',
-    input({ type: 'number', min: 0, value: route.value.params.db ?? 0, onChange: choose }),
-  );
-}

@@ -8,7 +8,7 @@ const { div, table, tbody, td, th, thead, tr, span } = tags;
  * @template Row
  * @param {TableProps<Row>} props
  */
-export function Table({ label, columns, rows }) {
+export function Table({ label, columns, rows, keyOf }) {
   const shown = columns.filter((column) => !!column);
   const headings = shown.map(({ title, class: look }) =>
     th(
@@ -20,7 +20,7 @@ export function Table({ label, columns, rows }) {
   const cells = (row) => shown.map((column) => td({ class: column.class }, column.cell(row)));
   return div(
     { class: 'table', tabIndex: 0, role: 'group', 'aria-label': label },
-    table(thead(tr(headings)), tbody(rows.map((row) => tr(cells(row))))),
+    table(thead(tr(headings)), tbody(rows.map((row) => tr({ key: keyOf?.(row) }, cells(row))))),
   );
 }
 

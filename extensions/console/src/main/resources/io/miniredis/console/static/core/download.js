@@ -1,0 +1,37 @@
+// Whole values, which the replies of views would cut, and their way into a file.
+import { stream } from './api.js';
+import { show, toArray } from './bytes.js';
+
+const KEEP_FILE_MILLIS = 60_000;
+
+/**
+ * Runs a command, and returns every scalar of its reply, uncut and without the nesting.
+ *
+ * @param {Command} command
+ * @returns {Promise<(Bytes | null)[]>}
+ */
+export async function runWhole(...command) {
+  /** @type {(Bytes | null)[]} */
+  const scalars = [];
+  await stream('download', { command }, new AbortController().signal, ({ rest, next = [] }) => {
+    if (rest) scalars[scalars.length - 1] += rest;
+    for (const scalar of next) scalars.push(scalar);
+  });
+  return scalars;
+}
+
+/**
+ * Lets the browser save bytes as a file.
+ *
+ * @param {Bytes} name
+ * @param {string} extension
+ * @param {Bytes[]} pieces
+ */
+export function saveFile(name, extension, pieces) {
+  const link = document.createElement('a');
+  const file = new Blob(pieces.map(toArray), { type: 'application/octet-stream' });
+  link.href = URL.createObjectURL(file);
+  link.download = `${show(name, 100).replace(/[^\p{L}\p{N}.@-]/gu, '_')}.${extension}`;
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), KEEP_FILE_MILLIS);
+}

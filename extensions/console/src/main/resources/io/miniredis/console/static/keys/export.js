@@ -1,0 +1,102 @@
+// A key's way into a file, or into another key.
+import { isError, orThrow, run, tryAll } from '../core/api.js';
+import { toBytes, toText } from '../core/bytes.js';
+import { runWhole, saveFile } from '../core/download.js';
+
+const STEP = 1000;
+const GONE = 'The key no longer exists.';
+
+/**
+ * Collections are read in steps, so that a large one does not stall the server. Their file is a JSON
+ * array, with `width` scalars in each element.
+ *
+ * @type {Record<string, { scan: string, width: number } | undefined>}
+ */
+const SCANNED = {
+  hash: { scan: 'HSCAN', width: 2 },
+  set: { scan: 'SSCAN', width: 1 },
+  zset: { scan: 'ZSCAN', width: 2 },
+};
+
+/**
+ * Bytes as JSON: a string, or `{ base64 }` if they are not UTF-8.
+ *
+ * @param {Bytes | null} bytes
+ */
+const toJson = (bytes) => toText(bytes ?? '') ?? { base64: btoa(bytes ?? '') };
+
+/** @type {(key: Bytes, kind: { scan: string, width: number }) => Promise<unknown[]>} */
+async function scanned(key, { scan, width }) {
+  const elements = new Map(); // a scan may repeat one
+  let cursor = '0';
+  do {
+    const [next, ...items] = await runWhole(scan, key, cursor, 'COUNT', STEP);
+    for (let i = 0; i < items.length; i += width)
+      elements.set(
+        items[i],
+        width === 1 ? toJson(items[i]) : items.slice(i, i + width).map(toJson),
+      );
+    cursor = next ?? '0';
+  } while (cursor !== '0');
+  return [...elements.values()];
+}
+
+/** @param {Bytes} key */
+async function elementsOf(key) {
+  // Indexes shift while a list changes, so steps could lose elements.
+  return (await runWhole('LRANGE', key, 0, -1)).map(toJson);
+}
+
+/**
+ * The command that a download needs.
+ *
+ * @type {(key: Bytes, type: string) => Command}
+ */
+export function readCommand(key, type) {
+  const kind = SCANNED[type];
+  if (kind) return [kind.scan, key, 0];
+  if (type === 'list') return ['LRANGE', key, 0, -1];
+  return [type === 'string' ? 'GET' : type === 'ReJSON-RL' ? 'JSON.GET' : 'DUMP', key];
+}
+
+/**
+ * Saves a string as it is, a document or a collection as JSON, and other types for RESTORE.
+ *
+ * @param {Bytes} key
+ * @param {string} type
+ */
+export async function download(key, type) {
+  const kind = SCANNED[type];
+  if (kind || type === 'list') {
+    const elements = await (kind ? scanned(key, kind) : elementsOf(key));
+    if (elements.length === 0) throw new Error(GONE);
+    const lines = elements.map((each, i) => toBytes(`${i ? ',' : '['}\n${JSON.stringify(each)}`));
+    return saveFile(key, 'json', [...lines, '\n]\n']);
+  }
+  const command = readCommand(key, type);
+  const [value] = await runWhole(...command);
+  if (value === null) throw new Error(GONE);
+  const extension = { GET: toText(value) === null ? 'bin' : 'txt', DUMP: 'dump' }[command[0]];
+  saveFile(key, extension ?? 'json', [value]);
+}
+
+/**
+ * Copies a key with its expiry. Returns false if the target exists.
+ *
+ * @param {Bytes} key
+ * @param {Bytes} target
+ */
+export async function copy(key, target) {
+  const [copied] = await tryAll(['COPY', key, target]);
+  if (!isError(copied) || !copied.$error.startsWith('CROSSSLOT')) {
+    if (orThrow(copied) === 0 && (await run('EXISTS', key)) === 0) throw new Error(GONE);
+    return copied === 1;
+  }
+  const [dump] = await runWhole('DUMP', key);
+  const ttl = await run('PTTL', key);
+  if (dump === null || ttl === -2) throw new Error(GONE);
+  const [restored] = await tryAll(['RESTORE', target, ttl < 0 ? 0 : Math.max(1, ttl), dump]);
+  if (isError(restored) && restored.$error.startsWith('BUSYKEY')) return false;
+  orThrow(restored);
+  return true;
+}

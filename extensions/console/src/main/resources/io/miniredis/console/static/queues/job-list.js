@@ -1,0 +1,98 @@
+// Loads one page of the jobs in a state. Reading them takes none.
+import { run, runAll, stream } from '../core/api.js';
+
+export const PAGE = 25;
+const MAX_SORTED_JOBS = 2000; // Q.PEEK sorts in one step, while other clients wait
+
+/**
+ * @typedef {object} JobList
+ * @property {QueueJob[]} jobs
+ * @property {number} total
+ * @property {number} start the position of the page; below 0 it counts from the end
+ * @property {boolean} complete
+ * @property {ErrorGroup[]} [errors]
+ * @property {number} [failed] the number of jobs with an error
+ */
+
+/** @type {(start: number, total: number) => number} */
+export const indexOf = (start, total) => (start < 0 ? Math.max(0, total + start) : start);
+
+/**
+ * A page that the queue has left behind becomes the last or the first one.
+ *
+ * @type {(start: number, total: number) => number}
+ */
+const within = (start, total) =>
+  total <= PAGE || -start >= total ? 0 : start >= total ? -PAGE : start;
+
+/**
+ * @param {JobFilter} filter
+ * @param {number} start
+ * @param {AbortSignal} signal
+ * @param {(list: JobList) => void} update
+ * @returns {Promise<JobList>}
+ */
+async function scan(filter, start, signal, update) {
+  const fromEnd = start < 0;
+  const page = { fromEnd, skip: fromEnd ? Math.max(0, -start - PAGE) : start, size: PAGE };
+  const { count, ids, errors, failed } = await stream(
+    'jobs',
+    { ...filter, ...page },
+    signal,
+    (found) => {
+      if (!found.complete) update({ total: found.count, start, jobs: [], complete: false });
+    },
+  );
+  if (within(start, count) !== start) return scan(filter, within(start, count), signal, update);
+  const jobs = await runAll(...ids.map((id) => /** @type {const} */ (['Q.JOB', filter.key, id])));
+  /** @param {QueueJob} job */
+  const isStillThere = (job) => (job.finished ? 'finished' : job.state) === filter.state;
+  return {
+    total: count,
+    start,
+    errors,
+    failed,
+    complete: true,
+    jobs: jobs.filter((job) => job !== null).filter(isStillThere),
+  };
+}
+
+/**
+ * Whether Q.PEEK lists a page in the right order, and without much sorting.
+ *
+ * @type {(state: JobState, info: QueueInfo, index: number) => boolean}
+ */
+const canPeek = (state, info, index) =>
+  ({
+    ready: info.order !== 'priority' || index <= MAX_SORTED_JOBS,
+    delayed: info.delayed + info.leased <= MAX_SORTED_JOBS,
+    leased: info.delayed + info.leased <= MAX_SORTED_JOBS,
+    dead: false,
+    finished: true,
+  })[state];
+
+/**
+ * Ready jobs come in the order of their delivery, delayed and leased ones in that of their times,
+ * and dead and finished ones with the newest first.
+ *
+ * @param {{ filter: JobFilter, start: number, withErrors: boolean }} query
+ * @param {AbortSignal} signal
+ * @param {(list: JobList) => void} update
+ * @returns {Promise<JobList>}
+ */
+export async function loadJobs({ filter, start: wanted, withErrors }, signal, update) {
+  const { key, state, pattern } = filter;
+  const info = await run('Q.INFO', key);
+  const total = info[state];
+  if (total === 0) return { jobs: [], total, start: 0, complete: true };
+  const start = within(wanted, total);
+  const index = indexOf(start, total);
+  if (pattern || withErrors || !canPeek(state, info, index))
+    return scan(filter, start, signal, update);
+  return {
+    jobs: await run('Q.PEEK', key, 'STATE', state, index, PAGE),
+    total,
+    start,
+    complete: true,
+  };
+}
