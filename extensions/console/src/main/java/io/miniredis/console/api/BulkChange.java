@@ -1,14 +1,14 @@
 package io.miniredis.console.api;
 
-import java.util.Set;
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a command for each key or job that a scan finds, up to the {@code limit} of the request.
@@ -35,13 +35,17 @@ final class BulkChange implements CursorWalk.Visitor {
    * @param command makes a command that replies with the number of its changes
    */
   BulkChange(
-      UserRequest request, Predicate<RespValue> isVisible, UnaryOperator<RespValue> nameOf, Function<String, List<String>> command) {
+      UserRequest request,
+      Predicate<RespValue> isVisible,
+      UnaryOperator<RespValue> nameOf,
+      Function<String, List<String>> command) {
     this.client = request.client();
     this.limit =
         request.parameters().has("limit")
             ? request.parameters().number("limit")
             : Integer.MAX_VALUE;
-    this.only = request.parameters().has("only") ? Set.copyOf(request.parameters().command("only")) : null;
+    this.only =
+        request.parameters().has("only") ? Set.copyOf(request.parameters().command("only")) : null;
     this.isVisible = isVisible;
     this.nameOf = nameOf;
     this.command = command;
@@ -52,8 +56,8 @@ final class BulkChange implements CursorWalk.Visitor {
     List<List<String>> commands = new ArrayList<>();
     for (RespValue name : found.stream().filter(isVisible).map(nameOf).toList()) {
       if (only != null && !only.contains(name.text())) {
- skipped = true;
-} else if (changed + failed + commands.size() >= limit) {
+        skipped = true;
+      } else if (changed + failed + commands.size() >= limit) {
         stopped = true;
       } else if (name.omitted() == 0) {
         commands.add(command.apply(name.text()));
@@ -90,6 +94,7 @@ final class BulkChange implements CursorWalk.Visitor {
 
   @Override
   public Map<String, Object> report() {
-    return Map.of("changed", changed, "failed", failed, "error", error, "stopped", stopped || skipped);
+    return Map.of(
+        "changed", changed, "failed", failed, "error", error, "stopped", stopped || skipped);
   }
 }

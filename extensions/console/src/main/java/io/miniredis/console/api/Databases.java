@@ -13,7 +13,9 @@ final class Databases {
 
   private Databases() {}
 
-  /** Replies with their {@code count}, and with the number of {@code keys} of those that have any. */
+  /**
+   * Replies with their {@code count}, and with the number of {@code keys} of those that have any.
+   */
   static void reply(UserRequest request) throws IOException {
     Map<String, Long> keys = new HashMap<>();
     List<String> info = List.of("INFO", "keyspace");

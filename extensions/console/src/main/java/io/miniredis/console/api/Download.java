@@ -10,8 +10,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams the reply of {@code command} uncut, in little memory. An event has the {@code rest} of the
- * last scalar, and the {@code next} scalars.
+ * Streams the reply of {@code command} uncut, in little memory. An event has the {@code rest} of
+ * the last scalar, and the {@code next} scalars.
  */
 final class Download implements RespReader.Scalars {
   private static final Set<String> COMMANDS =
@@ -33,7 +33,9 @@ final class Download implements RespReader.Scalars {
     this.wanted = wanted;
   }
 
-  /** Of a job only the beginning is sent, since the rest may name keys that the user may not read. */
+  /**
+   * Of a job only the beginning is sent, since the rest may name keys that the user may not read.
+   */
   static void reply(UserRequest request) throws IOException {
     List<String> command = request.parameters().command("command");
     if (!COMMANDS.contains(command.get(0))) {
@@ -41,7 +43,8 @@ final class Download implements RespReader.Scalars {
     }
     request.exchange().memory().newShare().resize(4L * EVENT_BYTES);
     Download download =
-        new Download(request.exchange(), command.get(0).equals("Q.JOB") ? SCALARS_OF_JOB : Long.MAX_VALUE);
+        new Download(
+            request.exchange(), command.get(0).equals("Q.JOB") ? SCALARS_OF_JOB : Long.MAX_VALUE);
     request.client().stream(command, download);
     download.flush();
     request.exchange().emit(Map.of("complete", true));

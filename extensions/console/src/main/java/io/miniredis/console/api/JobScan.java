@@ -51,7 +51,10 @@ final class JobScan implements CursorWalk.Visitor {
     this.fromEnd = parameters.isTrue("fromEnd");
     this.skip = parameters.number("skip");
     this.maxKept =
-        (long) skip + (parameters.has("size") ? Math.min(parameters.number("size"), MAX_LISTED) : MAX_LISTED);
+        (long) skip
+            + (parameters.has("size")
+                ? Math.min(parameters.number("size"), MAX_LISTED)
+                : MAX_LISTED);
     this.kept = new TreeSet<>(newestFirst == fromEnd ? OLDEST_FIRST : OLDEST_FIRST.reversed());
   }
 
@@ -77,14 +80,16 @@ final class JobScan implements CursorWalk.Visitor {
     CursorWalk.run(
         request,
         steps(parameters),
-        new BulkChange(request, job -> isInGroup(parameters, errorOf(job)), job -> job.get(0), command));
+        new BulkChange(
+            request, job -> isInGroup(parameters, errorOf(job)), job -> job.get(0), command));
   }
 
   private static Function<String, List<String>> steps(Parameters parameters) {
     return cursor -> {
       List<String> command =
           new ArrayList<>(
-              List.of("Q.SCAN", parameters.text("key"), cursor, "COUNT", JOBS_PER_STEP, "WITHDETAILS"));
+              List.of(
+                  "Q.SCAN", parameters.text("key"), cursor, "COUNT", JOBS_PER_STEP, "WITHDETAILS"));
       if (!parameters.text("state").isEmpty()) {
         command.addAll(List.of("STATE", parameters.text("state")));
       }

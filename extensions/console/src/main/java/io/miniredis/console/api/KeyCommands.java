@@ -28,14 +28,20 @@ final class KeyCommands {
     request.exchange().reply(plain(request, commands, request.client().pipeline(commands)));
   }
 
-  /** Replies for each of {@code commands} whether the user may run it; with {@code onAnyKey}, on some key. */
+  /**
+   * Replies for each of {@code commands} whether the user may run it; with {@code onAnyKey}, on
+   * some key.
+   */
   static void may(UserRequest request) throws IOException {
     ConsolePermissions permissions = request.permissions();
     request
         .exchange()
         .reply(
             request.parameters().commands("commands").stream()
-                .map(request.parameters().isTrue("onAnyKey") ? permissions::mayWriteSomeKey : permissions::mayRun)
+                .map(
+                    request.parameters().isTrue("onAnyKey")
+                        ? permissions::mayWriteSomeKey
+                        : permissions::mayRun)
                 .toList());
   }
 

@@ -1,6 +1,5 @@
 package io.miniredis.console.api;
 
-import java.util.function.Predicate;
 import io.miniredis.console.http.Parameters;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -9,10 +8,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
- * Scans the keys that begin with {@code prefix}, whose whole name matches {@code pattern}, and that have
- * the {@code type}. SCAN ignores the user's key patterns, so they are applied here.
+ * Scans the keys that begin with {@code prefix}, whose whole name matches {@code pattern}, and that
+ * have the {@code type}. SCAN ignores the user's key patterns, so they are applied here.
  */
 final class KeyScan implements CursorWalk.Visitor {
   private static final String KEYS_PER_STEP = "250";
@@ -28,7 +28,9 @@ final class KeyScan implements CursorWalk.Visitor {
     this.level =
         new TreeLevel(
             parameters.text("prefix"),
-            parameters.isTrue("flat") ? "" : parameters.has("delimiter") ? parameters.text("delimiter") : ":",
+            parameters.isTrue("flat")
+                ? ""
+                : parameters.has("delimiter") ? parameters.text("delimiter") : ":",
             parameters.isTrue("bySize"),
             parameters.has("after") ? parameters.text("after") : null);
   }
@@ -51,7 +53,9 @@ final class KeyScan implements CursorWalk.Visitor {
     String pattern = request.parameters().text("pattern");
     String type = request.parameters().text("type");
     String match =
-        pattern.isEmpty() ? request.parameters().text("prefix").replaceAll("[\\\\*?\\[\\]]", "\\\\$0") + "*" : pattern;
+        pattern.isEmpty()
+            ? request.parameters().text("prefix").replaceAll("[\\\\*?\\[\\]]", "\\\\$0") + "*"
+            : pattern;
     return cursor ->
         type.isEmpty()
             ? List.of("SCAN", cursor, "MATCH", match, "COUNT", KEYS_PER_STEP)
@@ -60,10 +64,12 @@ final class KeyScan implements CursorWalk.Visitor {
 
   /** A pattern cannot be checked against the mere beginning of a name. */
   private static Predicate<RespValue> isVisible(UserRequest request) {
- String prefix = request.parameters().text("prefix");
-    return key -> key.text().startsWith(prefix) && (key.omitted() == 0
-        ? request.permissions().mayRead(key.text())
-        : request.permissions().mayReadAllKeys());
+    String prefix = request.parameters().text("prefix");
+    return key ->
+        key.text().startsWith(prefix)
+            && (key.omitted() == 0
+                ? request.permissions().mayRead(key.text())
+                : request.permissions().mayReadAllKeys());
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.miniredis.console.api;
 
-import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.miniredis.console.http.Refusal;
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the replies of a connection, in RESP2 or RESP3. The console shares the server's heap, so

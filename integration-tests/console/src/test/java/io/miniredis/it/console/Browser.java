@@ -1,6 +1,5 @@
 package io.miniredis.it.console;
 
-import java.util.Base64;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -9,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
@@ -160,7 +160,9 @@ final class Browser {
     act("input", label, WebElement::click);
   }
 
-  /** Clicks a button, and returns the file that the page saves, with one character for each byte. */
+  /**
+   * Clicks a button, and returns the file that the page saves, with one character for each byte.
+   */
   String download(String name) {
     script(
         """

@@ -1,6 +1,5 @@
 package io.miniredis.it.console;
 
-import java.util.Random;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +13,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
@@ -56,11 +56,11 @@ class ConsoleKeysTest extends BrowserTestBase {
     browser.click("All keys");
 
     for (String[] search :
-        new String[][] {
-          {url, url}, {"ärger:пРИВЕТ", "Ärger:Привет"}, {"ITEMS?page=7&", url}
-        }) {
+        new String[][] {{url, url}, {"ärger:пРИВЕТ", "Ärger:Привет"}, {"ITEMS?page=7&", url}}) {
       browser.type("Search keys", search[0], Keys.ENTER);
-      browser.until("it finds " + search[1], () -> browser.text().matches(".*1 key · [^·]*\\Q" + search[1] + " string\\E.*"));
+      browser.until(
+          "it finds " + search[1],
+          () -> browser.text().matches(".*1 key · [^·]*\\Q" + search[1] + " string\\E.*"));
     }
     browser.type("Search keys", "user:*2", Keys.ENTER);
     browser.sees("Choose “Pattern” to use wildcards");
@@ -107,12 +107,14 @@ class ConsoleKeysTest extends BrowserTestBase {
   void aDownloadHasEveryByteOfAValueThatTheViewCuts() {
     byte[] value = new byte[1_200_000];
     new Random(1).nextBytes(value);
-    server.execute(latin1("RPUSH"), latin1("list"), latin1("a"), latin1(""), latin1("x".repeat(70_000)));
+    server.execute(
+        latin1("RPUSH"), latin1("list"), latin1("a"), latin1(""), latin1("x".repeat(70_000)));
     server.execute(latin1("SET"), latin1("photo"), value);
 
     open("keys?key=list");
     browser.sees("3 elements");
-    assertThat(browser.download("Download")).isEqualTo("[\n\"a\",\n\"\",\n\"" + "x".repeat(70_000) + "\"\n]\n");
+    assertThat(browser.download("Download"))
+        .isEqualTo("[\n\"a\",\n\"\",\n\"" + "x".repeat(70_000) + "\"\n]\n");
     open("keys?key=photo");
     browser.sees("only its beginning is shown");
     assertThat(latin1(browser.download("Download"))).isEqualTo(value);

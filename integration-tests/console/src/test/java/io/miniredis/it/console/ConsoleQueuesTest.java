@@ -28,8 +28,11 @@ class ConsoleQueuesTest extends BrowserTestBase {
 
   @Test
   void listsFollowTheQueueAndArePagedInOrderToTheirEnd() {
-    given("Q.MPUT mail DELAY 1728000000 VALUES 2100" + " later".repeat(2100), "Q.PUT mail soon DELAY 600000",
-        "Q.PUT mail never DELAY 9000000000", "Q.MPUT mail VALUES 60" + " now".repeat(59) + " final");
+    given(
+        "Q.MPUT mail DELAY 1728000000 VALUES 2100" + " later".repeat(2100),
+        "Q.PUT mail soon DELAY 600000",
+        "Q.PUT mail never DELAY 9000000000",
+        "Q.MPUT mail VALUES 60" + " now".repeat(59) + " final");
     open("queues?queue=mail&state=delayed");
     browser.sees("1–25 of 2,102 jobs", "Ready in 2101 soon");
     browser.click("Last");
@@ -54,7 +57,9 @@ class ConsoleQueuesTest extends BrowserTestBase {
     fail("3", "HTTP 404");
     open("queues?queue=mail&state=dead");
     browser.sees("Mailbox # is full 2 HTTP 404 1 HTTP 503 1");
-    assertThat(browser.text()).containsSubsequence("chloe", "anna", "david", "ben").doesNotContain("Mailer");
+    assertThat(browser.text())
+        .containsSubsequence("chloe", "anna", "david", "ben")
+        .doesNotContain("Mailer");
 
     browser.click("anna");
     browser.sees("at shop.Mailer.send(Mailer.java:7)");
@@ -82,7 +87,10 @@ class ConsoleQueuesTest extends BrowserTestBase {
 
   @Test
   void aUserWithKeyPatternsAddsAJobEditsAndRetriesItAndRunsARepeatingOne() {
-    given("ACL SETUSER ops on >pw ~mail* +@all", "ACL SETUSER default resetpass >admin", "Q.REPEAT mail digest CRON @yearly weekly");
+    given(
+        "ACL SETUSER ops on >pw ~mail* +@all",
+        "ACL SETUSER default resetpass >admin",
+        "Q.REPEAT mail digest CRON @yearly weekly");
     open("queues");
     signIn("ops", "pw");
     browser.click("Add job");

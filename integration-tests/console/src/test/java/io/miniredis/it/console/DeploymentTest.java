@@ -133,7 +133,8 @@ class DeploymentTest extends BrowserTestBase {
     signIn("clerk", "pw");
 
     browser.sees("2 keys", "apples");
-    assertThat(buttons()).containsExactly("Recount", "Reload", "3");
+    assertThat(buttons())
+        .containsExactly("Pattern", "Recount", "Reload", "Download", "Pattern", "3");
     open("queues?queue=cart:jobs");
     browser.sees("Ready 1", "Deliveries");
     assertThat(buttons()).containsExactly("Reload");

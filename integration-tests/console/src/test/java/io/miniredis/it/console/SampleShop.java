@@ -115,7 +115,9 @@ final class SampleShop {
             id,
             "DEAD",
             "ERROR",
-            id % 3 == 0 ? "550 mailbox is full" : "SocketTimeoutException: smtp.example.org\n\tat shop.mail.SmtpClient.send(SmtpClient.java:88)\n\tat shop.mail.Mailer.handle(Mailer.java:41)");
+            id % 3 == 0
+                ? "550 mailbox is full"
+                : "SocketTimeoutException: smtp.example.org\n\tat shop.mail.SmtpClient.send(SmtpClient.java:88)\n\tat shop.mail.Mailer.handle(Mailer.java:41)");
       } else if (id <= 30) {
         run("Q.DONE", "emails", id);
       } else {

@@ -102,7 +102,8 @@ final class DeadLetters {
    * Moves a dead letter back to the queue that it comes from, created if absent. Returns false if
    * that queue is shut down, or its key has another type.
    */
-  static boolean sendBack(Call call, QueueValue letters, QueueJob letter, JobOrigin origin, Slice payload) {
+  static boolean sendBack(
+      Call call, QueueValue letters, QueueJob letter, JobOrigin origin, Slice payload) {
     Call other = call.linked(origin.key());
     QueueValue target = target(other);
     if (target == null || target == letters) {
@@ -124,8 +125,7 @@ final class DeadLetters {
       Call other, QueueValue target, QueueJob job, Slice id, Slice payload, long priority) {
     boolean free = target.find(id) == null;
     long now = other.monotonicMillis().now();
-    QueueJob copy =
-        target.put(free ? id : null, payload, priority, 0, now, job.putAt());
+    QueueJob copy = target.put(free ? id : null, payload, priority, 0, now, job.putAt());
     target.error(copy, job.error());
     Slice group = job.group(new Slice());
     if (group != null) {

@@ -1,9 +1,8 @@
 package io.miniredis.server.command.queue;
 
-import io.miniredis.server.engine.spec.CommandError;
-import org.jspecify.annotations.Nullable;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.queue.JobOrigin;
@@ -12,6 +11,7 @@ import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueValue;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a dead job ready again, with its deliveries counted anew, or a delayed one ready at once;
@@ -19,9 +19,9 @@ import java.util.List;
  * comes from. Replies with their number. With PAYLOAD, the job runs with that payload; a job that
  * is not retried keeps its own.
  *
- * <p>Checked in this order: the option, that the queue exists (NOQUEUE) and is one, that it was not shut down
- * with IMMEDIATE (QUEUESHUTDOWN), since no client could take the jobs, that the user may write the
- * queues of all these letters (NOPERM), that there is room for the payload (OOM).
+ * <p>Checked in this order: the option, that the queue exists (NOQUEUE) and is one, that it was not
+ * shut down with IMMEDIATE (QUEUESHUTDOWN), since no client could take the jobs, that the user may
+ * write the queues of all these letters (NOPERM), that there is room for the payload (OOM).
  */
 final class QRetry implements Command {
   static final CommandSpec Q_RETRY =
@@ -94,7 +94,8 @@ final class QRetry implements Command {
       return false;
     }
     if (origin != null) {
-      return DeadLetters.sendBack(call, queue, job, origin, payload == null ? job.payload(new Slice()) : payload);
+      return DeadLetters.sendBack(
+          call, queue, job, origin, payload == null ? job.payload(new Slice()) : payload);
     }
     if (job.state() == JobState.READY) {
       return false;

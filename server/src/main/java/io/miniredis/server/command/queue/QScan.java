@@ -1,6 +1,5 @@
 package io.miniredis.server.command.queue;
 
-import io.miniredis.server.value.queue.QueueOrder;
 import io.miniredis.server.command.shared.ScanArguments;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
@@ -11,6 +10,7 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.queue.FinishedJob;
 import io.miniredis.server.value.queue.JobState;
 import io.miniredis.server.value.queue.QueueJob;
+import io.miniredis.server.value.queue.QueueOrder;
 import io.miniredis.server.value.queue.QueueValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,9 +25,10 @@ import org.jspecify.annotations.Nullable;
  * id, the payload, the last error or the group. COUNT (100) bounds the work of a step, in which a
  * KiB of searched text counts as one more job.
  *
- * <p>WITHDETAILS replies for each job with an array: the id, the priority, a rank, and the first line of the last
- * error (256 bytes at most) or nil. Ranks order the jobs of one state by the time when they are due,
- * died or finished, and the ready ones of one priority in the order of the queue.
+ * <p>WITHDETAILS replies for each job with an array: the id, the priority, a rank, and the first
+ * line of the last error (256 bytes at most) or nil. Ranks order the jobs of one state by the time
+ * when they are due, died or finished, and the ready ones of one priority in the order of the
+ * queue.
  *
  * <p>Checked in this order: the cursor, the options in their order, the key's type.
  */
@@ -121,7 +122,10 @@ final class QScan implements Command {
 
     long take(QueueValue queue, long cursor, long now) {
       isLifo = queue.options().order() == QueueOrder.LIFO;
-      if (cursor == 0 && state == JobState.DEAD && pattern == null && queue.count(state) <= workLeft) {
+      if (cursor == 0
+          && state == JobState.DEAD
+          && pattern == null
+          && queue.count(state) <= workLeft) {
         queue.forEach(state, 0, workLeft, this::visit); // few dead jobs among many others
         return 0;
       }
@@ -144,7 +148,9 @@ final class QScan implements Command {
               || matches(job.group(text))
               || (error != null && matches(Slice.of(error))))) {
         long rank = isLifo && job.state() == JobState.READY ? -job.rank() : job.rank();
- found.add(new Found(job.id(new Slice()), job.priority(), rank, error == null ? null : Slice.of(error)));
+        found.add(
+            new Found(
+                job.id(new Slice()), job.priority(), rank, error == null ? null : Slice.of(error)));
       }
     }
 

@@ -167,7 +167,8 @@ final class QueuePropagation {
   /** Propagates a retry by id. In a replay, ALL could take the jobs in another order. */
   static void retry(Call call, QueueJob job, @Nullable Slice payload) {
     if (call.propagation().isPropagated()) {
-      Effects effect = call.propagation().effect("Q.RETRY").add(call.arg(1)).add(job.id(new Slice()));
+      Effects effect =
+          call.propagation().effect("Q.RETRY").add(call.arg(1)).add(job.id(new Slice()));
       (payload == null ? effect : effect.add("PAYLOAD").add(payload)).end();
     }
   }

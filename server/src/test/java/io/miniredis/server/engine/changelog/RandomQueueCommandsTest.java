@@ -62,7 +62,13 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
       case 7, 8, 9, 10 -> endADelivery();
       case 11 -> send("Q.UPDATE q " + id + " PAYLOAD new" + change);
       case 12 ->
-          send(oneOf("Q.CANCEL q " + id, "Q.RETRY q " + id, "Q.RETRY q ALL", "Q.RETRY d ALL", "Q.RETRY " + oneOf("q ", "d ") + id + " PAYLOAD edited"));
+          send(
+              oneOf(
+                  "Q.CANCEL q " + id,
+                  "Q.RETRY q " + id,
+                  "Q.RETRY q ALL",
+                  "Q.RETRY d ALL",
+                  "Q.RETRY " + oneOf("q ", "d ") + id + " PAYLOAD edited"));
       case 13 -> changeTheWholeQueue();
       default -> local.advance(Duration.ofMillis(random.nextInt(20)));
     }
