@@ -9,8 +9,13 @@ interface Calls {
     reply: { conflict: true } | { conflict: false; replies: unknown[] };
   };
   overview: { parameters: {}; reply: OverviewReply };
-  queues: { parameters: { text?: Bytes }; reply: { total: number; queues: Named<QueueInfo>[] } };
   databases: { parameters: {}; reply: { count: number; keys: Record<string, number> } };
+  queues: {
+    parameters: { text?: Bytes };
+    reply: Coverage & { total: number; queues: Named<QueueInfo>[] };
+  };
+  health: { parameters: {}; reply: Health };
+  'kill-script': { parameters: { node: string; function: boolean }; reply: {} };
   indexes: { parameters: {}; reply: { indexes?: Named<IndexInfo>[] } };
   journal: { parameters: { text?: Bytes }; reply: { entries?: JournalEntry[] } };
   type: { parameters: { id: number; command: Bytes[] }; reply: {} };
@@ -43,7 +48,41 @@ type Named<Info> = { name: Bytes; info: Info };
 type SignInReply = { token?: string; user?: Bytes };
 
 /** A report of CursorWalk. Only the last one has `complete`. */
-type Walk = { complete?: true };
+type Walk = Coverage & { complete?: true };
+
+/** A sentence for each shard that a result lacks. */
+type Coverage = { missing: string[] };
+
+/** The report of DeploymentHealth. */
+interface Health {
+  /** The node that serves this page; empty until the first report. */
+  self: string;
+  /** The node that gets the commands without keys. */
+  node: string;
+  isMember: boolean;
+  hasLeader: boolean;
+  shards: number;
+  members: Member[];
+  problems: HealthProblem[];
+}
+
+interface Member {
+  address: string;
+  slots: string;
+  role: 'leader' | 'follower' | '';
+  state: string;
+  lag: number | null;
+  version: string | null;
+  silentMillis: number | null;
+}
+
+interface HealthProblem {
+  kind: string;
+  critical: boolean;
+  title: string;
+  advice: string;
+  nodes: string[];
+}
 
 type KeyFilter = { prefix: Bytes; pattern: Bytes; type?: string };
 type KeyQuery = KeyFilter & {
@@ -107,7 +146,6 @@ interface OverviewReply {
   slow: SlowCommand[] | null;
   stalls: Stall[] | null;
   settings: { 'latency-monitor-threshold': string; save: string } | null;
-  shards?: Shard[] | null;
 }
 
 type SlowCommand = { time: number; micros: number; command: Bytes[] };

@@ -177,18 +177,5 @@ interface ArgumentDoc {
   arguments?: ArgumentDoc[];
 }
 
-/** An element of CLUSTER SHARDS. */
-interface Shard {
-  slots: number[];
-  nodes: {
-    endpoint: string;
-    port?: number;
-    'tls-port'?: number;
-    role: string;
-    health: string;
-    'replication-offset': number;
-  }[];
-}
-
 /** An element of LATENCY LATEST. */
 type Stall = [event: string, seconds: number, latestMillis: number, longestMillis: number];

@@ -1,10 +1,8 @@
 package io.miniredis.server;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.miniredis.server.config.table.Settings;
-import io.miniredis.server.console.ConsoleConnection;
 import io.miniredis.server.console.ConsoleMemory;
+import io.miniredis.server.console.ConsoleNodes;
 import io.miniredis.server.console.ConsolePermissions;
 import io.miniredis.server.console.ConsoleProvider;
 import io.miniredis.server.console.ConsoleServer;
@@ -15,7 +13,6 @@ import io.miniredis.server.net.NetworkServer;
 import io.miniredis.server.settings.ConfigException;
 import io.miniredis.server.tls.TlsContext;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.ServiceLoader;
@@ -26,7 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The server as its console sees it. */
-record ConsoleEngine(Engine engine, NetworkServer network) implements ConsoleServer {
+record ConsoleEngine(Engine engine, NetworkServer network, ConsoleNodes nodes)
+    implements ConsoleServer {
   private static final Logger LOG = LoggerFactory.getLogger(ConsoleEngine.class);
 
   /**
@@ -47,12 +45,12 @@ record ConsoleEngine(Engine engine, NetworkServer network) implements ConsoleSer
                 engine.config().get(Settings.CONSOLE_BIND),
                 engine.config().integer(Settings.CONSOLE_PORT));
     engine.config().put(Settings.CONSOLE_PORT, console.port());
-    LOG.info("The console is at {}", uri());
+    LOG.info("The console is at {}", uri(engine, network));
     return console;
   }
 
   /** The address of the page, for a browser on this machine. */
-  String uri() {
+  static String uri(Engine engine, NetworkServer network) {
     String bind = engine.config().get(Settings.CONSOLE_BIND);
     String host = Set.of("*", "0.0.0.0", "::").contains(bind) ? "127.0.0.1" : bind;
     return String.format(
@@ -61,11 +59,6 @@ record ConsoleEngine(Engine engine, NetworkServer network) implements ConsoleSer
         network.tlsContext() == null ? "http" : "https",
         host.contains(":") ? "[" + host + "]" : host,
         engine.config().integer(Settings.CONSOLE_PORT));
-  }
-
-  @Override
-  public ConsoleConnection connect(InetSocketAddress browser) throws IOException {
-    return network.connect(browser);
   }
 
   @Override
@@ -87,14 +80,6 @@ record ConsoleEngine(Engine engine, NetworkServer network) implements ConsoleSer
   public @Nullable SSLEngine acceptTls() {
     TlsContext context = network.tlsContext();
     return context == null ? null : context.accept();
-  }
-
-  @Override
-  public List<String> queues(int database) {
-    return engine.queueMetrics().stream()
-        .filter(queue -> queue.database() == database)
-        .map(queue -> new String(queue.key(), ISO_8859_1))
-        .toList();
   }
 
   @Override

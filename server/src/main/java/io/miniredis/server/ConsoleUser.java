@@ -49,14 +49,14 @@ final class ConsoleUser implements ConsolePermissions {
   public boolean mayRun(List<String> command) {
     User user = users.find(name);
     Arguments args = arguments(command);
-    CommandTable.Row row = rowOf(args);
+    CommandTable.Row row = rowOf(commands, args);
     return user != null && row != null && new PermissionCheck().check(user, row, args) == null;
   }
 
   @Override
   public boolean mayWriteSomeKey(List<String> command) {
     User user = users.find(name);
-    CommandTable.Row row = rowOf(arguments(command));
+    CommandTable.Row row = rowOf(commands, arguments(command));
     return user != null && row != null && user.mayWriteSomeKey(row.id());
   }
 
@@ -78,7 +78,7 @@ final class ConsoleUser implements ConsolePermissions {
       return true;
     }
     Arguments args = arguments(command);
-    CommandTable.Row row = rowOf(args);
+    CommandTable.Row row = rowOf(commands, args);
     if (row == null || row.spec().runsScripts || isCut(command)) {
       return false;
     }
@@ -100,7 +100,19 @@ final class ConsoleUser implements ConsolePermissions {
     return Set.of("sort", "sort_ro", "q.create", "q.alter", "q.apply").contains(spec.fullName());
   }
 
-  private CommandTable.@Nullable Row rowOf(Arguments args) {
+  /** The first key of a command; null if it has none, or is not valid. */
+  static @Nullable String firstKey(CommandTable commands, List<String> command) {
+    Arguments args = arguments(command);
+    CommandTable.Row row = rowOf(commands, args);
+    if (row == null) {
+      return null;
+    }
+    KeyFinder keys = new KeyFinder();
+    keys.find(row.spec(), args);
+    return keys.fits() && keys.count() > 0 ? command.get(keys.index(0)) : null;
+  }
+
+  private static CommandTable.@Nullable Row rowOf(CommandTable commands, Arguments args) {
     CommandTable.Row row = args.argc() == 0 ? null : commands.find(args);
     return row != null && row.spec().acceptsCount(args.argc()) ? row : null;
   }

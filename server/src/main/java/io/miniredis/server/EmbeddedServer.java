@@ -34,6 +34,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
@@ -125,12 +126,10 @@ final class EmbeddedServer implements MiniRedis {
       parts.replication().prepare();
       startMonitoring();
       if (isMember) {
-        ClusterBootstrap.open(parts, network, builder, cluster);
-        builder.onListening.accept(this);
+        join(builder, cluster);
       } else {
         open(builder);
       }
-      startConsole(builder.freeConsolePort);
       serverReset =
           new ServerReset(
               engine,
@@ -161,6 +160,24 @@ final class EmbeddedServer implements MiniRedis {
     return server instanceof EmbeddedNode node ? node.server() : (EmbeddedServer) server;
   }
 
+  /**
+   * Joins the group, and listens. A member with fixed ports loads its snapshot before it listens,
+   * so its console starts first. When that load begins, the node has its users.
+   */
+  private void join(Builder builder, @Nullable EmbeddedCluster cluster) throws IOException {
+    parts.cluster().onJoin(node -> ConsoleDeployment.answerOthers(node, parts, network));
+    boolean loadsFirst = cluster == null && !builder.freePort && !builder.freeTlsPort;
+    if (loadsFirst) {
+      network.prepareTls();
+      startConsole(builder.freeConsolePort, () -> ready || engine.loading().isOn());
+    }
+    ClusterBootstrap.open(parts, network, builder, cluster);
+    builder.onListening.accept(this);
+    if (!loadsFirst) {
+      startConsole(builder.freeConsolePort, () -> true);
+    }
+  }
+
   /** Listens, and loads the data. */
   private void open(Builder builder) throws IOException {
     boolean keepsData = builder.keepsData();
@@ -172,6 +189,7 @@ final class EmbeddedServer implements MiniRedis {
     Runnable accept = network.delayAccepting();
     network.listen(builder.freePort, builder.freeTlsPort);
     builder.onListening.accept(this);
+    startConsole(builder.freeConsolePort, () -> true);
     if (keepsData) {
       persistence.start();
     }
@@ -186,9 +204,10 @@ final class EmbeddedServer implements MiniRedis {
   }
 
   /** Starts the console if it is on. No class of it is loaded otherwise. */
-  private void startConsole(boolean freePort) throws IOException {
+  private void startConsole(boolean freePort, BooleanSupplier takesClients) throws IOException {
     if (freePort || engine.config().integer(Settings.CONSOLE_PORT) != 0) {
-      shutdownSequence.endWith(new ConsoleEngine(engine, network).serve()::close);
+      ConsoleDeployment nodes = new ConsoleDeployment(parts, network, takesClients);
+      shutdownSequence.endWith(new ConsoleEngine(engine, network, nodes).serve()::close);
     }
   }
 
@@ -242,7 +261,7 @@ final class EmbeddedServer implements MiniRedis {
     if (engine.config().integer(Settings.CONSOLE_PORT) == 0) {
       throw new IllegalStateException("the server has no console: call console() on the builder");
     }
-    return new ConsoleEngine(engine, network).uri();
+    return ConsoleEngine.uri(engine, network);
   }
 
   @Override

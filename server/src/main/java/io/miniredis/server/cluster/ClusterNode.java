@@ -550,6 +550,18 @@ public final class ClusterNode implements ReplicationRole {
     return health;
   }
 
+  public ClusterRpc rpc() {
+    return rpc;
+  }
+
+  public LongRequests longRequests() {
+    return longRequests;
+  }
+
+  public ClusterThreads threads() {
+    return threads;
+  }
+
   public ClientEndpoints endpoints() {
     return endpoints;
   }

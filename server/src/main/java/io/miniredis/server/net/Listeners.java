@@ -74,7 +74,7 @@ final class Listeners {
     config.onChange(Settings.BIND, this::bind);
   }
 
-  private void prepareTls() {
+  void prepareTls() {
     try {
       tls.prepare();
     } catch (TlsException e) {

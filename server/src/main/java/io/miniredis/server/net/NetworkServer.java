@@ -353,6 +353,15 @@ public final class NetworkServer implements AutoCloseable {
     return channel.peer();
   }
 
+  /**
+   * Creates the {@link #tlsContext} before {@link #listen} does, if there is a {@code tls-port}.
+   */
+  public void prepareTls() {
+    if (engine.config().integer(Settings.TLS_PORT) != 0) {
+      listeners.prepareTls();
+    }
+  }
+
   /** The context for new TLS connections; null if the server has no port for TLS. */
   public @Nullable TlsContext tlsContext() {
     return tls.context();

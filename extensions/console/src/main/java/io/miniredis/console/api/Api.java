@@ -24,10 +24,12 @@ public final class Api {
   private final RequestLimits limits = new RequestLimits();
   private final SignInThrottle throttle = new SignInThrottle(System::nanoTime);
   private final Terminals terminals = new Terminals(throttle);
+  private final DeploymentHealth health;
   private final Map<String, Handler> handlers;
 
   public Api(ConsoleServer server) {
     this.server = server;
+    health = new DeploymentHealth(server.nodes());
     handlers =
         Map.ofEntries(
             route("run", KeyCommands::run),
@@ -36,7 +38,8 @@ public final class Api {
             route("overview", Overview::reply),
             route("keys", KeyScan::list),
             route("delete-keys", KeyScan::delete),
-            route("queues", request -> Catalogs.queues(request, server)),
+            route("queues", Catalogs::queues),
+            route("kill-script", DeploymentHealth::killScript),
             route("indexes", Catalogs::indexes),
             route("databases", Databases::reply),
             route("download", Download::reply),
@@ -79,6 +82,7 @@ public final class Api {
           terminals.serve(exchange, token, client);
         }
       }
+      case "health" -> exchange.reply(health.report(server.permissions(credentials.user())));
       case "type" -> terminals.type(exchange, token, parameters);
       default -> runAsUser(name, exchange, parameters, credentials);
     }
@@ -91,13 +95,10 @@ public final class Api {
     if (handler == null) {
       throw new Refusal(404, "Unknown API endpoint.");
     }
-    try (UserClient client = UserClient.ofView(server, exchange, credentials)) {
+    try (RoutingClient client =
+        RoutingClient.open(server, exchange, credentials, parameters.number("database"))) {
       var request =
           new UserRequest(exchange, parameters, client, server.permissions(credentials.user()));
-      request.tryToRun("CLIENT", "NO-TOUCH", "ON"); // a look at a key must not delay its eviction
-      if (parameters.number("database") != 0) {
-        client.require("SELECT", Integer.toString(parameters.number("database")));
-      }
       handler.handle(request);
     }
   }

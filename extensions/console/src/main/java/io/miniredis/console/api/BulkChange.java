@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * has them as {@code only}, and no other key or job is changed.
  */
 final class BulkChange implements CursorWalk.Visitor {
-  private final UserClient client;
+  private final RoutingClient client;
   private final Predicate<RespValue> isVisible;
   private final Function<String, List<String>> command;
   private final UnaryOperator<RespValue> nameOf;

@@ -1,7 +1,6 @@
 package io.miniredis.console.api;
 
 import io.miniredis.server.console.ConsolePermissions;
-import io.miniredis.server.console.ConsoleServer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,17 +16,16 @@ final class Catalogs {
    * Replies with the {@code total} of the queues whose name contains {@code text}, and Q.INFO of
    * the first ones. The names come from the server's own list, since SCAN would visit every key.
    */
-  static void queues(UserRequest request, ConsoleServer server) throws IOException {
+  static void queues(UserRequest request) throws IOException {
     ConsolePermissions permissions = request.permissions();
     List<String> read = List.of("INFO", "keyspace");
     if (!permissions.mayRun(List.of("INFO"))) {
       request.requirePermission("SCAN", "0");
       read = List.of("SCAN", "0", "COUNT", "1");
     }
-    refuseIfUnavailable(request.client().pipeline(List.of(read)).get(0)); // the list is a read
     String text = request.parameters().text("text");
     List<String> names =
-        server.queues(request.parameters().number("database")).stream()
+        request.client().queueNames(read).stream()
             .filter(
                 name ->
                     name.contains(text)
@@ -42,7 +40,9 @@ final class Catalogs {
                 "total",
                 names.size(),
                 "queues",
-                describe(request, "Q.INFO", names.stream().limit(MAX_LISTED).toList())));
+                describe(request, "Q.INFO", names.stream().limit(MAX_LISTED).toList()),
+                "missing",
+                request.client().missingShards()));
   }
 
   /** Replies with FT.INFO of the indexes. That command checks their prefixes against the ACL. */
@@ -65,7 +65,9 @@ final class Catalogs {
     List<Object> described = new ArrayList<>();
     for (int i = 0; i < names.size(); i++) {
       RespValue reply = replies.get(i);
-      refuseIfUnavailable(reply);
+      if (reply.isError() && isFailure(request, reply)) {
+        reply.orRefuse();
+      }
       if (!reply.isError()
           && LinkedKeys.hide(request.permissions(), List.of(command), reply)
               instanceof Map<?, ?> info) {
@@ -75,9 +77,12 @@ final class Catalogs {
     return described;
   }
 
-  private static void refuseIfUnavailable(RespValue reply) {
-    if (reply.text().matches("(LOADING|MASTERDOWN|CLUSTERDOWN|BUSY) .*")) {
-      reply.orRefuse();
-    }
+  /**
+   * No failure: it is forbidden, it is gone since it was listed, or its shard is named as missing.
+   */
+  private static boolean isFailure(UserRequest request, RespValue error) {
+    return error.isUnavailable()
+        ? request.client().missingShards().isEmpty()
+        : !error.text().matches("(NOPERM|NOQUEUE|WRONGTYPE) .*|.*Index not found.*");
   }
 }

@@ -37,7 +37,8 @@ final class CursorWalk {
   private CursorWalk() {}
 
   /**
-   * Walks, and sends reports; the last one has {@code complete}.
+   * Walks, and sends reports; the last one has {@code complete}. Each names the shards that are
+   * {@code missing}.
    *
    * @param step makes the command for a cursor
    */
@@ -55,12 +56,19 @@ final class CursorWalk {
       visitor.visit(page.get(1).elements());
       memory.resize(visitor.heapBytes());
       if (System.nanoTime() - lastReport > REPORT_NANOS) {
-        request.exchange().emit(visitor.report());
+        request.exchange().emit(report(request, visitor));
         lastReport = System.nanoTime();
       }
     } while (!cursor.equals("0") && !visitor.hasStopped());
-    Map<String, Object> result = new HashMap<>(visitor.report());
+    Map<String, Object> result = report(request, visitor);
     result.put("complete", true);
     request.exchange().emit(result);
+  }
+
+  private static Map<String, Object> report(UserRequest request, Visitor visitor)
+      throws IOException {
+    Map<String, Object> report = new HashMap<>(visitor.report());
+    report.put("missing", request.client().missingShards());
+    return report;
   }
 }

@@ -20,7 +20,7 @@ final class Databases {
     Map<String, Long> keys = new HashMap<>();
     List<String> info = List.of("INFO", "keyspace");
     if (request.permissions().mayReadAllKeys() && request.permissions().mayRun(info)) {
-      for (RespValue shard : List.of(request.client().call(info))) {
+      for (RespValue shard : request.client().callOnEachShard(info)) {
         KEYS.matcher(shard.text())
             .results()
             .forEach(db -> keys.merge(db.group(1), Long.parseLong(db.group(2)), Long::sum));

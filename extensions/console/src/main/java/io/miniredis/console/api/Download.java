@@ -45,7 +45,7 @@ final class Download implements RespReader.Scalars {
     Download download =
         new Download(
             request.exchange(), command.get(0).equals("Q.JOB") ? SCALARS_OF_JOB : Long.MAX_VALUE);
-    request.client().stream(command, download);
+    request.client().clientFor(command).stream(command, download);
     download.flush();
     request.exchange().emit(Map.of("complete", true));
   }

@@ -55,7 +55,7 @@ final class KeyCommands {
     List<List<String>> commands = parameters.commands("commands");
     check(request, read);
     commands.forEach(command -> check(request, command));
-    UserClient client = request.client();
+    RoutingClient client = request.client();
     client.require("WATCH", parameters.text("key"));
     Object current = LinkedKeys.hide(request.permissions(), read, client.call(read));
     if (!Objects.equals(current, parameters.any("expected"))) {

@@ -52,9 +52,6 @@ final class Overview {
     parts.put("stalls", plain(request.tryToRun("LATENCY", "LATEST")));
     parts.put(
         "settings", plain(request.tryToRun("CONFIG", "GET", "latency-monitor-threshold", "save")));
-    if ("1".equals(fields.get("cluster_enabled"))) {
-      parts.put("shards", plain(request.tryToRun("CLUSTER", "SHARDS")));
-    }
     request.exchange().reply(parts);
   }
 

@@ -36,6 +36,7 @@ final class RespReader {
   private byte[] chunk = {};
   private int at;
   private long budget;
+  private boolean lost;
 
   RespReader(ConsoleConnection connection, RequestMemory memory) {
     this.connection = connection;
@@ -66,6 +67,7 @@ final class RespReader {
         return false;
       }
       if (next.length == 0) {
+        lost = true;
         throw new Refusal(503, "The server has closed the connection.");
       }
       chunk = next;
@@ -75,6 +77,11 @@ final class RespReader {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException();
     }
+  }
+
+  /** Whether the connection has ended, or a reply has not come in time. */
+  boolean isLost() {
+    return lost;
   }
 
   /** Reads some replies, which share one budget. */
@@ -210,6 +217,7 @@ final class RespReader {
 
   private void fill() throws IOException {
     if (!await(TIMEOUT_MILLIS)) {
+      lost = true;
       throw new Refusal(504, "The server did not reply in time.");
     }
   }

@@ -20,6 +20,11 @@ record RespValue(char type, String text, List<RespValue> elements, long omitted)
     return type == '-';
   }
 
+  /** Whether it is an error about the state of the node, and not about the command. */
+  boolean isUnavailable() {
+    return isError() && text.matches("(LOADING|MASTERDOWN|CLUSTERDOWN|BUSY|TRYAGAIN) .*");
+  }
+
   boolean isNil() {
     return type == '_';
   }

@@ -7,6 +7,8 @@ import io.miniredis.console.http.Refusal;
 import io.miniredis.server.console.ConsoleConnection;
 import io.miniredis.server.console.ConsoleServer;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,33 +29,62 @@ final class UserClient implements AutoCloseable {
   }
 
   /**
-   * Opens the connection of a view, which speaks RESP3.
+   * Opens the connection of a view to this node.
    *
    * @throws Refusal with the status 401 if the credentials are wrong
    */
   static UserClient ofView(ConsoleServer server, Exchange exchange, Credentials credentials)
       throws IOException {
+    return ofView(server, server.nodes().self(), exchange, credentials);
+  }
+
+  /**
+   * Opens the connection of a view, which speaks RESP3.
+   *
+   * @throws Refusal with the status 401 if the credentials are wrong, and 503 or 504 if the node
+   *     does not answer
+   */
+  static UserClient ofView(
+      ConsoleServer server, String node, Exchange exchange, Credentials credentials)
+      throws IOException {
     List<String> hello = new ArrayList<>(List.of("HELLO", "3"));
     if (credentials.password() != null) {
       hello.addAll(List.of("AUTH", credentials.user(), credentials.password()));
     }
-    return new UserClient(server.connect(ViewAddress.of(exchange.peer())), exchange)
+    return new UserClient(connect(server, node, ViewAddress.of(exchange.peer())), exchange)
         .authenticate(hello);
   }
 
-  /** Opens the connection of a command line as redis-cli does, since Redis 5.0 has no HELLO. */
+  /**
+   * Opens the connection of a command line as redis-cli does, since Redis 5.0 has no HELLO. It goes
+   * to the node that gets the views' commands without keys.
+   */
   static UserClient ofTerminal(ConsoleServer server, Exchange exchange, Credentials credentials)
       throws IOException {
-    ofView(server, exchange, credentials).close(); // reports protected mode and maxclients
+    String node;
+    try (RoutingClient view = RoutingClient.open(server, exchange, credentials, 0)) {
+      node = view.homeNode(); // it has also reported protected mode and maxclients
+    }
     String user = credentials.user();
     String password = credentials.password();
     boolean isDefault = user.equals("default");
-    UserClient client = new UserClient(server.connect(exchange.peer()), exchange);
+    UserClient client = new UserClient(connect(server, node, exchange.peer()), exchange);
     if (password == null || (isDefault && server.permissions(user).accepts(null))) {
       return client;
     }
     return client.authenticate(
         isDefault ? List.of("AUTH", password) : List.of("AUTH", user, password));
+  }
+
+  private static ConsoleConnection connect(
+      ConsoleServer server, String node, InetSocketAddress browser) throws InterruptedIOException {
+    try {
+      return server.nodes().connect(node, browser);
+    } catch (InterruptedIOException e) {
+      throw e;
+    } catch (IOException e) {
+      throw new Refusal(503, "Cannot connect to " + node + ": " + e.getMessage() + ".");
+    }
   }
 
   private UserClient authenticate(List<String> command) throws IOException {
@@ -81,7 +112,16 @@ final class UserClient implements AutoCloseable {
 
   List<RespValue> pipeline(List<List<String>> commands) throws IOException {
     send(commands);
-    return replies.read(commands.size());
+    return read(commands.size());
+  }
+
+  List<RespValue> read(int count) throws IOException {
+    return replies.read(count);
+  }
+
+  /** Whether the server has closed the connection, or has not replied in time. */
+  boolean isLost() {
+    return replies.isLost();
   }
 
   /** Runs a command, and passes on its reply uncut. */

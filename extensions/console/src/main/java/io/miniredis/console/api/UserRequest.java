@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A request of a user who has signed in, with the connection that runs its commands. */
 record UserRequest(
-    Exchange exchange, Parameters parameters, UserClient client, ConsolePermissions permissions) {
+    Exchange exchange,
+    Parameters parameters,
+    RoutingClient client,
+    ConsolePermissions permissions) {
 
   /** Refuses the request unless the user may run a command. This spares ACL LOG an entry. */
   void requirePermission(String... command) {
@@ -19,9 +22,15 @@ record UserRequest(
     }
   }
 
-  /** Runs a command if the user may. Returns null if it is forbidden, or if it fails. */
+  /**
+   * Runs a command if the user may. Returns null if it is forbidden, or if the server lacks it, as
+   * after {@code rename-command}. Any other error refuses the request.
+   */
   @Nullable RespValue tryToRun(String... command) throws IOException {
     RespValue reply = permissions.mayRun(List.of(command)) ? client.call(List.of(command)) : null;
-    return reply == null || reply.isError() ? null : reply;
+    if (reply == null || (reply.isError() && reply.text().matches("(NOPERM|ERR unknown) .*"))) {
+      return null;
+    }
+    return reply.orRefuse();
   }
 }

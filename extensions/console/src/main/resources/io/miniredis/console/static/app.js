@@ -1,9 +1,11 @@
 // The frame of the page: the navigation, and the view that the URL names.
 import { render } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
+import { Banners } from './banners.js';
 import { session, signOut, start } from './core/api.js';
 import { show } from './core/bytes.js';
 import { h, tags } from './core/dom.js';
+import { health } from './core/health.js';
 import { href, route } from './core/router.js';
 import { useStore } from './core/store.js';
 import { Keys } from './keys/keys.js';
@@ -49,8 +51,14 @@ function Frame({ user }) {
   const content = useRef(null);
   const focusContent = () => content.current?.focus({ preventScroll: true });
 
+  const { self, problems } = useStore(health);
+  const mark = problems.some((problem) => problem.critical) ? '⚠ ' : '';
+
   useEffect(() => {
-    document.title = `${title} · Mini-Redis`;
+    document.title = `${mark}${title} · ${self || location.host} · Mini-Redis`;
+  }, [title, self, mark]);
+
+  useEffect(() => {
     if (document.activeElement?.closest('nav.views')) focusContent();
   }, [name]);
 
@@ -61,9 +69,10 @@ function Frame({ user }) {
       button({ class: 'skip', onClick: focusContent }, 'Skip to content'),
       div({ class: 'brand' }, img({ src: 'static/logo.svg', alt: '' }), 'Mini-Redis'),
       h(Navigation, { current: name, db: params.db }),
+      h(Scope),
       h(Account, { user }),
     ),
-    main({ ref: content, tabIndex: -1 }, h(component, { key: params.db, params })),
+    main({ ref: content, tabIndex: -1 }, h(Banners), h(component, { key: params.db, params })),
   );
 }
 
@@ -77,6 +86,20 @@ function Navigation({ current, db }) {
     ),
   );
   return nav({ class: 'views', 'aria-label': 'Views' }, links);
+}
+
+/** Whose data the views show, if there is more than one node. */
+function Scope() {
+  const { isMember, hasLeader, node, shards } = useStore(health);
+  const group = hasLeader ? 'Leader' : 'This node only';
+  return (
+    isMember &&
+    div(
+      { class: 'scope' },
+      span(shards > 1 ? 'Cluster' : group),
+      span({ class: 'mono' }, shards > 1 ? `${shards} shards` : node),
+    )
+  );
 }
 
 /** @param {{ user: Bytes }} props */

@@ -5,11 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.it.console.Browser.Screen;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executors;
@@ -111,15 +108,7 @@ class AppearanceTest extends BrowserTestBase {
         Set.of("overview", "queue").contains(view.name)
             ? Integer.getInteger("screenshots.millis", 25_000)
             : 1200);
-    for (Screen screen : Screen.values()) {
-      for (String theme : List.of("light", "dark")) {
-        browser.emulate(screen, theme);
-        letRun(200);
-        String file =
-            "%s-%s-%s.png".formatted(view.name, screen.name().toLowerCase(Locale.ROOT), theme);
-        Files.write(Path.of(FOLDER, file), browser.screenshot());
-      }
-    }
+    browser.photograph(view.name);
   }
 
   /** Charts need time to fill. */

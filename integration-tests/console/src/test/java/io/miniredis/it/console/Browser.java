@@ -7,9 +7,12 @@ import io.miniredis.testkit.Programs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -142,6 +145,12 @@ final class Browser {
     until("the page shows " + List.of(texts), () -> Stream.of(texts).allMatch(text()::contains));
   }
 
+  /** As {@link #sees}, for a user who returns to the window: that updates the banners at once. */
+  void seesOnReturn(String... texts) {
+    script("dispatchEvent(new Event('focus'))");
+    sees(texts);
+  }
+
   void seesNo(String text) {
     until("the page no longer shows " + text, () -> !text().contains(text));
   }
@@ -252,6 +261,27 @@ final class Browser {
                 .filter(({ impact }) => impact === 'serious' || impact === 'critical')
                 .map(({ id, nodes }) => `${id}: ${nodes[0].html} ${nodes[0].failureSummary}`));
             """);
+  }
+
+  /** With {@code -Dscreenshots=FOLDER}, takes pictures of the page on each screen and theme. */
+  void photograph(String name) {
+    String folder = System.getProperty("screenshots");
+    if (folder == null) {
+      return;
+    }
+    for (Screen screen : Screen.values()) {
+      for (String theme : List.of("light", "dark")) {
+        emulate(screen, theme);
+        script("return new Promise((resolve) => setTimeout(resolve, 200))");
+        String file = name + "-" + screen.name().toLowerCase(Locale.ROOT) + "-" + theme + ".png";
+        try {
+          Files.write(Path.of(folder, file), screenshot());
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      }
+    }
+    emulate(Screen.LAPTOP, "light");
   }
 
   byte[] screenshot() {

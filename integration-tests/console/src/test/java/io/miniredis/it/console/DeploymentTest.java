@@ -2,8 +2,6 @@ package io.miniredis.it.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.server.EmbeddedCluster;
-import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.FreePorts;
 import java.net.URI;
@@ -11,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 
-/** The page in a group, with TLS, below a path, with a restricted user, and across a restart. */
+/** The page on a replica, with TLS, below a path, with a restricted user, and across a restart. */
 class DeploymentTest extends BrowserTestBase {
   @Test
   void theOverviewFollowsTheServer() {
@@ -31,34 +29,12 @@ class DeploymentTest extends BrowserTestBase {
   }
 
   @Test
-  void aGroupShowsItsNodesAndAReplicaRefusesChanges() {
-    try (EmbeddedReplicationGroup group = MiniRedis.replicationGroup(3).console().start()) {
-      group.execute("SET", "k", "old");
-      browser.open(group.leader().consoleUri());
-      browser.sees(
-          "Nodes", "master online", ":" + group.replicas().get(1).port() + " replica online");
-      browser.open(group.leader().consoleUri() + "#/keys?key=k");
-      browser.click("Edit the value");
-      browser.type("Value", "new");
-      browser.confirm("Save");
-
-      browser.open(group.replicas().get(0).consoleUri() + "#/keys?key=k");
-      browser.sees("1 key", "new");
-      browser.click("Delete");
-      browser.sees("cannot be undone");
-      browser.click("Delete");
-      browser.sees("This node is a replica");
-      browser.leave();
-    }
-  }
-
-  @Test
   void aMasterAndItsReplicaShowEachOther() {
     try (MiniRedis replica = MiniRedis.builder().console().start()) {
       given("CONFIG SET repl-diskless-sync-delay 0");
       replica.execute("REPLICAOF", "127.0.0.1", "" + server.port());
       open("overview");
-      browser.sees("Lag, in bytes", ":" + replica.port() + " replica online");
+      browser.sees("Lag", ":" + replica.port() + " replica online");
       browser.open(replica.consoleUri());
       browser.sees(":" + server.port() + " master online");
       browser.leave();
@@ -84,15 +60,6 @@ class DeploymentTest extends BrowserTestBase {
         () -> browser.script("return document.querySelector('[data-connected=true]')") != null);
     browser.type("Command", "GET k", Keys.ENTER, "GETDEL k", Keys.ENTER);
     browser.sees("\"new\"", "unknown command");
-  }
-
-  @Test
-  void aClusterShowsItsShards() {
-    try (EmbeddedCluster cluster = MiniRedis.cluster(2).console().start()) {
-      browser.open(cluster.node(0).consoleUri());
-      browser.sees("master online 0–8191", "master online 8192–16383");
-      browser.leave();
-    }
   }
 
   @Test

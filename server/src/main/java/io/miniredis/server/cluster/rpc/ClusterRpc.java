@@ -50,9 +50,15 @@ public final class ClusterRpc {
     REPAIR_PIECE,
     LONG_BEGIN,
     LONG_NEXT,
+    CONSOLE_OPEN,
+    CONSOLE_SEND,
+    CONSOLE_RECEIVE,
+    CONSOLE_CLOSE,
+    CONSOLE_PROBLEMS,
 
     // for LongRequests
     VERIFY,
+    CONSOLE_QUEUES,
     COORDINATE,
     QUERY_PART,
     DEFINE,

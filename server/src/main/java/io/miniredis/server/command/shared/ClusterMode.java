@@ -13,6 +13,7 @@ import io.miniredis.server.value.bytes.HashSlot;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Collection;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterMode {
   private final ReplicationRole single;
   private volatile @Nullable ClusterNode node;
+  private volatile Consumer<ClusterNode> onJoin = joined -> {};
 
   /**
    * @param single the role of the server while it is no member of a group
@@ -32,7 +34,13 @@ public final class ClusterMode {
     this.single = single;
   }
 
+  /** Sets an action that gets the node before it takes requests on the bus. */
+  public void onJoin(Consumer<ClusterNode> action) {
+    onJoin = action;
+  }
+
   void begin(ClusterNode node) {
+    onJoin.accept(node);
     this.node = node;
   }
 

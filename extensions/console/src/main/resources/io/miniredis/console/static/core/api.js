@@ -44,7 +44,7 @@ function explained(message) {
   if (text.startsWith('READONLY'))
     return `This node is a replica. Make changes in the console of its master. (${text})`;
   if (text.startsWith('MOVED'))
-    return `Another node of the cluster has this key. Open the console of that node. (${text})`;
+    return `The key has just moved to another node. Try again. (${text})`;
   return text;
 }
 
@@ -76,6 +76,24 @@ async function reconnect() {
 }
 
 /**
+ * The error in a response. Any but the console's own comes from a proxy, whose 502 to 504 mean that
+ * the server is away.
+ *
+ * @param {Response} response
+ */
+async function refusalIn(response) {
+  const { status } = response;
+  const refusal = (await response.json().catch(() => null))?.refusal;
+  if (typeof refusal === 'string') return new Refusal(refusal, status);
+  if (status >= 502 && status <= 504) return new Error('The proxy cannot reach the server.');
+  const advice =
+    status === 413
+      ? 'The request is too large for it. Raise its limit: client_max_body_size in nginx.'
+      : 'See its log.';
+  return new Refusal(`A proxy refused the request with HTTP status ${status}. ${advice}`, status);
+}
+
+/**
  * @param {string} name
  * @param {object} parameters
  * @param {AbortSignal} [signal]
@@ -90,8 +108,7 @@ async function post(name, parameters, signal) {
       signal,
     });
     if (response.ok) return response;
-    // A proxy's error page is no JSON.
-    throw new Refusal((await response.json()).refusal, response.status);
+    throw await refusalIn(response);
   } catch (error) {
     throw unreachable(error);
   }

@@ -9,7 +9,17 @@ import { go, hrefWith } from '../core/router.js';
 import { BulkDialog } from '../ui/bulk-dialog.js';
 import { useDialog } from '../ui/dialog.js';
 import { icon } from '../ui/icons.js';
-import { Card, Empty, IconButton, Loaded, mono, Notice, smallButton, Tabs } from '../ui/parts.js';
+import {
+  Card,
+  Empty,
+  IconButton,
+  Loaded,
+  MissingShards,
+  mono,
+  Notice,
+  smallButton,
+  Tabs,
+} from '../ui/parts.js';
 import { searchAdvice, searchFacts, TextSearchBox } from '../ui/text-search.js';
 import { TYPES, typeBadge } from './types.js';
 
@@ -61,8 +71,10 @@ export function Tree({
   /** @param {TreeLevel} data */
   const content = (data) => [
     h(Summary, { ...data, filter, search, isFiltered, onDeleted: reload }),
+    h(MissingShards, { missing: data.missing }),
     data.complete &&
       data.keys === 0 &&
+      data.missing.length === 0 &&
       h(NoKeys, { search, prefix, isWhole: !isFiltered && !prefix }),
     h(Rows, { level: data, prefix, selected: key }),
     data.partial &&

@@ -1,8 +1,10 @@
 // The nodes of a replication group, a cluster or a replication.
 import { h } from '../core/dom.js';
-import { count } from '../core/format.js';
+import { duration, size } from '../core/format.js';
+import { health } from '../core/health.js';
+import { useStore } from '../core/store.js';
 import { Badge, Card, mono } from '../ui/parts.js';
-import { column, numberColumn, Table } from '../ui/table.js';
+import { column, minor, numberColumn, Table } from '../ui/table.js';
 import { fieldsLike } from './samples.js';
 
 /**
@@ -12,24 +14,9 @@ import { fieldsLike } from './samples.js';
  * @property {string} state
  * @property {number | null} [lag]
  * @property {string} [slots]
+ * @property {string | null} [version]
+ * @property {number | null} [silentMillis]
  */
-
-/** @type {(shards: Shard[]) => NodeRow[]} */
-function ofCluster(shards) {
-  return shards.flatMap(({ slots, nodes }) => {
-    const master = nodes.find((node) => node.role === 'master');
-    return nodes.map((node) => ({
-      address: `${node.endpoint}:${node.port ?? node['tls-port']}`,
-      role: node.role,
-      state: node.health,
-      lag:
-        master && node !== master
-          ? master['replication-offset'] - node['replication-offset']
-          : null,
-      slots: slots.map((slot, i) => (i % 2 ? `–${slot} ` : slot)).join(''),
-    }));
-  });
-}
 
 /**
  * A replica knows only its master; the master knows the lag of all replicas.
@@ -38,10 +25,7 @@ function ofCluster(shards) {
  * @returns {NodeRow[]}
  */
 function ofReplication(info) {
-  const self = {
-    address: `this node, port ${info.tcp_port}`,
-    state: info.replication_group_state === 'fail' ? 'no quorum' : 'online',
-  };
+  const self = { address: `this node, port ${info.tcp_port}`, state: 'online' };
   const replicas = fieldsLike(info, /^slave(\d+)$/).map(({ ip, port, state, offset }) => ({
     address: `${ip}:${port}`,
     role: 'replica',
@@ -49,9 +33,7 @@ function ofReplication(info) {
     lag: Number(info.master_repl_offset) - Number(offset),
   }));
   if (info.role === 'master')
-    return replicas.length || info.replication_group_state
-      ? [{ ...self, role: 'master' }, ...replicas]
-      : [];
+    return replicas.length > 0 ? [{ ...self, role: 'master' }, ...replicas] : [];
   const master = {
     address: `${info.master_host}:${info.master_port}`,
     role: 'master',
@@ -60,17 +42,28 @@ function ofReplication(info) {
   return [master, { ...self, role: 'replica' }, ...replicas];
 }
 
-/** @param {{ info: ServerInfo, shards?: Shard[] | null }} props */
-export function Nodes({ info, shards }) {
-  const rows = shards ? ofCluster(shards) : ofReplication(info);
-  const unit = shards || info.replication_group_state ? 'log entries' : 'bytes';
+/** @param {NodeRow} row */
+function stateBadge({ state, silentMillis }) {
+  const tone = /^(ok|online)$/.test(state) ? 'good' : state === 'catching-up' ? 'warn' : 'bad';
+  const since = state === 'down' && silentMillis ? ` for ${duration(silentMillis)}` : '';
+  return h(Badge, { tone }, (state === 'ok' ? 'online' : state.replaceAll('-', ' ')) + since);
+}
+
+/** @param {{ info?: ServerInfo | null }} props without it, as while a script is busy, only members */
+export function Nodes({ info }) {
+  const { self, isMember, members } = useStore(health);
+  /** @type {NodeRow[]} */
+  const rows = self && !isMember && info ? ofReplication(info) : members;
   /** @type {TableProps<NodeRow>['columns']} */
   const columns = [
     column('Node', ({ address }) => mono(address)),
-    column('Role', ({ role }) => h(Badge, { tone: role === 'master' ? 'info' : '' }, role)),
-    column('State', ({ state }) => h(Badge, { tone: state === 'online' ? 'good' : 'bad' }, state)),
-    shards && column('Slots', ({ slots }) => slots),
-    numberColumn(`Lag, in ${unit}`, ({ lag }) => (lag == null ? '–' : count(Math.max(0, lag)))),
+    column('Role', ({ role }) =>
+      role ? h(Badge, { tone: /master|leader/.test(role) ? 'info' : '' }, role) : '–',
+    ),
+    column('State', stateBadge),
+    rows.some((row) => row.slots) && column('Slots', ({ slots }) => slots),
+    isMember && minor(column('Version', ({ version }) => version ?? '–')),
+    minor(numberColumn('Lag', ({ lag }) => (lag == null ? '–' : size(Math.max(0, lag))))),
   ];
   return (
     rows.length > 0 && h(Card, { title: 'Nodes' }, h(Table, { label: 'Nodes', rows, columns }))

@@ -32,12 +32,13 @@ export function Overview() {
   return [
     h(PageHead, { title: 'Overview', note: overview.data?.info && summary(overview.data.info) }),
     h(Loaded, { from: overview }, (data) => h(Content, { ...data, samples: samples.current })),
+    !overview.data && overview.error && h(Nodes, {}),
   ];
 }
 
 /** @param {OverviewReply & { samples: Sample[] }} props */
-const Content = ({ info, countsKeys, slow, stalls, settings, shards, samples }) => [
-  info ? [h(Charts, { info, countsKeys, samples }), h(Nodes, { info, shards })] : h(NoInfo),
+const Content = ({ info, countsKeys, slow, stalls, settings, samples }) => [
+  info ? [h(Charts, { info, countsKeys, samples }), h(Nodes, { info })] : h(NoInfo),
   div(
     { class: 'columns' },
     slow && h(SlowCommands, { slow }),

@@ -5,7 +5,16 @@ import { h, tags } from '../core/dom.js';
 import { compact, count, plural } from '../core/format.js';
 import { useLoad } from '../core/hooks.js';
 import { go, hrefInDatabase } from '../core/router.js';
-import { Card, Empty, Loaded, mono, Notice, PageHead, SearchBox } from '../ui/parts.js';
+import {
+  Card,
+  Empty,
+  Loaded,
+  MissingShards,
+  mono,
+  Notice,
+  PageHead,
+  SearchBox,
+} from '../ui/parts.js';
 import { DatabasePicker } from '../ui/database-picker.js';
 import { column, minor, numberColumn, Table } from '../ui/table.js';
 import { AddJobButton } from './add-job.js';
@@ -55,11 +64,11 @@ function QueueList({ params: { q } }) {
   const earlier = useRef(/** @type {Map<Bytes, QueueSample>} */ (new Map()));
   const list = useLoad(
     async (signal) => {
-      const { total, queues } = await call('queues', { text: q }, signal);
+      const { total, queues, missing } = await call('queues', { text: q }, signal);
       earlier.current = new Map(
         queues.map(({ name, info }) => [name, withRates(info, earlier.current.get(name))]),
       );
-      return { total, rows: [...earlier.current].map(([name, info]) => ({ name, info })) };
+      return { total, missing, rows: [...earlier.current].map(([name, info]) => ({ name, info })) };
     },
     [q],
     POLL_MILLIS,
@@ -81,12 +90,14 @@ function QueueList({ params: { q } }) {
   ];
 }
 
-/** @param {{ total: number, rows: Named<QueueSample>[], isSearch: boolean }} props */
-const Found = ({ total, rows, isSearch }) => [
+/** @param {{ total: number, missing: string[], rows: Named<QueueSample>[], isSearch: boolean }} props */
+const Found = ({ total, missing, rows, isSearch }) => [
+  h(MissingShards, { missing }),
   rows.length > 0 && h(Table, { label: 'Queues', rows, columns: COLUMNS }),
   total > rows.length &&
+    missing.length === 0 &&
     h(Notice, null, `These are ${count(rows.length)} of the queues. Search to find the others.`),
-  total === 0 && h(NoQueues, { isSearch }),
+  total === 0 && missing.length === 0 && h(NoQueues, { isSearch }),
 ];
 
 /** @param {{ isSearch: boolean }} props */

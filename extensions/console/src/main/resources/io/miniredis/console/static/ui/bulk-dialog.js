@@ -5,7 +5,7 @@ import { count, plural } from '../core/format.js';
 import { useLoad } from '../core/hooks.js';
 import { route } from '../core/router.js';
 import { FormDialog } from './dialog.js';
-import { Facts, mono, Problem } from './parts.js';
+import { Facts, MissingShards, mono, Problem } from './parts.js';
 
 const { li, p, ul } = tags;
 
@@ -56,14 +56,15 @@ export function BulkDialog({
   const counted = Boolean(found.data?.complete);
 
   async function action() {
-    const { changed, failed, error, stopped } = await stream(
+    const { changed, failed, error, stopped, missing } = await stream(
       changing,
       { ...filter, limit: total, only: names.length === total ? names : undefined },
       abort.signal,
       setProgress,
     ).finally(onDone);
-    if (failed || stopped) countAgain();
+    if (failed || stopped || missing.length > 0) countAgain();
     if (failed) throw new Error(`${count(changed)} done, ${count(failed)} refused: ${error}`);
+    if (missing.length > 0) throw new Error(`${count(changed)} done, but not on every shard.`);
     if (stopped)
       throw new Error(
         `${count(changed)} done. Other ${noun}s match now than were shown, so the rest needs your confirmation.`,
@@ -92,6 +93,7 @@ export function BulkDialog({
       progress ? `${count(progress.changed)} of ${count(total)}` : plural(total, noun),
     ),
     h(Names, { names, total }),
+    h(MissingShards, { missing: found.data?.missing }),
     h(Problem, { error: found.error }),
   );
 }

@@ -15,6 +15,7 @@ const PATHS = {
   refresh: 'M20 12a8 8 0 1 1-3-6.2M18 2v5h-5',
   edit: 'M4 20l1-4L16 5l3 3L8 19zM14 7l3 3',
   remove: 'M4 7h16M9 7V4h6v3M6 7l1 13h10l1-13',
+  warning: 'M12 4l9 16H3zM12 10v4M12 17v.01',
   close: 'M6 6l12 12M18 6L6 18',
 };
 

@@ -58,6 +58,15 @@ export const Problem = ({ error }) =>
 export const Notice = ({ children }) => p({ class: 'notice', role: 'status' }, children);
 
 /**
+ * The shards of a cluster that a result does not cover.
+ *
+ * @param {{ missing?: string[] }} props
+ */
+export const MissingShards = ({ missing = [] }) =>
+  missing.length > 0 &&
+  p({ class: 'notice warn', role: 'status' }, `This result is incomplete. ${missing.join(' ')}`);
+
+/**
  * Shows the error of `useLoad`, and its data through the function `children`.
  *
  * @template T

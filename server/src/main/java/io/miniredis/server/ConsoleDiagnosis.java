@@ -1,0 +1,213 @@
+package io.miniredis.server;
+
+import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.group.Alarm;
+import io.miniredis.server.command.shared.ServerParts;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.MaxmemoryPolicy;
+import io.miniredis.server.console.ConsoleNodes.NodeProblem;
+import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.keyspace.BusyScript;
+import io.miniredis.server.engine.keyspace.LoadingState;
+import io.miniredis.server.engine.keyspace.ReplicationRole;
+import io.miniredis.server.engine.keyspace.WriteRefusal;
+import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.persistence.BackupScheduler;
+import io.miniredis.server.persistence.PersistenceInfo;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Finds what is wrong with this node, for the console's banners. It runs no command and waits for
+ * no lock, so it also works while a script is busy. No text names a key.
+ */
+final class ConsoleDiagnosis {
+  private static final int ALMOST_FULL_PERCENT = 95;
+  private static final long BACKUP_GRACE_SECONDS = 600; // as in the alert rule
+
+  private final ServerParts server;
+  private final Engine engine;
+  private final String self;
+  private final List<NodeProblem> found = new ArrayList<>();
+
+  private ConsoleDiagnosis(ServerParts server, String self) {
+    this.server = server;
+    this.engine = server.engine();
+    this.self = self;
+  }
+
+  static List<NodeProblem> of(ServerParts server, String self) {
+    ConsoleDiagnosis diagnosis = new ConsoleDiagnosis(server, self);
+    diagnosis.checkScript();
+    if (server.engine().loading().isOn()) {
+      diagnosis.reportLoading();
+    } else {
+      diagnosis.checkMemory();
+      diagnosis.checkJobs();
+    }
+    diagnosis.checkDisk();
+    diagnosis.checkReplication();
+    diagnosis.checkAlarms();
+    diagnosis.checkBackups();
+    return diagnosis.found;
+  }
+
+  private void critical(String kind, String title, String advice) {
+    found.add(new NodeProblem(self, kind, true, title, advice));
+  }
+
+  private void warning(String kind, String title, String advice) {
+    found.add(new NodeProblem(self, kind, false, title, advice));
+  }
+
+  private void reportLoading() {
+    LoadingState loading = engine.loading();
+    long total = loading.totalBytes();
+    critical(
+        "loading",
+        "Loading the data" + (total > 0 ? ": " + 100 * loading.loadedBytes() / total + " %" : ""),
+        "Clients get LOADING errors until it is done. Wait: a restart would begin again.");
+  }
+
+  private void checkScript() {
+    BusyScript busy = engine.busy();
+    if (!busy.isOn()) {
+      return;
+    }
+    BusyScript.Running function = busy.function();
+    String kind = function == null ? "script" : "function";
+    String title = "A " + kind + " is blocking the server";
+    if (busy.hasWritten()) {
+      critical(
+          "unkillable-script",
+          title,
+          "Clients get BUSY errors. It has written data, so it cannot be killed. Wait for its end,"
+              + " or send SHUTDOWN NOSAVE and start the server again.");
+    } else {
+      critical(
+          "busy-" + kind,
+          title,
+          String.format(
+              Locale.ROOT,
+              "Clients get BUSY errors. It has written nothing, so %s KILL stops it safely.",
+              kind.toUpperCase(Locale.ROOT)));
+    }
+  }
+
+  /** A cache that evicts is meant to be full. */
+  private void checkMemory() {
+    MaxmemoryPolicy policy = engine.config().get(Settings.MAXMEMORY_POLICY);
+    if (policy != MaxmemoryPolicy.NOEVICTION
+        && engine.keyCounts().stream()
+            .anyMatch(database -> policy.name().startsWith("ALLKEYS") || database.expiring() > 0)) {
+      return;
+    }
+    MemoryBudget memory = engine.memory();
+    boolean byMaxmemory = memory.maxmemory() > 0 && memory.maxmemory() <= memory.heapLimit();
+    long limit = byMaxmemory ? memory.maxmemory() : memory.heapLimit();
+    String advice =
+        "Delete keys, raise "
+            + (byMaxmemory ? "maxmemory" : memory.setting())
+            + ", or choose a maxmemory-policy that can evict keys.";
+    long excess = memory.excess();
+    if (excess > 0) {
+      critical("memory", "Memory is full", "Writes get OOM errors. " + advice);
+    } else if (limit + excess > limit / 100 * ALMOST_FULL_PERCENT) {
+      warning("memory", "Memory is almost full", "Large writes may get OOM errors. " + advice);
+    }
+  }
+
+  private void checkDisk() {
+    PersistenceInfo info = server.persistence().info();
+    String advice = "Free space in dir, or check its disk and permissions. The log has the cause.";
+    String title =
+        info.appendingFailed()
+            ? "The append-only file cannot be written"
+            : "The last snapshot could not be written";
+    if (engine.writeRefusal().isDiskFailing()) {
+      critical("disk", title, "Writes get MISCONF errors. " + advice);
+    } else if (info.appendingFailed() || info.lastSaveFailed()) {
+      warning("disk", title, "A restart would lose recent changes. " + advice);
+    } else if (info.lastRewriteFailed()) {
+      warning("disk", "The append-only file could not be rewritten", "It keeps growing. " + advice);
+    }
+  }
+
+  private void checkReplication() {
+    ReplicationRole.Master master =
+        server.cluster().hasLog() ? null : server.cluster().role().master();
+    if (master != null && !master.connected()) {
+      critical(
+          "link",
+          "This replica has no link to its master " + master.host() + ":" + master.port(),
+          "Its data may be out of date. Check the master, the network and masterauth. If the master"
+              + " is lost for good, promote a replica with REPLICAOF NO ONE.");
+    }
+    ClusterNode node = server.cluster().node();
+    if (WriteRefusal.NO_REPLICAS.equals(engine.writeRefusal().line())
+        && (node == null || node.leads())) {
+      critical(
+          "replicas",
+          "Too few replicas are connected",
+          "Writes get NOREPLICAS errors. Start the replicas, or lower min-replicas-to-write.");
+    }
+  }
+
+  private void checkAlarms() {
+    ClusterNode node = server.cluster().node();
+    if (node != null) {
+      node.alarms()
+          .active()
+          .forEach(
+              (alarm, reason) ->
+                  warning(
+                      alarm == Alarm.DISK_STALLED ? "disk" : "alarm",
+                      "A member has the alarm " + alarm,
+                      Character.toUpperCase(reason.charAt(0)) + reason.substring(1) + "."));
+    }
+  }
+
+  private void checkBackups() {
+    BackupScheduler.Figures backups = server.persistence().backupScheduler().figures();
+    String advice =
+        "Check the space and permissions of backup-dir, then run BACKUP CREATE. The log has the"
+            + " cause.";
+    if (backups.intervalSeconds() > 0
+        && backups.ageSeconds() > 2L * backups.intervalSeconds() + BACKUP_GRACE_SECONDS) {
+      long minutes = TimeUnit.SECONDS.toMinutes(backups.ageSeconds());
+      String age = minutes < 120 ? minutes + " minutes" : minutes / 60 + " hours";
+      warning("backup", "There has been no backup for " + age, advice);
+    } else if (backups.consecutiveFailures() > 0) {
+      warning("backup", "The last backup failed", advice);
+    }
+  }
+
+  /** The master of a replica keeps the jobs. */
+  private void checkJobs() {
+    ClusterNode node = server.cluster().node();
+    boolean isSafe =
+        node == null
+            ? server.persistence().isAppending() || engine.writeRefusal().followsMaster()
+            : node.hasLogOnDisk();
+    if (isSafe
+        || engine.queueMetrics().stream()
+            .allMatch(q -> q.waiting() + q.delayed() + q.leased() + q.dead() == 0)) {
+      return;
+    }
+    if (node == null && !engine.config().get(Settings.SAVE).isEmpty()) {
+      warning(
+          "jobs",
+          "A crash would lose jobs",
+          "Jobs enqueued since the last snapshot are only in memory. Set appendonly yes.");
+    } else {
+      warning(
+          "jobs",
+          "A restart would lose all jobs",
+          node == null
+              ? "The queues are only in memory. To keep them, set dir and appendonly yes."
+              : "These nodes keep their log in memory, which is meant for tests.");
+    }
+  }
+}
