@@ -79,6 +79,7 @@ spec:
               value: $(POD).mini-redis-nodes
             - name: MINI_REDIS_REPLICA_ANNOUNCE_IP # the name for Sentinel clients of any namespace
               value: $(POD).mini-redis-nodes.$(NAMESPACE).svc
+            - { name: MINI_REDIS_CONSOLE_PORT, value: "8001" } # kubectl port-forward mini-redis-0 8001
             - { name: MINI_REDIS_LEADER_PORT, value: "6380" }
             - { name: MINI_REDIS_SENTINEL_PORT, value: "26379" }
             - { name: MINI_REDIS_METRICS_PORT, value: "9121" }
@@ -95,6 +96,7 @@ spec:
             - { name: leader, containerPort: 6380 }
             - { name: bus, containerPort: 16379 }
             - { name: sentinel, containerPort: 26379 }
+            - { name: console, containerPort: 8001 }
             - { name: http, containerPort: 9121 }
           # /ready needs a leader, the data and no alarm. A restart cures none of these, so only /live may cause one.
           startupProbe: { httpGet: { path: /live, port: http }, periodSeconds: 2, failureThreshold: 300 }

@@ -14,6 +14,8 @@ import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.cluster.topology.Topology;
 import io.miniredis.server.command.shared.ServerParts;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.console.ConsoleConnection;
 import io.miniredis.server.console.ConsoleNodes;
 import io.miniredis.server.net.NetworkServer;
@@ -68,11 +70,18 @@ record ConsoleDeployment(ServerParts server, NetworkServer network, BooleanSuppl
   @Override
   public String self() {
     ClusterNode node = server.cluster().node();
-    return node == null
-        ? ConnectionUri.authority(
-            ConnectionUri.host(server.engine().config()),
-            network.port() == 0 ? network.tlsPort() : network.port())
-        : node.self().endpoint();
+    if (node != null) {
+      return node.self().endpoint();
+    }
+    Config config = server.engine().config();
+    int port = config.integer(Settings.PORT);
+    return ConnectionUri.authority(
+        ConnectionUri.host(config), port == 0 ? config.integer(Settings.TLS_PORT) : port);
+  }
+
+  @Override
+  public boolean isLoadingMember() {
+    return server.cluster().hasLog() && server.engine().loading().isOn();
   }
 
   @Override
@@ -128,11 +137,12 @@ record ConsoleDeployment(ServerParts server, NetworkServer network, BooleanSuppl
 
   @Override
   public ConsoleConnection connect(String name, InetSocketAddress browser) throws IOException {
+    boolean isLocal = server.cluster().node() == null || name.equals(self()); // joining renames it
     if (!ClusterThreads.await(takesClients, START_MILLIS)) {
       throw new IOException("the node is starting");
     }
     ClusterNode node = server.cluster().node();
-    return node == null || name.equals(self())
+    return node == null || isLocal
         ? network.connect(browser)
         : new ConsoleTunnel(node.rpc(), address(node, name), browser);
   }

@@ -129,7 +129,8 @@ final class ConsoleDiagnosis {
     if (engine.writeRefusal().isDiskFailing()) {
       critical("disk", title, "Writes get MISCONF errors. " + advice);
     } else if (info.appendingFailed() || info.lastSaveFailed()) {
-      warning("disk", title, "A restart would lose recent changes. " + advice);
+      boolean hasLog = server.cluster().hasLog() || (info.isAppending() && !info.appendingFailed());
+      warning("disk", title, (hasLog ? "" : "A restart would lose recent changes. ") + advice);
     } else if (info.lastRewriteFailed()) {
       warning("disk", "The append-only file could not be rewritten", "It keeps growing. " + advice);
     }
@@ -138,7 +139,12 @@ final class ConsoleDiagnosis {
   private void checkReplication() {
     ReplicationRole.Master master =
         server.cluster().hasLog() ? null : server.cluster().role().master();
-    if (master != null && !master.connected()) {
+    if (master != null && master.state().equals("sync")) {
+      critical(
+          "link",
+          "This replica is synchronizing with its master " + master.host() + ":" + master.port(),
+          "Its data is out of date until that is done. If it begins again and again, see the log.");
+    } else if (master != null && !master.connected()) {
       critical(
           "link",
           "This replica has no link to its master " + master.host() + ":" + master.port(),
@@ -146,6 +152,13 @@ final class ConsoleDiagnosis {
               + " is lost for good, promote a replica with REPLICAOF NO ONE.");
     }
     ClusterNode node = server.cluster().node();
+    if (node != null && node.hasSlots() && node.leads() && !node.topology().hasAllSlots()) {
+      critical(
+          "slots",
+          "Not all slots have a shard",
+          "Their keys get CLUSTERDOWN errors. Start all shards, or assign the slots with CLUSTER"
+              + " ADDSLOTS.");
+    }
     if (WriteRefusal.NO_REPLICAS.equals(engine.writeRefusal().line())
         && (node == null || node.leads())) {
       critical(

@@ -69,7 +69,7 @@ function Frame({ user }) {
       button({ class: 'skip', onClick: focusContent }, 'Skip to content'),
       div({ class: 'brand' }, img({ src: 'static/logo.svg', alt: '' }), 'Mini-Redis'),
       h(Navigation, { current: name, db: params.db }),
-      h(Scope),
+      h(Scope, { view: name }),
       h(Account, { user }),
     ),
     main({ ref: content, tabIndex: -1 }, h(Banners), h(component, { key: params.db, params })),
@@ -88,16 +88,22 @@ function Navigation({ current, db }) {
   return nav({ class: 'views', 'aria-label': 'Views' }, links);
 }
 
-/** Whose data the views show, if there is more than one node. */
-function Scope() {
+/**
+ * Whose data a view shows, if there is more than one node.
+ *
+ * @param {{ view: string }} props
+ */
+function Scope({ view }) {
   const { isMember, hasLeader, node, shards } = useStore(health);
-  const group = hasLeader ? 'Leader' : 'This node only';
+  const coversCluster = shards > 1 && view !== 'terminal' && view !== 'live';
+  const leader = shards > 1 ? 'This shard only' : 'Leader';
+  const title = hasLeader ? leader : 'This node only';
   return (
     isMember &&
     div(
       { class: 'scope' },
-      span(shards > 1 ? 'Cluster' : group),
-      span({ class: 'mono' }, shards > 1 ? `${shards} shards` : node),
+      span(coversCluster ? 'Cluster' : title),
+      span({ class: 'mono' }, coversCluster ? `${shards} shards` : node),
     )
   );
 }

@@ -24,6 +24,7 @@ class ComposeFilesTest {
   private static final List<Integer> NODES = List.of(0, 1, 2);
   private static final int PORT = 7000;
   private static final int LEADER_PORT = 7100;
+  private static final int CONSOLE_PORT = 7300;
   private static final int SENTINEL_PORT = 7200;
 
   private static String image;
@@ -52,6 +53,10 @@ class ComposeFilesTest {
 
           await(LEADER_PORT + survivor, "SADD nodes after", ":");
           find(node -> node != leader && isAnnouncedBy(survivor, node));
+          try (TestClient console = new TestClient(project.port(CONSOLE_PORT + survivor))) {
+            console.writeRaw("GET / HTTP/1.0\r\nHost: localhost\r\n\r\n");
+            assertThat(console.readToEnd()).contains("Mini-Redis");
+          }
           project.compose("run -d " + service(leader) + " busybox sleep 600"); // takes the address
           project.compose("start " + service(leader));
           assertThat(project.address(service(leader))).isNotEqualTo(address);

@@ -67,6 +67,10 @@ class AppearanceTest extends BrowserTestBase {
                 100,
                 TimeUnit.MILLISECONDS);
       }
+      if (FOLDER != null) {
+        open("overview");
+        browser.click("Dismiss"); // the banner of a server without files
+      }
       List<Object> findings = new ArrayList<>();
       for (View view : VIEWS) {
         browser.emulate(Screen.LAPTOP, "light");

@@ -99,6 +99,8 @@ class WholeDeploymentTest extends BrowserTestBase {
       assertThat(cluster.execute("GET", "a").text()).isEqualTo("after");
       open(replica, "search?index=docs&q=tea");
       browser.sees("far tea", "near tea");
+      open(replica, "terminal");
+      browser.sees("This shard only " + address(near));
       open(replica, "queues");
       browser.sees("2 queues", "far-jobs", "near-jobs");
       open(replica, "keys?prefix=old:");
@@ -129,6 +131,9 @@ class WholeDeploymentTest extends BrowserTestBase {
       open(replica, "queues");
       browser.sees("near-jobs", "This result is incomplete. Shard with slots 8192-16383");
       browser.photograph("missing-shard");
+      open(replica, "search?index=docs&q=tea");
+      browser.sees("CLUSTERDOWN");
+      assertThat(browser.text()).doesNotContain("near tea", "No indexes");
       browser.leave();
     }
   }

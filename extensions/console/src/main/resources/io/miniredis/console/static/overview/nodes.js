@@ -19,6 +19,20 @@ import { fieldsLike } from './samples.js';
  */
 
 /**
+ * A member that refuses its clients is not shown as online.
+ *
+ * @type {Record<string, string | undefined>}
+ */
+const TROUBLES = {
+  loading: 'loading',
+  'busy-script': 'busy',
+  'busy-function': 'busy',
+  'unkillable-script': 'busy',
+  memory: 'out of memory',
+  disk: 'disk failing',
+};
+
+/**
  * A replica knows only its master; the master knows the lag of all replicas.
  *
  * @param {ServerInfo} info
@@ -51,9 +65,14 @@ function stateBadge({ state, silentMillis }) {
 
 /** @param {{ info?: ServerInfo | null }} props without it, as while a script is busy, only members */
 export function Nodes({ info }) {
-  const { self, isMember, members } = useStore(health);
+  const { self, isMember, members, problems } = useStore(health);
+  /** @param {Member} member */
+  const withTrouble = (member) => {
+    const problem = problems.find((each) => each.critical && each.nodes.includes(member.address));
+    return { ...member, state: TROUBLES[problem?.kind ?? ''] ?? member.state };
+  };
   /** @type {NodeRow[]} */
-  const rows = self && !isMember && info ? ofReplication(info) : members;
+  const rows = self && !isMember && info ? ofReplication(info) : members.map(withTrouble);
   /** @type {TableProps<NodeRow>['columns']} */
   const columns = [
     column('Node', ({ address }) => mono(address)),
