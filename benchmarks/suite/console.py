@@ -40,10 +40,11 @@ def commands(*words):
 
 
 def job_list(**filters):
-    """A list that is made by a scan. It has nothing to show before the jobs of its page are read."""
+    """A list that is made by a scan. The page reads the jobs of each report, and shows them."""
     def view(post):
-        *_, found = post("jobs", {"key": "emails", "size": PAGE, **filters})
-        yield from post("run", {"commands": [["Q.JOB", "emails", id] for id in found["ids"]]})
+        for found in post("jobs", {"key": "emails", "size": PAGE, **filters}):
+            if found["ids"]:
+                yield from post("run", {"commands": [["Q.JOB", "emails", id] for id in found["ids"]]})
     return view
 
 
@@ -51,6 +52,7 @@ def views(options):
     last_page = max(0, options.jobs * 2 // 5 - PAGE)
     return {
         "overview": request("overview"),
+        "banners": request("health"),
         "databases": request("databases"),
         "tree, top level": request("keys"),
         "tree, a level with very many branches": request("keys", prefix="user:"),

@@ -1,5 +1,8 @@
 package io.miniredis.console.api;
 
+import java.util.Locale;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import io.miniredis.server.console.ConsolePermissions;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -13,7 +16,7 @@ final class Catalogs {
   private Catalogs() {}
 
   /**
-   * Replies with the {@code total} of the queues whose name contains {@code text}, and Q.INFO of
+   * Replies with the {@code total} of the queues whose name contains {@code text} in any case, and Q.INFO of
    * the first ones. The names come from the server's own list, since SCAN would visit every key.
    */
   static void queues(UserRequest request) throws IOException {
@@ -23,12 +26,12 @@ final class Catalogs {
       request.requirePermission("SCAN", "0");
       read = List.of("SCAN", "0", "COUNT", "1");
     }
-    String text = request.parameters().text("text");
+    String text = inLowerCase(request.parameters().text("text"));
     List<String> names =
         request.client().queueNames(read).stream()
             .filter(
                 name ->
-                    name.contains(text)
+                    inLowerCase(name).contains(text)
                         && permissions.mayRead(name)
                         && permissions.mayRun(List.of("Q.INFO", name)))
             .sorted()
@@ -43,6 +46,10 @@ final class Catalogs {
                 describe(request, "Q.INFO", names.stream().limit(MAX_LISTED).toList()),
                 "missing",
                 request.client().missingShards()));
+  }
+
+  private static String inLowerCase(String bytes) {
+    return new String(bytes.getBytes(ISO_8859_1), UTF_8).toLowerCase(Locale.ROOT);
   }
 
   /** Replies with FT.INFO of the indexes. That command checks their prefixes against the ACL. */

@@ -26,6 +26,9 @@ final class Databases {
             .forEach(db -> keys.merge(db.group(1), Long.parseLong(db.group(2)), Long::sum));
       }
     }
+    if (!request.client().missingShards().isEmpty()) {
+      keys.clear(); // no count is better than a part of it
+    }
     request.exchange().reply(Map.of("count", count(request), "keys", keys));
   }
 

@@ -21,6 +21,7 @@ import java.util.function.Function;
  */
 final class JobScan implements CursorWalk.Visitor {
   private static final String JOBS_PER_STEP = "250";
+  private static final String JOBS_PER_SEARCH_STEP = "100"; // each may have a KiB of text
   private static final int MAX_LISTED = 100;
   private static final int BYTES_PER_JOB = 128; // without its id
 
@@ -85,6 +86,7 @@ final class JobScan implements CursorWalk.Visitor {
   }
 
   private static Function<String, List<String>> steps(Parameters parameters) {
+    String count = parameters.text("pattern").isEmpty() ? JOBS_PER_STEP : JOBS_PER_SEARCH_STEP;
     return cursor -> {
       List<String> command =
           new ArrayList<>(

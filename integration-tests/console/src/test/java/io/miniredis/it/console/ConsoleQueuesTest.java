@@ -15,7 +15,7 @@ class ConsoleQueuesTest extends BrowserTestBase {
         "Q.FAIL mail 1 DEAD ERROR timeout",
         "Q.FAIL mail 2 DEAD ERROR refused",
         "Q.FAIL mail 3 DEAD ERROR timeout");
-    open("queues");
+    open("queues?q=MAI");
     browser.click("3");
     browser.type("Search jobs", "TimeOut", Keys.ENTER);
     browser.sees("2 jobs", "anna", "chloe");
@@ -79,6 +79,21 @@ class ConsoleQueuesTest extends BrowserTestBase {
     browser.confirm("Cancel 2 jobs");
 
     assertThat(server.execute("Q.SCAN", "mail", "0").list().get(1).texts()).containsExactly("3");
+  }
+
+  @Test
+  void deadLettersThatCannotGoBackAreNotReportedAsRetried() {
+    given("Q.CREATE mail DEADLETTER letters", "Q.PUT mail anna", "Q.GET mail");
+    fail("1", "timeout");
+    given("Q.SHUTDOWN mail");
+    open("queues?queue=letters");
+    browser.click("Group by error");
+    browser.sees("timeout 1 1 job");
+
+    browser.click("Retry all");
+    browser.click("Retry 1 job");
+
+    browser.sees("0 of 1 done");
   }
 
   private void fail(String id, String error) {

@@ -90,8 +90,8 @@ export function Tree({
     Card,
     { class: 'master', 'aria-label': 'Tree of keys' },
     h(Filters, { search, type }),
-    h(Orders, { order, delimiter, onRefresh: reload }),
-    h(Path, { prefix, delimiter }),
+    h(Orders, { order, onRefresh: reload }),
+    div({ class: 'branch-head' }, h(Path, { prefix, delimiter }), h(Delimiter, { delimiter })),
     exact.data?.map((name) =>
       p({ class: 'notice' }, 'Exact match: ', a({ href: hrefWith({ key: name }) }, mono(name))),
     ),
@@ -133,13 +133,8 @@ function Filters({ search, type = '' }) {
   );
 }
 
-/** @param {{ order?: string, delimiter: Bytes, onRefresh: () => void }} props */
-function Orders({ order, delimiter, onRefresh }) {
-  /** @type {preact.GenericEventHandler<HTMLInputElement>} */
-  const onChange = ({ currentTarget }) => {
-    localStorage.delimiter = toBytes(currentTarget.value);
-    go({ delimiter: localStorage.delimiter, prefix: null, after: null });
-  };
+/** @param {{ order?: string, onRefresh: () => void }} props */
+function Orders({ order, onRefresh }) {
   const tabs = ORDERS.map(([title, each]) => ({
     title,
     href: hrefWith({ order: each, after: null }),
@@ -149,18 +144,27 @@ function Orders({ order, delimiter, onRefresh }) {
     { class: 'toolbar' },
     h(Tabs, { label: 'Order', tabs }),
     span({ class: 'grow' }),
-    label(
-      { class: 'delimiter' },
-      'Delimiter',
-      input({
-        key: delimiter,
-        class: 'mono',
-        defaultValue: toText(delimiter) ?? '',
-        maxLength: 8,
-        onChange,
-      }),
-    ),
     h(IconButton, { name: 'refresh', label: 'Recount', onClick: onRefresh }),
+  );
+}
+
+/** @param {{ delimiter: Bytes }} props */
+function Delimiter({ delimiter }) {
+  /** @type {preact.GenericEventHandler<HTMLInputElement>} */
+  const onChange = ({ currentTarget }) => {
+    localStorage.delimiter = toBytes(currentTarget.value);
+    go({ delimiter: localStorage.delimiter, prefix: null, after: null });
+  };
+  return label(
+    { class: 'delimiter' },
+    'Delimiter',
+    input({
+      key: delimiter,
+      class: 'mono',
+      defaultValue: toText(delimiter) ?? '',
+      maxLength: 8,
+      onChange,
+    }),
   );
 }
 
@@ -205,7 +209,10 @@ function Path({ prefix, delimiter }) {
  * }} props
  */
 function Summary({ keys, bytes, complete, filter, search, isFiltered, onDeleted }) {
-  const may = usePermissions({ remove: ['UNLINK', filter.prefix] }, { onAnyKey: true });
+  const may = usePermissions(
+    { remove: ['UNLINK', `${filter.prefix}*`] },
+    { onAnyKey: !filter.prefix },
+  );
   const [dialog, open] = useDialog();
   const title = isFiltered ? 'Delete the matching keys' : 'Delete the branch';
   const facts = {

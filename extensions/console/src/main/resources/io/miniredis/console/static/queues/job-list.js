@@ -26,35 +26,41 @@ const within = (start, total) =>
   total <= PAGE || -start >= total ? 0 : start >= total ? -PAGE : start;
 
 /**
+ * The jobs that a scan has found, unless they have left their state since.
+ *
+ * @param {JobFilter} filter
+ * @param {number} start
+ * @param {FoundJobs} found
+ * @returns {Promise<JobList>}
+ */
+async function toList({ key, state }, start, { count, ids, errors, failed, complete }) {
+  const replies = await runAll(...ids.map((id) => /** @type {const} */ (['Q.JOB', key, id])));
+  const jobs = replies
+    .filter((job) => job !== null)
+    .filter((job) => (job.finished ? 'finished' : job.state) === state);
+  return { jobs, total: count, start, errors, failed, complete: Boolean(complete) };
+}
+
+/**
  * @param {JobFilter} filter
  * @param {number} start
  * @param {AbortSignal} signal
- * @param {(list: JobList) => void} update
+ * @param {(list: JobList) => void} [update] gets the page of the jobs that were found so far
  * @returns {Promise<JobList>}
  */
 async function scan(filter, start, signal, update) {
   const fromEnd = start < 0;
   const page = { fromEnd, skip: fromEnd ? Math.max(0, -start - PAGE) : start, size: PAGE };
-  const { count, ids, errors, failed } = await stream(
-    'jobs',
-    { ...filter, ...page },
-    signal,
-    (found) => {
-      if (!found.complete) update({ total: found.count, start, jobs: [], complete: false });
-    },
-  );
-  if (within(start, count) !== start) return scan(filter, within(start, count), signal, update);
-  const jobs = await runAll(...ids.map((id) => /** @type {const} */ (['Q.JOB', filter.key, id])));
-  /** @param {QueueJob} job */
-  const isStillThere = (job) => (job.finished ? 'finished' : job.state) === filter.state;
-  return {
-    total: count,
-    start,
-    errors,
-    failed,
-    complete: true,
-    jobs: jobs.filter((job) => job !== null).filter(isStillThere),
-  };
+  /** @type {Promise<unknown> | null} */
+  let preview = null;
+  const found = await stream('jobs', { ...filter, ...page }, signal, (report) => {
+    if (update && !report.complete)
+      preview ??= toList(filter, start, report)
+        .then(update, () => {}) // the scan reports the error
+        .finally(() => (preview = null));
+  }).finally(() => preview);
+  const valid = within(start, found.count);
+  return valid === start ? toList(filter, start, found) : scan(filter, valid, signal, update);
 }
 
 /**
@@ -77,7 +83,7 @@ const canPeek = (state, info, index) =>
  *
  * @param {{ filter: JobFilter, start: number, withErrors: boolean }} query
  * @param {AbortSignal} signal
- * @param {(list: JobList) => void} update
+ * @param {(list: JobList) => void} [update]
  * @returns {Promise<JobList>}
  */
 export async function loadJobs({ filter, start: wanted, withErrors }, signal, update) {

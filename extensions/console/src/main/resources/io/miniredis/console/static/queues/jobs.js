@@ -102,7 +102,7 @@ export function Jobs({ name, state, params, onChange }) {
   const isListed = useRef(false); // then a scan's progress would only make the rows flicker
   /** @type {Load<JobList>} */
   const list = useLoad(
-    (signal, update) => loadJobs(query, signal, (partial) => isListed.current || update(partial)),
+    (signal, update) => loadJobs(query, signal, isListed.current ? undefined : update),
     [query],
     pauseAfter,
   );

@@ -139,9 +139,9 @@ const REPEAT_COLUMN = column(
   (job) => [
     mono(job.name),
     div({ class: 'muted' }, schedule(job)),
-    job.next > 0 && div({ class: 'muted' }, `next at ${dateTime(job.next)}`),
+    job.next > 0 && div({ class: 'muted' }, `next: ${dateTime(job.next)}`),
   ],
-  'wide',
+  'name',
 );
 
 /** @param {{ name: Bytes, repeats: RepeatingJob[], onChange: () => void }} props */

@@ -69,6 +69,13 @@ export function BulkDialog({
       throw new Error(
         `${count(changed)} done. Other ${noun}s match now than were shown, so the rest needs your confirmation.`,
       );
+    // A key that has expired meanwhile is as good as deleted.
+    if (changed < total && changing === 'change-jobs') {
+      countAgain();
+      throw new Error(
+        `${count(changed)} of ${count(total)} done. The others have changed their state meanwhile, or their queue takes no jobs.`,
+      );
+    }
   }
 
   function countAgain() {

@@ -4,7 +4,7 @@ import { plural } from '../core/format.js';
 import { useLoad } from '../core/hooks.js';
 import { href, route } from '../core/router.js';
 
-const { label, option, select } = tags;
+const { label, option, select, span } = tags;
 
 const POLL_MILLIS = 10_000;
 const MAX_EMPTY = 256;
@@ -27,9 +27,9 @@ export function DatabasePicker({ changes }) {
   };
   return label(
     { class: 'database' },
-    'Database',
+    span('Database'),
     select(
-      { value: current, onChange },
+      { 'aria-label': 'Database', value: current, onChange },
       numbers
         .sort((a, b) => a - b)
         .map((db) =>
