@@ -1,12 +1,13 @@
 package io.miniredis.console.api;
 
-import java.util.Locale;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.miniredis.server.console.ConsolePermissions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** Lists the queues and the indexes that a user may read. */
@@ -16,8 +17,9 @@ final class Catalogs {
   private Catalogs() {}
 
   /**
-   * Replies with the {@code total} of the queues whose name contains {@code text} in any case, and Q.INFO of
-   * the first ones. The names come from the server's own list, since SCAN would visit every key.
+   * Replies with the {@code total} of the queues whose name contains {@code text} in any case, and
+   * Q.INFO of the first ones. The names come from the server's own list, since SCAN would visit
+   * every key.
    */
   static void queues(UserRequest request) throws IOException {
     ConsolePermissions permissions = request.permissions();

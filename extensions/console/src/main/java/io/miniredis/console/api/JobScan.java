@@ -90,8 +90,7 @@ final class JobScan implements CursorWalk.Visitor {
     return cursor -> {
       List<String> command =
           new ArrayList<>(
-              List.of(
-                  "Q.SCAN", parameters.text("key"), cursor, "COUNT", JOBS_PER_STEP, "WITHDETAILS"));
+              List.of("Q.SCAN", parameters.text("key"), cursor, "COUNT", count, "WITHDETAILS"));
       if (!parameters.text("state").isEmpty()) {
         command.addAll(List.of("STATE", parameters.text("state")));
       }

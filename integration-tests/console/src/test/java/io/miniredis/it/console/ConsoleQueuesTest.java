@@ -66,7 +66,7 @@ class ConsoleQueuesTest extends BrowserTestBase {
     browser.confirm("Close");
     browser.tick("Select 3");
     browser.tick("Select 4");
-    browser.click("Retry");
+    browser.click("Retry selected");
     given("Q.CANCEL mail 4");
     browser.click("Retry 2 jobs");
     browser.sees("1 of 2 done");

@@ -25,7 +25,9 @@ class DailyWorkOnOtherNodesTest extends BrowserTestBase {
   @Test
   void onAnotherShardOfACluster() {
     try (EmbeddedCluster cluster = MiniRedis.cluster(2).console().start()) {
-      assertThat(cluster.masterOf("a")).isSameAs(cluster.masterOf("{a}1")).isNotSameAs(cluster.masterOf("b"));
+      assertThat(cluster.masterOf("a"))
+          .isSameAs(cluster.masterOf("{a}1"))
+          .isNotSameAs(cluster.masterOf("b"));
       work(cluster.masterOf("b"), line -> cluster.execute(line.split(" ")));
     }
   }
@@ -40,7 +42,7 @@ class DailyWorkOnOtherNodesTest extends BrowserTestBase {
           "Q.FAIL a 1 DEAD ERROR timeout",
           "Q.REPEAT a digest CRON @yearly weekly"
         }) {
-      deployment.apply(line);
+      assertThat(deployment.apply(line).isNil()).isFalse();
     }
     browser.open(node.consoleUri() + "#/queues?queue=a&state=dead");
     browser.sees("timeout 1 1 job");

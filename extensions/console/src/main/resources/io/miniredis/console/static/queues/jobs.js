@@ -149,7 +149,7 @@ export function Jobs({ name, state, params, onChange }) {
   function actionButton(each) {
     const look = each.danger ? 'danger' : undefined;
     return selection.length > 0
-      ? smallButton(each.verb, () => confirmSelected(each), look)
+      ? smallButton(`${each.verb.split(' ')[0]} selected`, () => confirmSelected(each), look)
       : smallButton(each.allVerb, () => confirmAll(each), look);
   }
 
@@ -160,7 +160,7 @@ export function Jobs({ name, state, params, onChange }) {
       div(
         { class: 'toolbar' },
         h(Position, { ...data, selected: selection.length }),
-        selection.length > 0 && smallButton('Clear', () => select([])),
+        selection.length > 0 && smallButton('Deselect', () => select([])),
         actions.map(actionButton),
       ),
     data.jobs.length > 0 &&
