@@ -6,13 +6,13 @@ services:
     environment:
       MINI_REDIS_APPENDONLY: "yes"
       MINI_REDIS_BACKUP_INTERVAL: "3600" # into /data/backups: docs/backup.md
-      MINI_REDIS_CONSOLE_PORT: "8080"
+      MINI_REDIS_CONSOLE_PORT: "8001"
       # MINI_REDIS_REQUIREPASS_FILE: /run/secrets/mini-redis-password
       # MINI_REDIS_METRICS_PORT: "9121"
       # MINI_REDIS_METRICS_BIND: "*"
     ports:
       - "127.0.0.1:6379:6379"
-      - "127.0.0.1:${CONSOLE_PORT:-8080}:8080"    # the console: http://localhost:8080
+      - "127.0.0.1:${CONSOLE_PORT:-8001}:8001"    # the console: http://localhost:8001
       # - "127.0.0.1:9121:9121"    # /health, /ready and /metrics
     volumes:
       - data:/data

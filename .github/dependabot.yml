@@ -24,6 +24,14 @@ updates:
         update-types: ['version-update:semver-major']
       - dependency-name: 'com.lmax:disruptor'
         update-types: ['version-update:semver-major']
+  # The checks of the console's JavaScript. The libraries that it serves are WebJars, in pom.xml.
+  - package-ecosystem: npm
+    directory: /extensions/console
+    schedule:
+      interval: monthly
+    groups:
+      console-checks:
+        update-types: [minor, patch]
   - package-ecosystem: github-actions
     directory: /
     schedule:

@@ -8,7 +8,15 @@ interface Calls {
     parameters: { key: Bytes; read: Command; expected: Scalar | null; commands: Command[] };
     reply: { conflict: true } | { conflict: false; replies: unknown[] };
   };
-  overview: { parameters: {}; reply: OverviewReply };
+  overview: { parameters: OnNode; reply: OverviewReply };
+  clients: {
+    parameters: OnNode & { text?: Bytes; order: string };
+    reply: { node: string; total: number; isCut: boolean; clients: ClientFields[] };
+  };
+  'slow-log': {
+    parameters: OnNode;
+    reply: { node: string; entries: SlowCommand[]; omitted: number };
+  };
   databases: { parameters: {}; reply: { count: number; keys: Record<string, number> } };
   queues: {
     parameters: { text?: Bytes };
@@ -42,10 +50,13 @@ interface Streams {
 /** Overrides the database that the URL names. */
 type InDatabase = { database?: number };
 
+/** Chooses a member other than the leader. */
+type OnNode = { node?: string };
+
 type Named<Info> = { name: Bytes; info: Info };
 
 /** Empty if the server needs a password. */
-type SignInReply = { token?: string; user?: Bytes };
+type SignInReply = { token?: string; user?: Bytes; device?: string };
 
 /** A report of CursorWalk. Only the last one has `complete`. */
 type Walk = Coverage & { complete?: true };
@@ -144,11 +155,28 @@ interface OverviewReply {
   info: ServerInfo | null;
   countsKeys: boolean;
   slow: SlowCommand[] | null;
-  stalls: Stall[] | null;
-  settings: { 'latency-monitor-threshold': string; save: string } | null;
+  settings: { save: string } | null;
 }
 
-type SlowCommand = { time: number; micros: number; command: Bytes[] };
+type SlowCommand = { time: number; micros: number; command: Bytes[]; address: Bytes; name: Bytes };
+
+/** The fields of CLIENT LIST that ClientList.java passes on. */
+type ClientFields = Record<
+  | 'id'
+  | 'addr'
+  | 'name'
+  | 'user'
+  | 'lib-name'
+  | 'cmd'
+  | 'flags'
+  | 'db'
+  | 'age'
+  | 'idle'
+  | 'tot-cmds'
+  | 'tot-mem'
+  | 'omem',
+  Bytes
+>;
 
 /** The fields of INFO that Overview.java passes on. */
 type ServerInfo = Record<
@@ -166,6 +194,7 @@ type ServerInfo = Record<
   | 'total_commands_processed'
   | 'instantaneous_ops_per_sec'
   | `keyspace_${'hits' | 'misses'}`
+  | 'evicted_keys'
   | 'role'
   | 'master_repl_offset',
   string
@@ -175,5 +204,7 @@ type ServerInfo = Record<
   master_port?: string;
   master_link_status?: string;
   replication_group_state?: string;
-  [field: `${'db' | 'slave' | 'cmdstat_' | 'latency_percentiles_usec_'}${string}`]: string;
+  [
+    field: `${'db' | 'slave' | 'cmdstat_' | 'sample_' | 'last_stall_' | 'latency_percentiles_usec_'}${string}`
+  ]: string;
 };

@@ -176,6 +176,3 @@ interface ArgumentDoc {
   flags?: string[];
   arguments?: ArgumentDoc[];
 }
-
-/** An element of LATENCY LATEST. */
-type Stall = [event: string, seconds: number, latestMillis: number, longestMillis: number];

@@ -68,3 +68,6 @@ type OpenDialog = <Props extends { onClose: () => void }>(
 
 /** The text of a search, which is a glob pattern if `glob` is set. */
 type TextSearch = { q?: Bytes; glob?: string };
+
+/** A tab of the overview. Its children are the controls of the page's head. */
+type PartProps = { params: Params; children?: Child };

@@ -1,6 +1,7 @@
 package io.miniredis.server;
 
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.IpNetwork;
 import io.miniredis.server.console.ConsoleMemory;
 import io.miniredis.server.console.ConsoleNodes;
 import io.miniredis.server.console.ConsolePermissions;
@@ -13,6 +14,7 @@ import io.miniredis.server.net.NetworkServer;
 import io.miniredis.server.settings.ConfigException;
 import io.miniredis.server.tls.TlsContext;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.ServiceLoader;
@@ -45,6 +47,7 @@ record ConsoleEngine(Engine engine, NetworkServer network, ConsoleNodes nodes)
                 engine.config().get(Settings.CONSOLE_BIND),
                 engine.config().integer(Settings.CONSOLE_PORT));
     engine.config().put(Settings.CONSOLE_PORT, console.port());
+    engine.loadHistory().start();
     LOG.info("The console is at {}", uri(engine, network));
     return console;
   }
@@ -74,6 +77,12 @@ record ConsoleEngine(Engine engine, NetworkServer network, ConsoleNodes nodes)
   @Override
   public List<String> allowedHosts() {
     return engine.config().get(Settings.CONSOLE_HOSTS);
+  }
+
+  @Override
+  public boolean isTrustedProxy(InetAddress address) {
+    return engine.config().get(Settings.CONSOLE_TRUSTED_PROXIES).stream()
+        .anyMatch(network -> IpNetwork.parse(network).contains(address));
   }
 
   @Override

@@ -26,7 +26,9 @@ public final class Main {
           "io.netty.allocator.lowMemory",
           Boolean.toString(isLowOnMemory()),
           "jdk.httpserver.maxConnections",
-          "16", // to the endpoint of metrics-port
+          "1000", // to each of metrics-port and console-port; a few silent ones must not fill it
+          "sun.net.httpserver.maxIdleConnections",
+          "32", // each keeps its buffers
           "sun.net.httpserver.idleInterval",
           "10",
           "sun.net.inetaddr.ttl",

@@ -10,6 +10,7 @@ import io.miniredis.console.http.RequestMemory;
 import io.miniredis.console.http.RequestThreads;
 import io.miniredis.console.http.ServerTls;
 import io.miniredis.console.http.StaticFiles;
+import io.miniredis.console.http.TrustedProxies;
 import io.miniredis.server.console.ConsoleMemory;
 import io.miniredis.server.console.ConsoleProvider;
 import io.miniredis.server.console.ConsoleServer;
@@ -33,12 +34,14 @@ final class ConsoleEndpoint implements ConsoleProvider.Running {
   private final StaticFiles files = new StaticFiles();
   private final RequestThreads threads;
   private final HostCheck hosts;
+  private final TrustedProxies proxies;
   private final Api api;
   private final ConsoleMemory account;
   private final HttpServer http;
 
   ConsoleEndpoint(ConsoleServer server, String bind, int port) throws IOException {
     hosts = new HostCheck(server.allowedHosts());
+    proxies = new TrustedProxies(server::isTrustedProxy);
     api = new Api(server);
     account = server.openMemory();
     try {
@@ -52,7 +55,7 @@ final class ConsoleEndpoint implements ConsoleProvider.Running {
       throw new IOException(
           "Could not create the console's socket " + bind + ":" + port + ": " + e.getMessage(), e);
     }
-    threads = new RequestThreads();
+    threads = new RequestThreads(System::nanoTime);
     http.createContext("/", this::handle);
     http.setExecutor(threads);
     CompletableFuture.runAsync(http::start, threads).join(); // daemons start daemons
@@ -61,7 +64,8 @@ final class ConsoleEndpoint implements ConsoleProvider.Running {
   private void handle(HttpExchange raw) throws IOException {
     try (raw;
         RequestMemory memory = new RequestMemory(account)) {
-      Exchange exchange = new Exchange(raw, threads, memory, files.contentSecurityPolicy());
+      Exchange exchange =
+          new Exchange(raw, proxies, threads, memory, files.contentSecurityPolicy());
       try {
         route(exchange);
       } catch (Refusal refusal) {

@@ -101,12 +101,15 @@ class MetricsTest {
   }
 
   @Test
-  void silentConnectionsAreFew() throws Exception {
+  void silentConnectionsAreLimitedAndAFewKeepOutNoProbe() throws Exception {
     int port = FreePorts.next();
     List<Socket> silent = new ArrayList<>();
     try (MiniRedisProcess server =
         MiniRedisProcess.start("--metrics-port", Integer.toString(port))) {
-      for (int i = 0; i < 16; i++) {
+      for (int i = 0; i < 1000; i++) {
+        if (i % 40 == 0) { // it also waits until the backlog is empty
+          URI.create("http://127.0.0.1:" + port + "/live").toURL().openStream().close();
+        }
         silent.add(new Socket(InetAddress.getLoopbackAddress(), port));
       }
       try (Socket rejected = new Socket(InetAddress.getLoopbackAddress(), port)) {

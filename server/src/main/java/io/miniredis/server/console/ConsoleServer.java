@@ -1,6 +1,7 @@
 package io.miniredis.server.console;
 
 import io.miniredis.server.engine.journal.RecordedCommand;
+import java.net.InetAddress;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,9 @@ public interface ConsoleServer {
 
   /** The value of {@code console-hosts}. */
   List<String> allowedHosts();
+
+  /** Whether {@code console-trusted-proxies} has an address. */
+  boolean isTrustedProxy(InetAddress address);
 
   /** Creates the engine of an incoming TLS connection; null if the server has no port for TLS. */
   @Nullable SSLEngine acceptTls();

@@ -58,6 +58,7 @@ import io.miniredis.server.engine.stats.CommandTimer;
 import io.miniredis.server.engine.stats.ErrorStats;
 import io.miniredis.server.engine.stats.GcPauseSampler;
 import io.miniredis.server.engine.stats.HotKeys;
+import io.miniredis.server.engine.stats.LoadHistory;
 import io.miniredis.server.engine.stats.MonitorClients;
 import io.miniredis.server.engine.stats.ServerIdentity;
 import io.miniredis.server.engine.stats.ServerStats;
@@ -94,6 +95,7 @@ public final class Engine {
   private final WatchedKeys watchedKeys;
   private final ClientSideCaching clientSideCaching;
   private final ServerCron serverCron;
+  private final LoadHistory loadHistory;
   private final Databases databases;
   private final Users users;
   private final AccessControl access;
@@ -247,6 +249,10 @@ public final class Engine {
     serverCron = newServerCron();
     serverCron.alsoAtEachTick(new GcPauseSampler(clock, slowCommandRecorder)::sample);
     serverCron.alsoAtEachTick(snapshotLimiter::tick);
+    loadHistory =
+        new LoadHistory(
+            clock, time -> EngineSampler.sample(this, statsParts(), time), slowCommandRecorder);
+    serverCron.alsoAtEachTick(loadHistory::tick);
     memory.follow(config);
     clientEviction.follow();
   }
@@ -632,6 +638,10 @@ public final class Engine {
 
   public ServerStats stats() {
     return stats;
+  }
+
+  public LoadHistory loadHistory() {
+    return loadHistory;
   }
 
   /** The command counters of all event loops, added up. */

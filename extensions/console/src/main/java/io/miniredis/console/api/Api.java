@@ -6,6 +6,7 @@ import io.miniredis.console.http.Parameters;
 import io.miniredis.console.http.Refusal;
 import io.miniredis.server.console.ConsoleServer;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 
@@ -36,6 +37,8 @@ public final class Api {
             route("may", KeyCommands::may),
             route("change", KeyCommands::change),
             route("overview", Overview::reply),
+            route("clients", ClientList::reply),
+            route("slow-log", SlowCommands::reply),
             route("keys", KeyScan::list),
             route("delete-keys", KeyScan::delete),
             route("queues", Catalogs::queues),
@@ -62,6 +65,7 @@ public final class Api {
     }
     String token = Objects.toString(exchange.header(TOKEN_HEADER), "");
     Credentials credentials = credentials(token);
+    exchange.authenticated();
     exchange.checkWhileStreaming(() -> credentials(token));
     try (RequestLimits.Permit permit = limits.admit(credentials.user(), exchange.hasLargeBody())) {
       handleSignedIn(name, exchange, token, credentials);
@@ -118,10 +122,11 @@ public final class Api {
     Parameters parameters = exchange.parameters(MAX_SIGN_IN_BYTES);
     if (parameters.has("user")) {
       String user = parameters.text("user");
-      throttle.attempt(exchange.peer().getAddress(), user);
+      String device = parameters.text("device");
+      throttle.attempt(exchange.peer().getAddress(), user, device);
       Map<String, String> session =
-          session(exchange, new Credentials(user, parameters.text("password")));
-      throttle.succeeded(exchange.peer().getAddress(), user);
+          new HashMap<>(session(exchange, new Credentials(user, parameters.text("password"))));
+      session.put("device", throttle.succeeded(exchange.peer().getAddress(), user, device));
       exchange.reply(session);
       return;
     }

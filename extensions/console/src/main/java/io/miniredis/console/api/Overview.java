@@ -2,7 +2,6 @@ package io.miniredis.console.api;
 
 import java.io.IOException;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -19,16 +18,18 @@ final class Overview {
               + "|loading|rdb_(last_save_time|last_bgsave_status|bgsave_in_progress|saves)"
               + "|aof_(enabled|last_write_status|rewrite_in_progress)"
               + "|total_commands_processed|instantaneous_ops_per_sec|keyspace_(hits|misses)"
+              + "|evicted_keys|sample_\\d+|last_stall_.*"
               + "|role|slave\\d+|slave_repl_offset|master_(host|port|link_status|repl_offset)"
               + "|cluster_enabled|replication_group_state|cmdstat_.*|latency_percentiles_usec_.*");
   private static final Pattern KEY_COUNTS = Pattern.compile("db\\d+|rdb_changes_since_last_save");
-  private static final int MAX_SLOW_COMMANDS = 10;
+  private static final int MAX_SLOW_COMMANDS = 6;
 
   private Overview() {}
 
-  /** Replies with those parts that the user may read. */
+  /** Replies with those figures of {@code node} that the user may read. */
   static void reply(UserRequest request) throws IOException {
     Map<String, @Nullable Object> parts = new LinkedHashMap<>();
+    parts.put("node", request.chooseNode());
     RespValue info =
         request.tryToRun(
             "INFO",
@@ -41,17 +42,21 @@ final class Overview {
             "cluster",
             "keyspace",
             "commandstats",
-            "latencystats");
+            "latencystats",
+            "history");
     Map<String, String> fields =
         info == null ? Map.of() : fields(info.text(), request.permissions().mayReadAllKeys());
     parts.put("info", info == null ? null : fields);
     // a server that may not serve reads leaves the section out
     boolean hasCounts = info != null && info.text().contains("# Keyspace");
     parts.put("countsKeys", hasCounts && request.permissions().mayReadAllKeys());
-    parts.put("slow", slowCommands(request));
-    parts.put("stalls", plain(request.tryToRun("LATENCY", "LATEST")));
+    RespValue log = request.tryToRun("SLOWLOG", "GET", "128");
     parts.put(
-        "settings", plain(request.tryToRun("CONFIG", "GET", "latency-monitor-threshold", "save")));
+        "slow",
+        log == null
+            ? null
+            : SlowCommands.visible(request, log).stream().limit(MAX_SLOW_COMMANDS).toList());
+    parts.put("settings", plain(request.tryToRun("CONFIG", "GET", "save")));
     request.exchange().reply(parts);
   }
 
@@ -65,33 +70,9 @@ final class Overview {
       String[] field = line.split(":", 2);
       if (SERVER_FIELDS.matcher(field[0]).matches()
           || (withKeyCounts && KEY_COUNTS.matcher(field[0]).matches())) {
-        fields.put(field[0], field[1]);
+        fields.put(field[0], withKeyCounts ? field[1] : field[1].replaceFirst(",keys=\\d+", ""));
       }
     }
     return fields;
-  }
-
-  private static @Nullable List<?> slowCommands(UserRequest request) throws IOException {
-    RespValue log = request.tryToRun("SLOWLOG", "GET", "128");
-    if (log == null) {
-      return null;
-    }
-    return log.elements().stream()
-        .filter(
-            entry ->
-                entry.omitted() == 0
-                    && !ViewAddress.matches(entry.get(4).text())
-                    && request.permissions().mayObserve(entry.get(3).texts()))
-        .limit(MAX_SLOW_COMMANDS)
-        .map(
-            entry ->
-                Map.of(
-                    "time",
-                    entry.get(1).number(),
-                    "micros",
-                    entry.get(2).number(),
-                    "command",
-                    entry.get(3).texts()))
-        .toList();
   }
 }

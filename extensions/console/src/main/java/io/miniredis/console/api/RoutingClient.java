@@ -120,6 +120,12 @@ final class RoutingClient implements AutoCloseable {
     return client;
   }
 
+  /** Makes any member of the deployment the home node. */
+  void moveHome(String node) throws IOException {
+    clientOf(node);
+    home = node;
+  }
+
   String homeNode() {
     return home;
   }

@@ -55,7 +55,7 @@ final class Terminals {
     List<String> command = parameters.command("command");
     String user = SignInThrottle.userTriedBy(command);
     if (user != null) {
-      throttle.attempt(exchange.peer().getAddress(), user);
+      throttle.attempt(exchange.peer().getAddress(), user, "");
     }
     client.send(List.of(command));
     exchange.reply(Map.of());

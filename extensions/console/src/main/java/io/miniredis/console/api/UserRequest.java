@@ -15,6 +15,14 @@ record UserRequest(
     RoutingClient client,
     ConsolePermissions permissions) {
 
+  /** Sends the commands without keys to the parameter {@code node}, if any. Returns their node. */
+  String chooseNode() throws IOException {
+    if (parameters.has("node")) {
+      client.moveHome(parameters.text("node"));
+    }
+    return client.homeNode();
+  }
+
   /** Refuses the request unless the user may run a command. This spares ACL LOG an entry. */
   void requirePermission(String... command) {
     if (!permissions.mayRun(List.of(command))) {

@@ -11,6 +11,7 @@ import java.io.OutputStreamWriter;
 import java.io.StringWriter;
 import java.io.Writer;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -22,12 +23,17 @@ import org.jspecify.annotations.Nullable;
 public final class Exchange {
   private static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int MAX_SMALL_BODY_BYTES = 256 << 10;
+
+  /** A stranger's unfinished sign-in must not take the memory that a full server has for users. */
+  private static final int UNCOUNTED_BODY_BYTES = 12 << 10;
+
   private static final int PIECE_BYTES = 2048;
   private static final int COPIES_WHILE_PARSED = 5; // the bytes, their text, a growing string
   private static final int COPIES_AFTERWARDS = 3; // the values, and the commands that have them
   private static final int BYTES_PER_VALUE = 64;
 
   private final HttpExchange http;
+  private final InetSocketAddress peer;
   private final RequestThreads threads;
   private final RequestMemory memory;
   private final RequestMemory.Share bodyMemory;
@@ -39,12 +45,17 @@ public final class Exchange {
   /** Wraps a request, and sets the headers that every response has. */
   public Exchange(
       HttpExchange http,
+      TrustedProxies proxies,
       RequestThreads threads,
       RequestMemory memory,
       String contentSecurityPolicy) {
     this.memory = memory;
     this.bodyMemory = memory.newShare();
     this.http = http;
+    this.peer =
+        proxies.browser(
+            http.getRemoteAddress(),
+            http.getRequestHeaders().getOrDefault("X-Forwarded-For", List.of()));
     this.threads = threads;
     Headers headers = http.getResponseHeaders();
     headers.set("Content-Security-Policy", contentSecurityPolicy);
@@ -63,8 +74,14 @@ public final class Exchange {
     return http.getRequestHeaders().getFirst(name);
   }
 
+  /** The address of the browser, also behind a trusted proxy. */
   public InetSocketAddress peer() {
-    return http.getRemoteAddress();
+    return peer;
+  }
+
+  /** Lifts the limits for strangers: the request has a valid token. */
+  public void authenticated() {
+    threads.authenticated();
   }
 
   public RequestMemory memory() {
@@ -92,7 +109,9 @@ public final class Exchange {
       if (length < 0) {
         return false;
       }
-      bodyMemory.resize(COPIES_AFTERWARDS * memory.sizeOf(body.size() + length));
+      if (body.size() + length > UNCOUNTED_BODY_BYTES) {
+        bodyMemory.resize(COPIES_AFTERWARDS * memory.sizeOf(body.size() + length));
+      }
       body.write(piece, 0, length);
     }
     return true;

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses the requests of other sites' pages. DNS rebinding needs a name that the attacker owns, so
- * {@code Host} must be localhost, an IP address or an allowed name. {@code Origin} must be that
- * same host and port, or an allowed name, since a proxy may rewrite {@code Host}.
+ * {@code Host} must be localhost, an IP address or an allowed name, with any port. {@code Origin}
+ * must be that same host and port, or an allowed name, since a proxy may rewrite {@code Host}.
  */
 public final class HostCheck {
   private static final Pattern LOCAL_OR_NUMERIC =
@@ -31,8 +31,7 @@ public final class HostCheck {
   public void check(@Nullable String hostHeader, @Nullable String originHeader) {
     String host = hostHeader == null ? "" : lower(hostHeader);
     if (!LOCAL_OR_NUMERIC.matcher(host).matches()
-        && !allowed.contains(host)
-        && !allowed.contains(host.replaceFirst(":\\d+$", ""))) {
+        && allowed.stream().noneMatch(name -> withoutPort(name).equals(withoutPort(host)))) {
       throw new Refusal(403, "This host name is not allowed. Add it to the setting console-hosts.");
     }
     if (originHeader != null) {
@@ -41,10 +40,14 @@ public final class HostCheck {
           || !(origin.group(1).equals(host) || allowed.contains(origin.group(1)))) {
         throw new Refusal(
             403,
-            "Cross-origin requests are refused. Behind a proxy,"
-                + " add its host name to the setting console-hosts.");
+            "Cross-origin requests are refused. Behind a proxy, add the host and port of the"
+                + " browser's address bar to the setting console-hosts.");
       }
     }
+  }
+
+  private static String withoutPort(String host) {
+    return host.replaceFirst(":\\d+$", "");
   }
 
   private static String lower(String text) {

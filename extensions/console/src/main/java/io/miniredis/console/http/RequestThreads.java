@@ -1,74 +1,124 @@
 package io.miniredis.console.http;
 
 import io.miniredis.backport.Threads;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
- * The threads of HTTP requests. A request that makes no progress for some time is interrupted,
- * which closes its connection. So slow peers cannot keep the threads, while live views stay open.
+ * The threads of HTTP requests. A request that is overdue is interrupted, which closes its
+ * connection.
+ *
+ * <p>The JDK's server reads a request on its thread, so every request is anonymous at first.
+ * Anonymous requests have a small share of the threads, and a short deadline. While others wait for
+ * that share, the deadline shrinks with their number. So a stranger who sends slowly delays a user
+ * by a moment, and cannot keep the user out.
+ *
+ * <p>A request with a valid token leaves the share. It may take any time while it makes progress,
+ * so live views stay open.
  */
 public final class RequestThreads implements Executor, AutoCloseable {
+  static final int MAX_ANONYMOUS = 32;
   private static final int MAX_THREADS = 128;
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
+  private static final long ANONYMOUS_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long CONTENDED_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long CHECK_MILLIS = 100;
 
-  private final Map<Thread, Long> lastProgress = new ConcurrentHashMap<>();
+  private final Queue<Runnable> waiting = new ArrayDeque<>();
+  private final Map<Thread, Long> anonymousSince = new LinkedHashMap<>(); // the oldest is first
+  private final Map<Thread, Long> lastProgress = new HashMap<>();
+  private int starting;
+  private final LongSupplier nanos;
   private final ExecutorService pool =
-      new ThreadPoolExecutor(
-          0,
-          MAX_THREADS,
-          1,
-          TimeUnit.MINUTES,
-          new SynchronousQueue<>(),
-          Threads.daemons("mini-redis-console"));
+      Executors.newCachedThreadPool(Threads.daemons("mini-redis-console"));
   private final ScheduledExecutorService watchdog =
       Executors.newSingleThreadScheduledExecutor(Threads.daemons("mini-redis-console-watchdog"));
 
-  public RequestThreads() {
-    var unused = watchdog.scheduleWithFixedDelay(this::interruptStalled, 2, 2, TimeUnit.SECONDS);
+  public RequestThreads(LongSupplier nanos) {
+    this.nanos = nanos;
+    var unused =
+        watchdog.scheduleWithFixedDelay(
+            this::interruptOverdue, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** Runs a request. One too many is rejected, and the JDK's server closes its connection. */
+  /** Runs a request as soon as there is a thread for it. */
   @Override
-  public void execute(Runnable request) {
-    pool.execute(
-        () -> {
-          progress();
-          try {
-            request.run();
-          } finally {
-            lastProgress.remove(Thread.currentThread());
+  public synchronized void execute(Runnable request) {
+    waiting.add(request);
+    startWaiting();
+  }
+
+  private void startWaiting() {
+    while (!waiting.isEmpty()
+        && !pool.isShutdown()
+        && starting + anonymousSince.size() < MAX_ANONYMOUS
+        && starting + anonymousSince.size() + lastProgress.size() < MAX_THREADS) {
+      Runnable request = waiting.remove();
+      pool.execute(() -> run(request));
+      starting++;
+    }
+  }
+
+  private void run(Runnable request) {
+    begin();
+    try {
+      request.run();
+    } finally {
+      end();
+    }
+  }
+
+  private synchronized void begin() {
+    starting--;
+    anonymousSince.put(Thread.currentThread(), nanos.getAsLong());
+  }
+
+  private synchronized void end() {
+    anonymousSince.remove(Thread.currentThread());
+    lastProgress.remove(Thread.currentThread());
+    startWaiting();
+  }
+
+  /** Takes the request of the current thread out of the share of anonymous ones. */
+  synchronized void authenticated() {
+    anonymousSince.remove(Thread.currentThread());
+    lastProgress.put(Thread.currentThread(), nanos.getAsLong());
+    startWaiting();
+  }
+
+  /** Gives the request of the current thread more time, unless it is anonymous. */
+  synchronized void progress() {
+    lastProgress.replace(Thread.currentThread(), nanos.getAsLong());
+  }
+
+  private synchronized void interruptOverdue() {
+    long now = nanos.getAsLong();
+    long contended = CONTENDED_NANOS / (1 + 2 * waiting.size() / MAX_ANONYMOUS);
+    int wanted = waiting.size();
+    for (Map.Entry<Thread, Long> request : anonymousSince.entrySet()) {
+      if (now - request.getValue() > (wanted-- > 0 ? contended : ANONYMOUS_NANOS)) {
+        request.getKey().interrupt();
+      }
+    }
+    lastProgress.forEach(
+        (thread, since) -> {
+          if (now - since > PATIENCE_NANOS) {
+            thread.interrupt();
           }
         });
   }
 
-  /** Gives the request of the current thread more time. */
-  void progress() {
-    lastProgress.put(Thread.currentThread(), System.nanoTime());
-  }
-
-  private void interruptStalled() {
-    for (Thread candidate : lastProgress.keySet()) {
-      lastProgress.computeIfPresent( // atomic, so that the thread's next request is safe
-          candidate,
-          (thread, since) -> {
-            if (System.nanoTime() - since > PATIENCE_NANOS) {
-              thread.interrupt();
-            }
-            return since;
-          });
-    }
-  }
-
   @Override
-  public void close() {
+  public synchronized void close() {
     watchdog.shutdownNow();
     pool.shutdownNow();
   }

@@ -24,4 +24,18 @@ class RequestLimitsTest {
     first.close();
     limits.admit("clerk", isLarge);
   }
+
+  @Test
+  void twoUsersLeaveThreadsForAThird() {
+    RequestLimits shared = new RequestLimits();
+    for (int i = 0; i < RequestLimits.MAX_REQUESTS_PER_USER; i++) {
+      shared.admit("anna", false);
+    }
+    for (int i = 0; i < RequestLimits.MIN_REQUESTS_PER_USER; i++) {
+      shared.admit("ben", false);
+    }
+
+    assertThatThrownBy(() -> shared.admit("ben", false)).hasMessageContaining("too many");
+    shared.admit("admin", false).close();
+  }
 }

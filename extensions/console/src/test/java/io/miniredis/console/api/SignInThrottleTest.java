@@ -31,7 +31,7 @@ class SignInThrottleTest {
     IntStream.range(0, 4).forEach(i -> attempt());
     for (int i = 0; i < 20; i++) {
       attempt();
-      throttle.succeeded(ADDRESS, "anna");
+      throttle.succeeded(ADDRESS, "anna", "");
     }
     attempt();
     assertThatThrownBy(this::attempt).hasMessageContaining("Too many");
@@ -43,14 +43,27 @@ class SignInThrottleTest {
     for (int i = 0; i < 11_000; i++) {
       InetAddress sameNetwork = InetAddress.getByName("2001:db8::" + Integer.toHexString(i));
       String user = "user" + i;
-      admitted += catchThrowable(() -> throttle.attempt(sameNetwork, user)) == null ? 1 : 0;
+      admitted += catchThrowable(() -> throttle.attempt(sameNetwork, user, "")) == null ? 1 : 0;
     }
 
     assertThat(admitted).isLessThan(400);
     attempt();
   }
 
+  @Test
+  void aKnownBrowserHasItsOwnAttemptsForItsUserOnly() {
+    String anna = throttle.succeeded(ADDRESS, "anna", "");
+    String ben = throttle.succeeded(ADDRESS, "ben", "");
+    IntStream.range(0, 5).forEach(i -> attempt());
+
+    assertThatThrownBy(() -> throttle.attempt(ADDRESS, "anna", ben))
+        .hasMessageContaining("Too many");
+    IntStream.range(0, 5).forEach(i -> throttle.attempt(ADDRESS, "anna", anna));
+    assertThatThrownBy(() -> throttle.attempt(ADDRESS, "anna", anna))
+        .hasMessageContaining("Too many");
+  }
+
   private void attempt() {
-    throttle.attempt(ADDRESS, "anna");
+    throttle.attempt(ADDRESS, "anna", "");
   }
 }

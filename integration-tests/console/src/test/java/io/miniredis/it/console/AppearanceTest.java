@@ -30,6 +30,8 @@ class AppearanceTest extends BrowserTestBase {
   private static final List<View> VIEWS =
       List.of(
           new View("overview", "overview", "Busiest commands"),
+          new View("clients", "overview?tab=clients", "Last command"),
+          new View("slow-log", "overview?tab=slow-log", "Command and client"),
           new View("keys", "keys?key=order:7001", "Lisbon"),
           new View("tree", "keys?order=size", "bestsellers"),
           new View("hash", "keys?prefix=product:&key=product:101", "origin"),
@@ -58,6 +60,7 @@ class AppearanceTest extends BrowserTestBase {
     try (TestClient client = new TestClient(server.port())) {
       client.call("CLIENT", "SETNAME", "shop");
       shop.serveCustomers(client, 0);
+      client.call("EVAL", "local t = os.clock() while os.clock() - t < 0.03 do end", "0");
       if (FOLDER != null) {
         AtomicLong step = new AtomicLong();
         var unused =

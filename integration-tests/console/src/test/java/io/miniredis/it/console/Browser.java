@@ -23,6 +23,7 @@ import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebElement;
+import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
@@ -115,6 +116,29 @@ final class Browser {
 
   void open(String url) {
     driver.get(url);
+  }
+
+  /** Opens a URL in a new tab, which has no opener, and goes there. Returns that tab. */
+  String openTab(String url) {
+    driver.switchTo().newWindow(WindowType.TAB).get(url);
+    return tab();
+  }
+
+  String tab() {
+    return driver.getWindowHandle();
+  }
+
+  void goToTab(String tab) {
+    driver.switchTo().window(tab);
+  }
+
+  void closeTabsBut(String kept) {
+    for (String tab : driver.getWindowHandles()) {
+      if (!tab.equals(kept)) {
+        driver.switchTo().window(tab).close();
+      }
+    }
+    goToTab(kept);
   }
 
   void reload() {

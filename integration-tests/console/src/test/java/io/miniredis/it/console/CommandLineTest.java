@@ -96,6 +96,44 @@ class CommandLineTest extends BrowserTestBase {
   }
 
   @Test
+  void tenTabsWorkWithOneSignInAndSignOutTogether() {
+    expectFailedRequests("401");
+    given("CONFIG SET requirepass admin");
+    String first = browser.tab();
+    open("terminal");
+    signIn("default", "admin");
+    awaitConnection();
+    try {
+      String last = first;
+      for (int i = 2; i <= 10; i++) {
+        boolean isLive = i % 3 == 0;
+        last = browser.openTab(server.consoleUri() + (isLive ? "#/live" : "#/terminal"));
+        if (isLive) {
+          browser.sees("listening");
+        } else {
+          awaitConnection();
+        }
+      }
+      browser.type("Command", "PING", Keys.ENTER);
+      browser.sees("PONG");
+
+      browser.goToTab(first);
+      browser.sees("closed for newer tabs");
+      browser.type("Command", "PING");
+      awaitConnection();
+      browser.press(Keys.ENTER);
+      browser.sees("PONG");
+
+      browser.goToTab(last);
+      browser.click("Sign out");
+      browser.goToTab(first);
+      browser.sees("Sign in to Mini-Redis");
+    } finally {
+      browser.closeTabsBut(first);
+    }
+  }
+
+  @Test
   void liveListsFollowCommandsMessagesAndTheJournal() {
     try (TestClient client = new TestClient(server.port())) {
       open("live");

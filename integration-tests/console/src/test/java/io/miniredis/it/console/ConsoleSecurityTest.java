@@ -28,7 +28,7 @@ class ConsoleSecurityTest {
           .journal()
           .password("admin")
           .console()
-          .config("console-hosts", "ops.example.org")
+          .config("console-hosts", "ops.example.org port.example.org:8443")
           .start();
   private String token = "";
 
@@ -44,6 +44,8 @@ class ConsoleSecurityTest {
     "10.0.0.5:8080, http://10.0.0.5:8080, 200",
     "ops.example.org:8443, https://ops.example.org:8443, 200",
     "127.0.0.1:8080, https://ops.example.org, 200",
+    "port.example.org, https://port.example.org:8443, 200",
+    "port.example.org, https://port.example.org:9999, 403",
     "evil.example.org:8080, http://evil.example.org:8080, 403",
     "127.0.0.1.evil.org, , 403",
     "ops.example.org.evil.org, , 403",
@@ -162,6 +164,7 @@ class ConsoleSecurityTest {
       assertThat(until(monitor, "cart:last")).doesNotContain("secret");
       assertThat(until(messages, "cart:last")).doesNotContain("secret");
     }
+    assertThat(post("slow-log", "{}").body()).contains("cart:last").doesNotContain("secret");
     assertThat(post("journal", "{}").body()).contains("cart:last").doesNotContain("secret");
     assertThat(post("overview", "{}").body())
         .contains("cart:last")

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.FreePorts;
+import io.miniredis.testkit.TestClient;
 import java.net.URI;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,9 +16,7 @@ class DeploymentTest extends BrowserTestBase {
   void theOverviewFollowsTheServer() {
     given("CONFIG SET maxmemory 50000000 slowlog-log-slower-than 0");
     open("overview");
-    browser.sees("of 50 MB", "Keys 0", "Stalls are not recorded");
-    browser.click("Record stalls");
-    browser.seesNo("Stalls are not recorded");
+    browser.sees("of 50 MB", "Keys 0", "Evictions per second");
 
     given(
         "MSET a 1 b 2",
@@ -26,6 +25,13 @@ class DeploymentTest extends BrowserTestBase {
     server.execute("EVAL", "for i = 1, 1e7 do end", "0");
 
     browser.sees("Keys 2", "EVAL for i = 1", "One slow command");
+    try (TestClient client = new TestClient(server.port())) {
+      client.pipeline("CLIENT SETNAME shop", "CONFIG SET slowlog-log-slower-than 0", "GET a");
+      browser.click("Show all");
+      browser.sees("GET a shop 127.0.0.1:" + client.localPort());
+      browser.click("Clients");
+      browser.sees("1 client on", "shop 127.0.0.1:" + client.localPort());
+    }
   }
 
   @Test

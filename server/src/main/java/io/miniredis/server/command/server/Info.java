@@ -106,6 +106,7 @@ final class Info implements Command {
       case CLUSTER -> InfoReplication.writeCluster(text, server.cluster());
       case KEYSPACE -> InfoKeyspace.write(text, call);
       case KEYSIZES -> InfoKeySizes.write(text, call, engine.serverCron().keySizes());
+      case HISTORY -> InfoHistory.write(text, engine, withData);
       case QUEUES ->
           InfoQueues.write(text, engine, key -> call.permissions().mayRead(Slice.of(key)));
     }

@@ -26,10 +26,11 @@ enum InfoSection {
   CLUSTER,
   KEYSPACE,
   KEYSIZES,
-  QUEUES;
+  QUEUES,
+  HISTORY;
 
   private static final Set<InfoSection> ON_REQUEST =
-      EnumSet.of(SEARCH, COMMANDSTATS, LATENCYSTATS, KEYSIZES, QUEUES);
+      EnumSet.of(SEARCH, COMMANDSTATS, LATENCYSTATS, KEYSIZES, QUEUES, HISTORY);
 
   /** Whether the section counts data, which a server that may not serve reads does not. */
   boolean countsData() {
@@ -42,7 +43,7 @@ enum InfoSection {
       return usual();
     }
     if (word.is("ALL") || word.is("EVERYTHING")) {
-      return EnumSet.complementOf(EnumSet.of(SEARCH)); // MODULES has its lines
+      return EnumSet.complementOf(EnumSet.of(SEARCH, HISTORY)); // MODULES has SEARCH's lines
     }
     InfoSection one = find(word.toString().toUpperCase(Locale.ROOT));
     return one == null ? Set.of() : Set.of(one);

@@ -5,6 +5,7 @@ import static io.miniredis.server.config.table.Setting.Trait.HIDDEN;
 import static io.miniredis.server.config.table.Setting.Trait.IMMUTABLE;
 import static io.miniredis.server.config.table.Setting.Trait.STANDALONE;
 
+import io.miniredis.server.config.type.IpNetwork;
 import io.miniredis.server.config.type.KeyspaceEventMask;
 import io.miniredis.server.config.type.LogFormat;
 import io.miniredis.server.config.type.LogLevel;
@@ -151,6 +152,15 @@ public interface MonitoringSettings {
   Setting<List<String>> CONSOLE_HOSTS =
       OBSERVING
           .row("console-hosts", new StringListType("host names", List::copyOf), List.<String>of())
+          .with(IMMUTABLE, HIDDEN, EFFECTIVE);
+
+  /** Addresses or networks of proxies whose X-Forwarded-For the console believes. */
+  Setting<List<String>> CONSOLE_TRUSTED_PROXIES =
+      OBSERVING
+          .row(
+              "console-trusted-proxies",
+              new StringListType("IP addresses or networks", IpNetwork::validate),
+              List.<String>of())
           .with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
   /** Classes of keyspace events that are published. */

@@ -25,6 +25,7 @@ public final class SlowCommandRecorder {
   private static final long NANOS_PER_MICRO = 1000;
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final long MILLIS_PER_SECOND = 1000;
+  private static final long STALL_MILLIS = 20;
 
   /** The maximum number of bytes of the protocol around an argument. */
   public static final long MAX_OVERHEAD = 15;
@@ -35,11 +36,14 @@ public final class SlowCommandRecorder {
   private final SlowLog largeRequests = new SlowLog();
   private final SlowLog largeReplies = new SlowLog();
   private final LatencyMonitor latencies = new LatencyMonitor();
+  private final LatencyMonitor stalls = new LatencyMonitor();
   private final LongAdder loggedCommands = new LongAdder();
   private final LongAdder loggedNanos = new LongAdder();
   private final LongAccumulator slowestNanos = new LongAccumulator(Math::max, 0);
   private volatile long slowNanos = Long.MAX_VALUE; // SLOWLOG records commands from here on
-  volatile long eventNanos = Long.MAX_VALUE; // LATENCY records events from here on
+  private volatile long latencyNanos = Long.MAX_VALUE; // LATENCY records events from here on
+  private volatile long stallNanos = Long.MAX_VALUE; // INFO history does from here on
+  volatile long eventNanos = Long.MAX_VALUE; // the lesser of these two
   private volatile long largeRequest = Long.MAX_VALUE; // bytes that COMMANDLOG records
   private volatile long largeReply = Long.MAX_VALUE;
 
@@ -58,12 +62,13 @@ public final class SlowCommandRecorder {
     config.follow(Settings.COMMANDLOG_REPLY_LARGER_THAN, n -> configure());
   }
 
-  private void configure() {
+  private synchronized void configure() {
     long micros = config.number(Settings.SLOWLOG_LOG_SLOWER_THAN);
     boolean logs = micros >= 0 && config.number(Settings.SLOWLOG_MAX_LEN) > 0;
     long millis = config.number(Settings.LATENCY_MONITOR_THRESHOLD);
     slowNanos = logs ? nanos(micros, NANOS_PER_MICRO) : Long.MAX_VALUE;
-    eventNanos = millis > 0 ? nanos(millis, NANOS_PER_MILLI) : Long.MAX_VALUE;
+    latencyNanos = millis > 0 ? nanos(millis, NANOS_PER_MILLI) : Long.MAX_VALUE;
+    eventNanos = Math.min(latencyNanos, stallNanos);
     longNanos = Math.min(slowNanos, eventNanos);
     long request = config.number(Settings.COMMANDLOG_REQUEST_LARGER_THAN);
     long reply = config.number(Settings.COMMANDLOG_REPLY_LARGER_THAN);
@@ -165,7 +170,18 @@ public final class SlowCommandRecorder {
     return latencies;
   }
 
-  /** Whether LATENCY records events at all. */
+  /** Records events of 20 ms or more from now on, also while LATENCY does not. */
+  void recordStalls() {
+    stallNanos = STALL_MILLIS * NANOS_PER_MILLI;
+    configure();
+  }
+
+  /** Those events, and the shorter ones that LATENCY has recorded. */
+  public LatencyMonitor stalls() {
+    return stalls;
+  }
+
+  /** Whether events are recorded at all. */
   boolean monitorsLatency() {
     return eventNanos != Long.MAX_VALUE;
   }
@@ -212,7 +228,11 @@ public final class SlowCommandRecorder {
   /** Records an event, if it took long. */
   public void took(String event, long nanos) {
     if (nanos >= eventNanos) {
-      latencies.add(event, clock.millis() / MILLIS_PER_SECOND, nanos / NANOS_PER_MILLI);
+      long second = clock.millis() / MILLIS_PER_SECOND;
+      stalls.add(event, second, nanos / NANOS_PER_MILLI);
+      if (nanos >= latencyNanos) {
+        latencies.add(event, second, nanos / NANOS_PER_MILLI);
+      }
     }
   }
 

@@ -2,8 +2,10 @@
 import { show } from './bytes.js';
 import { route } from './router.js';
 import { createStore } from './store.js';
+import { hearTabs, tellTabs } from './tabs.js';
 
 const RECONNECT_MILLIS = 1000;
+const OTHER_TABS_MILLIS = 100;
 
 /** `recoveries` counts the ends of outages; views load again when it changes. */
 export const session = createStore({
@@ -19,6 +21,9 @@ let credentials = null; // only in memory, to sign in again after the server has
 
 /** @type {Promise<void> | null} */
 let renewal = null;
+
+/** The tokens that the server has refused. Another tab may not know that yet. */
+const endedTokens = new Set();
 
 export class Refusal extends Error {
   /**
@@ -136,9 +141,16 @@ async function request(name, parameters, signal) {
 }
 
 /** @type {(parameters: { user?: Bytes, password?: Bytes }) => Promise<SignInReply>} */
-const postSignIn = async (parameters) => (await post('sign-in', parameters)).json();
+async function postSignIn(parameters) {
+  const key = `device ${location.pathname} ${parameters.user}`; // see SignInThrottle
+  const device = localStorage.getItem(key);
+  const reply = await (await post('sign-in', { ...parameters, device })).json();
+  if (reply.device) localStorage.setItem(key, reply.device);
+  return reply;
+}
 
 async function renew() {
+  endedTokens.add(session.value.token);
   try {
     const canSignIn = credentials || session.value.user === 'default';
     remember(canSignIn ? await postSignIn(credentials ?? {}) : {});
@@ -153,16 +165,32 @@ function remember({ token = '', user = '' }) {
   if (!token) credentials = null;
   Object.assign(sessionStorage, { token, user });
   session.update({ token, user, started: true });
+  tellTabs(token ? { type: 'offer', token, user } : { type: 'ask' });
 }
+
+// A tab without a session takes that of another one. Signing out ends the user's session in all.
+hearTabs((message) => {
+  const { token, user } = session.value;
+  if (message.type === 'ask' && token) tellTabs({ type: 'offer', token, user });
+  if (message.type === 'sign-out' && token && message.user === user) leave();
+  if (
+    message.type === 'offer' &&
+    !token &&
+    !sessionStorage.signedOut &&
+    !endedTokens.has(message.token)
+  )
+    remember(message);
+});
 
 /** Signs in as the default user if the server needs no password, unless the user has signed out. */
 export async function start() {
   if (session.value.token || sessionStorage.signedOut) return session.update({ started: true });
-  try {
-    remember(await postSignIn({}));
-  } catch {
-    remember({}); // the form shows the cause at its first attempt
-  }
+  tellTabs({ type: 'ask' });
+  const [reply] = await Promise.all([
+    postSignIn({}).catch(() => ({})), // the form shows the cause at its first attempt
+    new Promise((resolve) => setTimeout(resolve, OTHER_TABS_MILLIS)),
+  ]);
+  if (!session.value.token) remember(reply);
 }
 
 /**
@@ -177,6 +205,11 @@ export async function signIn(user, password) {
 }
 
 export function signOut() {
+  tellTabs({ type: 'sign-out', user: session.value.user });
+  leave();
+}
+
+function leave() {
   post('sign-out', {}).catch(() => {}); // the token of a server that is down has ended anyway
   sessionStorage.signedOut = 'yes';
   remember({});

@@ -6,7 +6,18 @@ import { h, tags } from '../core/dom.js';
 import { clock, count } from '../core/format.js';
 import { useLoad } from '../core/hooks.js';
 import { go, hrefInDatabase } from '../core/router.js';
-import { Badge, Card, Empty, Loaded, mono, PageHead, SearchBox, Tabs } from '../ui/parts.js';
+import { useStreamSlot } from '../core/tabs.js';
+import {
+  Badge,
+  Card,
+  Empty,
+  Loaded,
+  mono,
+  Notice,
+  PageHead,
+  SearchBox,
+  Tabs,
+} from '../ui/parts.js';
 import { column, minor, Table } from '../ui/table.js';
 
 const { b, button, div, span } = tags;
@@ -29,7 +40,9 @@ const SOURCES = [
 /** @param {{ params: Params }} props */
 export function Live({ params }) {
   const source = SOURCES.find(({ name }) => name === params.source) ?? SOURCES[0];
-  const [isPaused, setPaused] = useState(false);
+  const [wasPaused, setPaused] = useState(false);
+  const hasSlot = useStreamSlot(!wasPaused && source.name !== 'journal');
+  const isPaused = wasPaused || (!hasSlot && source.name !== 'journal');
   const tabs = SOURCES.map(({ name, title }) => ({
     title,
     href: hrefInDatabase('live', { source: name }),
@@ -38,10 +51,17 @@ export function Live({ params }) {
   const toolbar = div(
     { class: 'toolbar' },
     h(SearchBox, { label: source.filter, value: params.q, onSearch: (q) => go({ q }) }),
-    button({ onClick: () => setPaused(!isPaused) }, isPaused ? 'Resume' : 'Pause'),
+    button({ onClick: () => setPaused(!wasPaused) }, wasPaused ? 'Resume' : 'Pause'),
   );
   return [
     h(PageHead, { title: 'Live' }, h(Tabs, { label: 'Source', tabs })),
+    isPaused &&
+      !wasPaused &&
+      h(
+        Notice,
+        null,
+        'Paused while other tabs use the connections of the browser. Click to go on.',
+      ),
     h(Card, null, toolbar, h(source.list, { key: params.q, text: params.q, isPaused })),
   ];
 }

@@ -1,50 +1,86 @@
 // The server at a glance.
-import { useRef } from 'preact/hooks';
 import { call } from '../core/api.js';
 import { h, tags } from '../core/dom.js';
 import { compact, count, duration, micros, percent, plural, size } from '../core/format.js';
+import { health } from '../core/health.js';
 import { useLoad } from '../core/hooks.js';
-import { hrefInDatabase } from '../core/router.js';
+import { go, hrefInDatabase } from '../core/router.js';
+import { useStore } from '../core/store.js';
 import { Chart } from '../ui/chart.js';
-import { Card, Empty, Loaded, PageHead } from '../ui/parts.js';
+import { Card, Empty, Loaded, PageHead, Tabs } from '../ui/parts.js';
+import { Clients } from './clients.js';
 import { Nodes } from './nodes.js';
-import { BusiestCommands, Persistence, SlowCommands, Stalls } from './panels.js';
-import { keyCount, withSample } from './samples.js';
+import { BusiestCommands, Persistence, Stalls } from './panels.js';
+import { keyCount, samplesOf } from './samples.js';
+import { SlowCommands, SlowLog } from './slow-log.js';
 
-/** @import { Metric, Sample } from './samples.js' */
+/** @import { Metric } from './samples.js' */
 
-const { a, div, meter } = tags;
+const { a, div, label, meter, option, select } = tags;
 
 const SAMPLE_MILLIS = 1000;
 
-export function Overview() {
-  const samples = useRef(/** @type {Sample[]} */ ([]));
+/** @type {{ name?: string, title: string, component: Component<PartProps> }[]} */
+const PARTS = [
+  { title: 'Summary', component: Summary },
+  { name: 'clients', title: 'Clients', component: Clients },
+  { name: 'slow-log', title: 'Slow log', component: SlowLog },
+];
+
+/** @param {{ params: Params }} props */
+export function Overview({ params }) {
+  const part = PARTS.find(({ name }) => name === params.tab) ?? PARTS[0];
+  const tabs = PARTS.map(({ name, title }) => ({
+    title,
+    href: hrefInDatabase('overview', { tab: name, node: params.node }),
+    current: name === part.name,
+  }));
+  const controls = [h(NodePicker, { node: params.node }), h(Tabs, { label: 'Overview', tabs })];
+  return h(part.component, { params }, controls);
+}
+
+/**
+ * Each member has its own figures, clients and slow log.
+ *
+ * @param {{ node?: string }} props
+ */
+function NodePicker({ node }) {
+  const { members, node: usual } = useStore(health);
+  /** @type {preact.GenericEventHandler<HTMLSelectElement>} */
+  const onChange = ({ currentTarget }) => go({ node: currentTarget.value });
+  const options = members.map(({ address, role, state }) =>
+    option(
+      { value: address, selected: address === (node ?? usual) },
+      `${address} (${role || state})`,
+    ),
+  );
+  return (
+    members.length > 1 && label({ class: 'node-picker' }, 'Node', select({ onChange }, options))
+  );
+}
+
+/** @param {PartProps} props */
+function Summary({ params: { node }, children }) {
   const overview = useLoad(
-    async (signal) => {
-      const data = await call('overview', { database: 0 }, signal);
-      if (data.info) samples.current = withSample(samples.current, data.info, Date.now());
-      return data;
-    },
-    [],
+    (signal) => call('overview', { database: 0, node }, signal),
+    [node],
     SAMPLE_MILLIS,
   );
-
+  const note = overview.data?.info && summary(overview.data.info);
   return [
-    h(PageHead, { title: 'Overview', note: overview.data?.info && summary(overview.data.info) }),
-    h(Loaded, { from: overview }, (data) => h(Content, { ...data, samples: samples.current })),
+    h(PageHead, { title: 'Overview', note }, children),
+    h(Loaded, { from: overview }, (data) => h(Content, data)),
     !overview.data && overview.error && h(Nodes, {}),
   ];
 }
 
-/** @param {OverviewReply & { samples: Sample[] }} props */
-const Content = ({ info, countsKeys, slow, stalls, settings, samples }) => [
-  info ? [h(Charts, { info, countsKeys, samples }), h(Nodes, { info })] : h(NoInfo),
+/** @param {OverviewReply} props */
+const Content = ({ info, countsKeys, slow, settings }) => [
+  info ? [h(Charts, { info, countsKeys }), h(Nodes, { info })] : h(NoInfo),
   div(
     { class: 'columns' },
     slow && h(SlowCommands, { slow }),
-    info && h(BusiestCommands, { info }),
-    stalls && h(Stalls, { stalls, settings }),
-    info && h(Persistence, { info, settings }),
+    info && [h(BusiestCommands, { info }), h(Stalls, { info }), h(Persistence, { info, settings })],
   ),
 ];
 
@@ -58,8 +94,9 @@ function NoInfo() {
 const summary = (info) =>
   `${info.role === 'master' ? 'Master' : 'Replica'} on port ${info.tcp_port} · up for ${duration(Number(info.uptime_in_seconds) * 1000)}`;
 
-/** @param {{ info: ServerInfo, countsKeys: boolean, samples: Sample[] }} props */
-function Charts({ info, countsKeys, samples }) {
+/** @param {{ info: ServerInfo, countsKeys: boolean }} props */
+function Charts({ info, countsKeys }) {
+  const samples = samplesOf(info);
   const times = samples.map((sample) => sample.time);
 
   /**
@@ -97,6 +134,12 @@ function Charts({ info, countsKeys, samples }) {
     chart('Hit rate', 'hitRate', percent, `${plural(Number(info.keyspace_hits), 'hit')} in total`, {
       max: 100,
     }),
+    chart(
+      'Evictions per second',
+      'evictions',
+      compact,
+      `${compact(Number(info.evicted_keys))} in total`,
+    ),
     countsKeys &&
       chart('Keys', 'keys', compact, `${count(keyCount(info, 'expires'))} with an expiry`),
   );

@@ -1,17 +1,11 @@
 // The tables below the charts.
-import { run } from '../core/api.js';
-import { show } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
-import { clock, count, dateTime, duration, micros } from '../core/format.js';
-import { useAction, usePermissions } from '../core/hooks.js';
-import { Badge, Card, Empty, Facts, mono, Problem, smallButton } from '../ui/parts.js';
+import { count, dateTime, duration, micros, moment } from '../core/format.js';
+import { Badge, Card, Empty, Facts, mono } from '../ui/parts.js';
 import { column, numberColumn, Table } from '../ui/table.js';
-import { commandStats, parts } from './samples.js';
+import { commandStats, fieldsLike, parts } from './samples.js';
 
-const { div, span } = tags;
-
-/** @type {Command} */
-const RECORD_STALLS = ['CONFIG', 'SET', 'latency-monitor-threshold', '20'];
+const { div } = tags;
 
 /** @type {[event: RegExp, cause: string][]} */
 const CAUSES = [
@@ -23,33 +17,6 @@ const CAUSES = [
   [/^eviction/, 'Eviction at the memory limit'],
   [/^fork/, 'The start of a snapshot'],
 ];
-
-/** @param {SlowCommand} entry */
-function commandCell({ command }) {
-  const words = command.slice(0, 6).map((word) => show(word, 40));
-  return span({ class: 'mono' }, words.join(' '));
-}
-
-/** @type {Column<SlowCommand>[]} */
-const SLOW_COLUMNS = [
-  column('Command', commandCell, 'wide'),
-  numberColumn('Duration', (entry) => micros(entry.micros)),
-  numberColumn('Time', ({ time }) => clock(time * 1000)),
-];
-
-/** @param {{ slow: SlowCommand[] }} props */
-export const SlowCommands = ({ slow }) =>
-  h(
-    Card,
-    { title: 'Slow commands' },
-    slow.length === 0
-      ? h(
-          Empty,
-          { title: 'No slow commands' },
-          'Commands that exceed slowlog-log-slower-than appear here.',
-        )
-      : h(Table, { label: 'Slow commands', rows: slow.slice(0, 6), columns: SLOW_COLUMNS }),
-  );
 
 /** @param {{ info: ServerInfo }} props */
 export function BusiestCommands({ info }) {
@@ -78,37 +45,31 @@ export function BusiestCommands({ info }) {
   );
 }
 
-/** @param {Stall} stall */
-function causeCell([event]) {
-  const cause = CAUSES.find(([pattern]) => pattern.test(event))?.[1];
-  return [mono(event), div({ class: 'muted' }, cause)];
+/** @param {Record<string, string>} stall */
+function causeCell({ name }) {
+  const cause = CAUSES.find(([pattern]) => pattern.test(name))?.[1];
+  return [mono(name), div({ class: 'muted' }, cause)];
 }
 
-/** @type {Column<Stall>[]} */
+/** @type {Column<Record<string, string>>[]} */
 const STALL_COLUMNS = [
   column('Cause', causeCell, 'wide'),
-  numberColumn('Latest', (stall) => duration(stall[2])),
-  numberColumn('Longest', (stall) => duration(stall[3])),
-  numberColumn('Time', (stall) => clock(stall[1] * 1000)),
+  numberColumn('Latest', (stall) => duration(Number(stall.msec))),
+  numberColumn('Longest', (stall) => duration(Number(stall.max_msec))),
+  numberColumn('Time', (stall) => moment(Number(stall.time) * 1000)),
 ];
 
-/** @param {{ stalls: Stall[], settings: OverviewReply['settings'] }} props */
-export function Stalls({ stalls, settings }) {
-  const may = usePermissions({ record: RECORD_STALLS });
-  const record = useAction(() => run(...RECORD_STALLS));
-  const isOff = settings?.['latency-monitor-threshold'] === '0';
-  const actions = isOff && may.record && smallButton('Record stalls', record.run);
+/** @param {{ info: ServerInfo }} props */
+export function Stalls({ info }) {
+  const rows = fieldsLike(info, /^last_stall_(.*)$/).sort(
+    (a, b) => Number(b.time) - Number(a.time),
+  );
   return h(
     Card,
-    { title: 'Causes of stalls', actions },
-    h(Problem, { error: record.error }),
-    stalls.length === 0
-      ? h(
-          Empty,
-          { title: isOff ? 'Stalls are not recorded' : 'No stalls' },
-          'Pauses above latency-monitor-threshold appear here with their cause.',
-        )
-      : h(Table, { label: 'Causes of stalls', rows: stalls, columns: STALL_COLUMNS }),
+    { title: 'Causes of stalls' },
+    rows.length === 0
+      ? h(Empty, { title: 'No stalls' }, 'Pauses of 20 ms or more appear here with their cause.')
+      : h(Table, { label: 'Causes of stalls', rows, columns: STALL_COLUMNS }),
   );
 }
 

@@ -1,13 +1,9 @@
 // Turns the counters of INFO into the points of the charts.
 
 /**
- * @typedef {'operations' | 'latency' | 'hitRate' | 'memory' | 'clients' | 'keys'} Metric
- * @typedef {Record<'calls' | 'micros' | 'hits' | 'misses', number>} Counters
- * @typedef {Record<Metric, number | null>} Metrics
- * @typedef {Metrics & { time: number, runId: string, counters: Counters }} Sample
+ * @typedef {'operations' | 'latency' | 'hitRate' | 'evictions' | 'memory' | 'clients' | 'keys'} Metric
+ * @typedef {Record<Metric, number | null> & { time: number }} Sample
  */
-
-const MAX_SAMPLES = 300;
 
 /**
  * Parses a field such as calls=3,usec=12.
@@ -47,36 +43,29 @@ export const commandStats = (info) =>
   );
 
 /**
- * @param {Sample[]} samples
+ * The server's samples of the last quarter of an hour. A rate is that since the sample before, and
+ * unknown where CONFIG RESETSTAT has come between them.
+ *
  * @param {ServerInfo} info
- * @param {number} time
+ * @returns {Sample[]}
  */
-export function withSample(samples, info, time) {
-  const commands = commandStats(info);
-  const counters = {
-    calls: sum(commands, 'calls'),
-    micros: sum(commands, 'usec'),
-    hits: +info.keyspace_hits,
-    misses: +info.keyspace_misses,
-  };
-  const last = samples.at(-1);
-  const continues = last?.runId === info.run_id && counters.calls >= last.counters.calls;
-  /** @param {keyof Counters} name */
-  const growth = (name) => counters[name] - (continues ? last.counters[name] : 0);
-  /** @type {(part: number, whole: number) => number | null} */
-  const ratio = (part, whole) => (whole > 0 ? part / whole : null);
-  const sample = {
-    time,
-    counters,
-    runId: info.run_id,
-    operations: continues
-      ? Math.round(ratio(1000 * growth('calls'), time - last.time) ?? 0)
-      : Number(info.instantaneous_ops_per_sec),
-    latency: ratio(growth('micros'), growth('calls')),
-    hitRate: ratio(100 * growth('hits'), growth('hits') + growth('misses')),
-    memory: Number(info.used_memory),
-    clients: Number(info.connected_clients),
-    keys: keyCount(info),
-  };
-  return [...samples.slice(1 - MAX_SAMPLES), sample];
-}
+export const samplesOf = (info) =>
+  fieldsLike(info, /^sample_(\d+)$/).map((sample, i, all) => {
+    const last = i > 0 && Number(all[i - 1].calls) <= Number(sample.calls) ? all[i - 1] : sample;
+    /** @param {string} counter */
+    const growth = (counter) => Number(sample[counter]) - Number(last[counter]);
+    /** @type {(part: number, whole: number) => number | null} */
+    const ratio = (part, whole) => (whole > 0 && part >= 0 ? part / whole : null);
+    const seconds = (Number(sample.name) - Number(last.name)) / 1000;
+    return {
+      time: Number(sample.name),
+      operations:
+        all.length === 1 ? Number(info.instantaneous_ops_per_sec) : ratio(growth('calls'), seconds),
+      latency: ratio(growth('usec'), growth('calls')),
+      hitRate: ratio(100 * growth('hits'), growth('hits') + growth('misses')),
+      evictions: ratio(growth('evicted'), seconds),
+      memory: Number(sample.memory),
+      clients: Number(sample.clients),
+      keys: Number(sample.keys),
+    };
+  });

@@ -4,6 +4,7 @@ import { call, stream } from '../core/api.js';
 import { toBytes } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { useLoad } from '../core/hooks.js';
+import { useStreamSlot } from '../core/tabs.js';
 import { PageHead } from '../ui/parts.js';
 import { formatReply, splitLine, withoutSecrets } from './cli.js';
 import { Prompt } from './prompt.js';
@@ -86,8 +87,19 @@ export function Terminal({ params }) {
     setWaits(link.current.unanswered.length > 0);
   }
 
+  const hasSlot = useStreamSlot();
+  useEffect(() => {
+    if (hasSlot) return;
+    disconnected();
+    print(
+      'note',
+      'The connection was closed for newer tabs. The next one opens when you return, without its transaction and subscriptions.',
+    );
+  }, [hasSlot]);
+
   const connection = useLoad(
-    (signal) =>
+    async (signal) =>
+      hasSlot &&
       stream('terminal', {}, signal, onEvent).catch((error) => {
         if (!signal.aborted && link.current) {
           disconnected();
@@ -98,7 +110,7 @@ export function Terminal({ params }) {
         }
         throw error;
       }),
-    [],
+    [hasSlot],
   );
 
   /** @param {string} line */

@@ -1,0 +1,70 @@
+package io.miniredis.it.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miniredis.server.MiniRedis;
+import io.miniredis.testkit.Await;
+import io.miniredis.testkit.TestClient;
+import java.util.Collections;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The requests that answer "Why is it slow?". */
+class ConsoleOverviewTest {
+  private final MiniRedis server = MiniRedis.builder().console().start();
+  private final ConsoleSession page = new ConsoleSession(server);
+  private final TestClient shop = new TestClient(server.port());
+
+  @BeforeEach
+  void signIn() {
+    shop.call("CLIENT", "SETNAME", "shop");
+    page.signIn("{}");
+  }
+
+  @AfterEach
+  void close() {
+    shop.close();
+    server.close();
+  }
+
+  @Test
+  void theFirstVisitHasEarlierSamplesAndStallsWithoutAnySetting() {
+    shop.call("SET", "k", "v");
+    shop.call("EVAL", "local t = os.clock() while os.clock() - t < 0.05 do end", "0");
+    long end = server.clock().millis() + 1000;
+    Await.until("a second has passed", () -> server.clock().millis() > end);
+
+    String overview = page.post("overview", "{}").body();
+
+    assertThat(overview.split("sample_")).hasSizeGreaterThan(2);
+    assertThat(overview).contains("calls=2,", "keys=1", "last_stall_command", "evicted_keys");
+    assertThat(server.execute("LATENCY", "LATEST").list()).as("as in Redis").isEmpty();
+    assertThat(server.execute("INFO", "everything").text()).doesNotContain("sample_");
+  }
+
+  @Test
+  void theSlowLogIsWholeAndNamesTheClients() {
+    shop.send("CONFIG", "SET", "slowlog-log-slower-than", "0", "slowlog-max-len", "500");
+    shop.pipeline(Collections.nCopies(200, "GET k").toArray(String[]::new));
+
+    String log = page.post("slow-log", "{}").body();
+
+    assertThat(log.split("\\[\"GET\",\"k\"]")).hasSize(201);
+    assertThat(log).contains("\"shop\"", ":" + shop.localPort()).doesNotContain("HELLO");
+  }
+
+  @Test
+  void clientsAreRankedAndFilteredWithoutTheViewsOwnConnections() {
+    try (TestClient batch = new TestClient(server.port())) {
+      batch.pipeline("CLIENT SETNAME batch", "PING", "PING");
+
+      assertThat(page.post("clients", "{'order':'tot-cmds'}").body())
+          .containsSubsequence("batch", "shop")
+          .contains("\"total\":2", "tot-mem", "omem", "lib-name");
+      assertThat(page.post("clients", "{'order':'tot-cmds','text':'SHOP'}").body())
+          .contains("shop")
+          .doesNotContain("batch");
+    }
+  }
+}
