@@ -78,7 +78,6 @@
     <micrometer.version>1.17.2</micrometer.version>
     <!-- The one that this Micrometer is built with. -->
     <prometheus.version>1.7.0</prometheus.version>
-    <!-- The console's StaticFiles has these two versions in its paths. -->
     <preact.version>10.28.0</preact.version>
     <uplot.version>1.6.30</uplot.version>
     <lucene.version>10.6.0</lucene.version>

@@ -116,7 +116,8 @@
                     <exclude>META-INF/INDEX.LIST</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/DEPENDENCIES</exclude>
-                    <exclude>META-INF/maven/**</exclude>
+                    <!-- The console reads the versions of its WebJars. -->
+                    <exclude>%regex[META-INF.maven.(?!org.webjars.npm).*]</exclude>
                     <!-- For native-image builds only. -->
                     <exclude>META-INF/native-image/**</exclude>
                     <exclude>**/module-info.class</exclude>
@@ -127,6 +128,7 @@
                   <artifact>org.webjars.npm:*</artifact>
                   <includes>
                     <include>**/LICENSE</include>
+                    <include>**/pom.properties</include>
                     <include>**/preact.module.js</include>
                     <include>**/hooks.module.js</include>
                     <include>**/uPlot.esm.js</include>

@@ -152,6 +152,7 @@ type AggregateType = '*' | '%' | '~' | '>';
 
 /** A part is null if the user may not run its command. */
 interface OverviewReply {
+  node: string;
   info: ServerInfo | null;
   countsKeys: boolean;
   slow: SlowCommand[] | null;

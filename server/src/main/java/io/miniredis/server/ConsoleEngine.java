@@ -1,7 +1,6 @@
 package io.miniredis.server;
 
 import io.miniredis.server.config.table.Settings;
-import io.miniredis.server.config.type.IpNetwork;
 import io.miniredis.server.console.ConsoleMemory;
 import io.miniredis.server.console.ConsoleNodes;
 import io.miniredis.server.console.ConsolePermissions;
@@ -14,7 +13,7 @@ import io.miniredis.server.net.NetworkServer;
 import io.miniredis.server.settings.ConfigException;
 import io.miniredis.server.tls.TlsContext;
 import java.io.IOException;
-import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.ServiceLoader;
@@ -80,9 +79,9 @@ record ConsoleEngine(Engine engine, NetworkServer network, ConsoleNodes nodes)
   }
 
   @Override
-  public boolean isTrustedProxy(InetAddress address) {
-    return engine.config().get(Settings.CONSOLE_TRUSTED_PROXIES).stream()
-        .anyMatch(network -> IpNetwork.parse(network).contains(address));
+  public InetSocketAddress browserAddress(InetSocketAddress peer, List<String> forwardedFor) {
+    return new TrustedProxies(engine.config().get(Settings.CONSOLE_TRUSTED_PROXIES))
+        .browser(peer, forwardedFor);
   }
 
   @Override

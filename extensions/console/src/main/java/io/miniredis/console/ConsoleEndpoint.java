@@ -10,13 +10,13 @@ import io.miniredis.console.http.RequestMemory;
 import io.miniredis.console.http.RequestThreads;
 import io.miniredis.console.http.ServerTls;
 import io.miniredis.console.http.StaticFiles;
-import io.miniredis.console.http.TrustedProxies;
 import io.miniredis.server.console.ConsoleMemory;
 import io.miniredis.server.console.ConsoleProvider;
 import io.miniredis.server.console.ConsoleServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,14 +34,14 @@ final class ConsoleEndpoint implements ConsoleProvider.Running {
   private final StaticFiles files = new StaticFiles();
   private final RequestThreads threads;
   private final HostCheck hosts;
-  private final TrustedProxies proxies;
+  private final ConsoleServer server;
   private final Api api;
   private final ConsoleMemory account;
   private final HttpServer http;
 
   ConsoleEndpoint(ConsoleServer server, String bind, int port) throws IOException {
     hosts = new HostCheck(server.allowedHosts());
-    proxies = new TrustedProxies(server::isTrustedProxy);
+    this.server = server;
     api = new Api(server);
     account = server.openMemory();
     try {
@@ -64,8 +64,12 @@ final class ConsoleEndpoint implements ConsoleProvider.Running {
   private void handle(HttpExchange raw) throws IOException {
     try (raw;
         RequestMemory memory = new RequestMemory(account)) {
+      InetSocketAddress browser =
+          server.browserAddress(
+              raw.getRemoteAddress(),
+              raw.getRequestHeaders().getOrDefault("X-Forwarded-For", List.of()));
       Exchange exchange =
-          new Exchange(raw, proxies, threads, memory, files.contentSecurityPolicy());
+          new Exchange(raw, browser, threads, memory, files.contentSecurityPolicy());
       try {
         route(exchange);
       } catch (Refusal refusal) {

@@ -1,7 +1,7 @@
 package io.miniredis.server.console;
 
 import io.miniredis.server.engine.journal.RecordedCommand;
-import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +23,13 @@ public interface ConsoleServer {
   /** The value of {@code console-hosts}. */
   List<String> allowedHosts();
 
-  /** Whether {@code console-trusted-proxies} has an address. */
-  boolean isTrustedProxy(InetAddress address);
+  /**
+   * The address of a request's browser: its peer, unless that is in {@code
+   * console-trusted-proxies}.
+   *
+   * @param forwardedFor the values of its headers {@code X-Forwarded-For}
+   */
+  InetSocketAddress browserAddress(InetSocketAddress peer, List<String> forwardedFor);
 
   /** Creates the engine of an incoming TLS connection; null if the server has no port for TLS. */
   @Nullable SSLEngine acceptTls();

@@ -38,7 +38,9 @@ final class RequestLimits {
 
   private int share() {
     int total = open.values().stream().mapToInt(Integer::intValue).sum();
-    return total < MAX_REQUESTS_PER_USER ? MAX_REQUESTS_PER_USER : MIN_REQUESTS_PER_USER;
+    return total < MAX_REQUESTS_PER_USER + MIN_REQUESTS_PER_USER
+        ? MAX_REQUESTS_PER_USER
+        : MIN_REQUESTS_PER_USER;
   }
 
   private synchronized void release(Kind kind) {

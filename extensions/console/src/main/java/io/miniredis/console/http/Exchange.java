@@ -11,7 +11,6 @@ import java.io.OutputStreamWriter;
 import java.io.StringWriter;
 import java.io.Writer;
 import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -45,17 +44,14 @@ public final class Exchange {
   /** Wraps a request, and sets the headers that every response has. */
   public Exchange(
       HttpExchange http,
-      TrustedProxies proxies,
+      InetSocketAddress peer,
       RequestThreads threads,
       RequestMemory memory,
       String contentSecurityPolicy) {
     this.memory = memory;
     this.bodyMemory = memory.newShare();
     this.http = http;
-    this.peer =
-        proxies.browser(
-            http.getRemoteAddress(),
-            http.getRequestHeaders().getOrDefault("X-Forwarded-For", List.of()));
+    this.peer = peer;
     this.threads = threads;
     Headers headers = http.getResponseHeaders();
     headers.set("Content-Security-Policy", contentSecurityPolicy);

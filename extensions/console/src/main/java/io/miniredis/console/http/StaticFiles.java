@@ -2,6 +2,7 @@ package io.miniredis.console.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
@@ -9,26 +10,36 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The page, its modules and its libraries, from the class path. */
 public final class StaticFiles {
   private static final String OWN = "io/miniredis/console/static/";
-  private static final String PREACT = "META-INF/resources/webjars/preact/10.28.0/";
-  private static final String UPLOT = "META-INF/resources/webjars/uplot/1.6.30/";
-  private static final Map<String, String> LIBRARIES =
+  private static final Map<String, Library> LIBRARIES =
       Map.of(
-          "lib/preact.js", PREACT + "dist/preact.module.js",
-          "lib/hooks.js", PREACT + "hooks/dist/hooks.module.js",
-          "lib/uplot.js", UPLOT + "dist/uPlot.esm.js",
-          "lib/uplot.css", UPLOT + "dist/uPlot.min.css");
+          "lib/preact.js", new Library("preact", "dist/preact.module.js"),
+          "lib/hooks.js", new Library("preact", "hooks/dist/hooks.module.js"),
+          "lib/uplot.js", new Library("uplot", "dist/uPlot.esm.js"),
+          "lib/uplot.css", new Library("uplot", "dist/uPlot.min.css"));
   private static final Map<String, String> TYPES =
       Map.of("js", "text/javascript", "css", "text/css", "svg", "image/svg+xml");
   private static final Pattern FILE =
       Pattern.compile(".*/static/((?:[a-z-]+/)?[a-z-]+\\.(js|css|svg))");
   private static final Pattern IMPORT_MAP =
       Pattern.compile("<script type=\"importmap\">(.*)</script>");
+
+  /** A file of a WebJar. Its version is looked up, so that an update changes only pom.xml. */
+  private record Library(String name, String file) {
+    String resource() throws IOException {
+      Properties pom = new Properties();
+      pom.load(
+          new ByteArrayInputStream(
+              read("META-INF/maven/org.webjars.npm/" + name + "/pom.properties")));
+      return String.join("/", "META-INF/resources/webjars", name, pom.getProperty("version"), file);
+    }
+  }
 
   private final byte[] page;
   private final String policy;
@@ -57,10 +68,11 @@ public final class StaticFiles {
     String path = exchange.path();
     Matcher file = FILE.matcher(path);
     if (file.matches()) {
+      Library library = LIBRARIES.get(file.group(1));
       exchange.send(
           200,
           TYPES.getOrDefault(file.group(2), ""),
-          read(LIBRARIES.getOrDefault(file.group(1), OWN + file.group(1))));
+          read(library == null ? OWN + file.group(1) : library.resource()));
     } else if (path.endsWith("/")) {
       exchange.send(200, "text/html", page);
     } else if (path.matches(".*/[\\w-]+")) {

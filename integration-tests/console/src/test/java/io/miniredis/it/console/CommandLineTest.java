@@ -96,6 +96,7 @@ class CommandLineTest extends BrowserTestBase {
   }
 
   @Test
+  @Tag("slow")
   void tenTabsWorkWithOneSignInAndSignOutTogether() {
     expectFailedRequests("401");
     given("CONFIG SET requirepass admin");

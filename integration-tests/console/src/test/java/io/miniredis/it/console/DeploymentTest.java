@@ -110,7 +110,7 @@ class DeploymentTest extends BrowserTestBase {
         .containsExactly("Pattern", "Recount", "Reload", "Download", "Pattern", "3");
     open("queues?queue=cart:jobs");
     browser.sees("Ready 1", "Deliveries");
-    assertThat(buttons()).containsExactly("Reload");
+    assertThat(buttons()).containsExactly("Pattern", "Group by error");
     open("overview");
     browser.sees("may not run INFO");
 

@@ -7,10 +7,12 @@ import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.Programs;
 import io.miniredis.testkit.TestRequirements;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Properties;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -94,14 +96,19 @@ class JavaScriptChecksTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"preact", "uplot"})
-  void theTypesAreThoseOfTheVersionThatIsServed(String library) throws Exception {
+  void theTypesAreThoseOfTheMajorVersionThatIsServed(String library) throws Exception {
     String version =
         npm("pkg", "get", "devDependencies." + library).output().strip().replace("\"", "");
 
-    String webJar = "/META-INF/resources/webjars/%s/%s/package.json".formatted(library, version);
-    assertThat(getClass().getResource(webJar))
-        .as("pom.xml has %s %s, as package.json does", library, version)
-        .isNotNull();
+    Properties served = new Properties();
+    try (InputStream pom =
+        getClass()
+            .getResourceAsStream(
+                "/META-INF/maven/org.webjars.npm/" + library + "/pom.properties")) {
+      served.load(pom);
+    }
+    // Dependabot updates the two files one after the other.
+    assertThat(served.getProperty("version")).startsWith(version.replaceFirst("\\..*", "."));
   }
 
   private static void copyTree(Path source) throws IOException {

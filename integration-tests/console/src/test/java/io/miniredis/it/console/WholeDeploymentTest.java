@@ -61,7 +61,7 @@ class WholeDeploymentTest extends BrowserTestBase {
       browser.seesOnReturn(
           "The replication group has no majority",
           "This page shows only its own node, " + address(follower),
-          "on port " + follower.port(),
+          address(follower) + " · up for",
           address(third) + " – down");
       browser.photograph("no-majority");
 
@@ -108,6 +108,14 @@ class WholeDeploymentTest extends BrowserTestBase {
       browser.confirm("Delete 100 keys");
       assertThat(List.of(near, far))
           .allMatch(node -> node.execute("KEYS", "old:*").list().isEmpty());
+
+      open(replica, "overview");
+      browser.sees("Master " + address(near));
+      open(replica, "overview?node=" + address(farReplica));
+      browser.sees("Replica " + address(farReplica));
+      browser.click("Clients");
+      browser.sees(" on " + address(farReplica));
+      browser.photograph("node-picker");
 
       open(replica, "overview");
       farReplica.takeDown();

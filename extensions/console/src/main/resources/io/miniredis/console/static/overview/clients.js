@@ -81,7 +81,7 @@ export function Clients({ params: { node, q, order = 'tot-cmds' }, children }) {
     href: hrefWith({ order: field }),
     current: field === order,
   }));
-  const label = 'Filter by name, address, user or command';
+  const label = 'Filter clients';
   const toolbar = div(
     { class: 'toolbar' },
     h(SearchBox, { label, value: q, onSearch: (q) => go({ q }) }),

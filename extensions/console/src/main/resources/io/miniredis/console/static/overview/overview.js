@@ -66,7 +66,7 @@ function Summary({ params: { node }, children }) {
     [node],
     SAMPLE_MILLIS,
   );
-  const note = overview.data?.info && summary(overview.data.info);
+  const note = overview.data?.info && summary(overview.data.node, overview.data.info);
   return [
     h(PageHead, { title: 'Overview', note }, children),
     h(Loaded, { from: overview }, (data) => h(Content, data)),
@@ -90,9 +90,9 @@ function NoInfo() {
   return h(Card, null, h(Empty, { title: 'This user may not run INFO' }, hint));
 }
 
-/** @param {ServerInfo} info */
-const summary = (info) =>
-  `${info.role === 'master' ? 'Master' : 'Replica'} on port ${info.tcp_port} · up for ${duration(Number(info.uptime_in_seconds) * 1000)}`;
+/** @type {(node: string, info: ServerInfo) => string} */
+const summary = (node, info) =>
+  `${info.role === 'master' ? 'Master' : 'Replica'} ${node} · up for ${duration(Number(info.uptime_in_seconds) * 1000)}`;
 
 /** @param {{ info: ServerInfo, countsKeys: boolean }} props */
 function Charts({ info, countsKeys }) {

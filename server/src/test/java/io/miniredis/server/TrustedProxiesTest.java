@@ -1,4 +1,4 @@
-package io.miniredis.console.http;
+package io.miniredis.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -30,7 +30,7 @@ class TrustedProxiesTest {
           """)
   void theBrowserIsTheLastAddressThatIsNoTrustedProxy(
       String trusted, String peer, String headers, String browser) {
-    var proxies = new TrustedProxies(IpNetwork.parse(trusted)::contains);
+    var proxies = new TrustedProxies(List.of(trusted));
 
     assertThat(proxies.browser(new InetSocketAddress(peer, 5000), List.of(headers.split(";"))))
         .isEqualTo(new InetSocketAddress(browser, 5000));

@@ -1,10 +1,9 @@
-package io.miniredis.console.http;
+package io.miniredis.server;
 
 import io.miniredis.server.config.type.IpNetwork;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -13,13 +12,13 @@ import java.util.regex.Pattern;
  * X-Forwarded-For}, and the browser may have sent any beginning. So the list is read from its end,
  * up to the first address that is no trusted proxy.
  */
-public final class TrustedProxies {
+final class TrustedProxies {
   private static final Pattern WITH_PORT = Pattern.compile("([\\d.]+):\\d+|\\[(.*)](?::\\d+)?");
 
-  private final Predicate<InetAddress> isTrusted;
+  private final List<IpNetwork> networks;
 
-  public TrustedProxies(Predicate<InetAddress> isTrusted) {
-    this.isTrusted = isTrusted;
+  TrustedProxies(List<String> networks) {
+    this.networks = networks.stream().map(IpNetwork::parse).toList();
   }
 
   /**
@@ -27,10 +26,10 @@ public final class TrustedProxies {
    *
    * @param forwardedFor the values of all such headers
    */
-  public InetSocketAddress browser(InetSocketAddress peer, List<String> forwardedFor) {
+  InetSocketAddress browser(InetSocketAddress peer, List<String> forwardedFor) {
     InetAddress address = peer.getAddress();
     String[] hops = String.join(",", forwardedFor).split(",", -1);
-    for (int i = hops.length - 1; i >= 0 && isTrusted.test(address); i--) {
+    for (int i = hops.length - 1; i >= 0 && isTrusted(address); i--) {
       InetAddress before = IpNetwork.address(withoutPort(hops[i].strip()));
       // The loopback address of another machine must not pass protected mode.
       if (before == null || (before.isLoopbackAddress() && !address.isLoopbackAddress())) {
@@ -39,6 +38,10 @@ public final class TrustedProxies {
       address = before;
     }
     return new InetSocketAddress(address, peer.getPort());
+  }
+
+  private boolean isTrusted(InetAddress address) {
+    return networks.stream().anyMatch(network -> network.contains(address));
   }
 
   private static String withoutPort(String hop) {
