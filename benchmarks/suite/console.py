@@ -52,6 +52,8 @@ def views(options):
     last_page = max(0, options.jobs * 2 // 5 - PAGE)
     return {
         "overview": request("overview"),
+        "clients": request("clients"),
+        "slow log": request("slow-log"),
         "banners": request("health"),
         "databases": request("databases"),
         "tree, top level": request("keys"),
