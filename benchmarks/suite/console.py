@@ -2,7 +2,7 @@
 
 The server has a million keys and a queue of 100,000 jobs: two fifths are ready, two fifths delayed, and one fifth dead.
 The benchmark makes the HTTP requests of the page, without a browser. After a round that warms the server, it opens each
-view again and again for a second, and reports the slowest time. Another process sends a GET every millisecond, and times
+view again and again for two seconds, and reports the slowest time. Another process sends a GET every millisecond, and times
 the replies. The benchmark fails if a view has no data within a second, or if that client's p99 reaches 10 ms.
 """
 import http.client, json, multiprocessing, time
@@ -16,7 +16,7 @@ from harness.servers import Server, free_port
 OPTIONS = {
     "keys": (1_000_000, 2_000, "keys"),
     "jobs": (100_000, 500, "jobs"),
-    "seconds": (1.0, 0.1, "the time for each view"),
+    "seconds": (2.0, 0.1, "the time for each view"),
 }
 
 MAX_FIRST_DATA_MILLIS = 1000
