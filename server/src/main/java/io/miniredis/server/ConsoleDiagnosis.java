@@ -8,6 +8,7 @@ import io.miniredis.server.config.type.MaxmemoryPolicy;
 import io.miniredis.server.console.ConsoleNodes.NodeProblem;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.keyspace.BusyScript;
+import io.miniredis.server.engine.keyspace.DatabaseStats;
 import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.keyspace.ReplicationRole;
 import io.miniredis.server.engine.keyspace.WriteRefusal;
@@ -98,25 +99,33 @@ final class ConsoleDiagnosis {
 
   /** A cache that evicts is meant to be full. */
   private void checkMemory() {
-    MaxmemoryPolicy policy = engine.config().get(Settings.MAXMEMORY_POLICY);
-    if (policy != MaxmemoryPolicy.NOEVICTION
-        && engine.keyCounts().stream()
-            .anyMatch(database -> policy.name().startsWith("ALLKEYS") || database.expiring() > 0)) {
-      return;
-    }
     MemoryBudget memory = engine.memory();
     boolean byMaxmemory = memory.maxmemory() > 0 && memory.maxmemory() <= memory.heapLimit();
     long limit = byMaxmemory ? memory.maxmemory() : memory.heapLimit();
     String advice =
-        "Delete keys, raise "
+        "Delete keys or jobs, raise "
             + (byMaxmemory ? "maxmemory" : memory.setting())
-            + ", or choose a maxmemory-policy that can evict keys.";
+            + ", or choose a maxmemory-policy that evicts keys. Queues are never evicted.";
     long excess = memory.excess();
+    if (limit + excess <= limit / 100 * ALMOST_FULL_PERCENT || canEvict()) {
+      return;
+    }
     if (excess > 0) {
       critical("memory", "Memory is full", "Writes get OOM errors. " + advice);
-    } else if (limit + excess > limit / 100 * ALMOST_FULL_PERCENT) {
+    } else {
       warning("memory", "Memory is almost full", "Large writes may get OOM errors. " + advice);
     }
+  }
+
+  /** Queues are never evicted. */
+  private boolean canEvict() {
+    MaxmemoryPolicy policy = engine.config().get(Settings.MAXMEMORY_POLICY);
+    List<DatabaseStats> databases = engine.keyCounts();
+    if (policy.name().startsWith("ALLKEYS")) {
+      return databases.stream().mapToLong(DatabaseStats::keys).sum() > engine.queueMetrics().size();
+    }
+    return policy != MaxmemoryPolicy.NOEVICTION
+        && databases.stream().anyMatch(database -> database.expiring() > 0);
   }
 
   private void checkDisk() {

@@ -30,6 +30,7 @@ class BannersTest extends BrowserTestBase {
     server.execute("CONFIG", "SET", "save", "3600 1");
     browser.seesOnReturn(
         "The last snapshot could not be written Writes get MISCONF", "A crash would lose jobs");
+    assertThat(browser.accessibilityViolations()).isEmpty();
     browser.photograph("disk");
 
     server.execute("CONFIG", "SET", "save", "");
@@ -82,7 +83,7 @@ class BannersTest extends BrowserTestBase {
     }
 
     troubled.execute("Q.PUT", "a", "job");
-    troubled.execute("CONFIG", "SET", "maxmemory", "1");
+    troubled.execute("CONFIG", "SET", "maxmemory", "1", "maxmemory-policy", "allkeys-lru");
     browser.seesOnReturn("Memory is full" + on, "raise maxmemory", "would lose all jobs" + on);
     browser.photograph("memory");
     troubled.execute("CONFIG", "SET", "maxmemory", "0");
@@ -149,7 +150,6 @@ class BannersTest extends BrowserTestBase {
 
     browser.open("http://127.0.0.1:" + consolePort + "/#/keys");
     browser.sees("Loading the data", "LOADING Redis is loading");
-    assertThat(browser.accessibilityViolations()).isEmpty();
     browser.photograph("loading");
     try (TestClient client = new TestClient(port)) {
       client.call("CONFIG", "SET", "key-load-delay", "0");

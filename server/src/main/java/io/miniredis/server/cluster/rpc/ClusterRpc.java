@@ -58,12 +58,12 @@ public final class ClusterRpc {
 
     // for LongRequests
     VERIFY,
-    CONSOLE_QUEUES,
     COORDINATE,
     QUERY_PART,
     DEFINE,
     DELETE_OWN,
     DEFINITIONS,
+    CONSOLE_QUEUES,
     CATCH_UP;
 
     private final int featureVersion;
