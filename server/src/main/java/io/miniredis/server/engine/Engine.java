@@ -249,9 +249,7 @@ public final class Engine {
     serverCron = newServerCron();
     serverCron.alsoAtEachTick(new GcPauseSampler(clock, slowCommandRecorder)::sample);
     serverCron.alsoAtEachTick(snapshotLimiter::tick);
-    loadHistory =
-        new LoadHistory(
-            clock, time -> EngineSampler.sample(this, statsParts(), time), slowCommandRecorder);
+    loadHistory = new LoadHistory(clock, this::sampleLoad, slowCommandRecorder);
     serverCron.alsoAtEachTick(loadHistory::tick);
     memory.follow(config);
     clientEviction.follow();
@@ -638,6 +636,11 @@ public final class Engine {
 
   public ServerStats stats() {
     return stats;
+  }
+
+  private LoadHistory.Sample sampleLoad(long time) {
+    return new EngineSampler(commands(), stats, memory, sessionRegistry(), databases)
+        .sample(statsParts(), time);
   }
 
   public LoadHistory loadHistory() {

@@ -1,20 +1,28 @@
 package io.miniredis.server.engine;
 
 import io.miniredis.server.engine.client.ClientType;
+import io.miniredis.server.engine.client.SessionRegistry;
 import io.miniredis.server.engine.keyspace.DatabaseStats;
+import io.miniredis.server.engine.keyspace.Databases;
+import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.stats.CommandStats;
 import io.miniredis.server.engine.stats.LoadHistory;
+import io.miniredis.server.engine.stats.ServerStats;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Takes the samples of {@link LoadHistory}, without locks. */
-final class EngineSampler {
-  private EngineSampler() {}
+record EngineSampler(
+    CommandTable commands,
+    ServerStats stats,
+    MemoryBudget memory,
+    SessionRegistry sessions,
+    Databases databases) {
 
-  static LoadHistory.Sample sample(Engine engine, List<CommandStats> parts, long time) {
+  LoadHistory.Sample sample(List<CommandStats> parts, long time) {
     long calls = 0;
     long micros = 0;
-    for (CommandTable.Row row : engine.commands().builtRows()) {
+    for (CommandTable.Row row : commands.builtRows()) {
       for (CommandStats part : parts) {
         if (part.calls(row.id()) > 0 && !isMonitoring(row.spec().fullName())) {
           calls += part.calls(row.id());
@@ -28,12 +36,18 @@ final class EngineSampler {
         micros,
         parts.stream().mapToLong(CommandStats::keyspaceHits).sum(),
         parts.stream().mapToLong(CommandStats::keyspaceMisses).sum(),
-        engine.stats().evictedKeys.sum(),
-        engine.memory().used(),
-        engine.sessionRegistry().all().stream()
+        stats.evictedKeys.sum(),
+        memory.used(),
+        sessions.all().stream()
             .filter(session -> session.type() != ClientType.REPLICA)
+            .filter(session -> !isConsoleView(session.clientConnection().remoteAddress()))
             .count(),
-        engine.keyCounts().stream().mapToLong(DatabaseStats::keys).sum());
+        databases.counts().stream().mapToLong(DatabaseStats::keys).sum());
+  }
+
+  /** Each request of a view is a short connection from an IP address with the port 0. */
+  private static boolean isConsoleView(String address) {
+    return address.endsWith(":0") && address.matches("([\\d.]+|\\[.*]):0");
   }
 
   /** Whoever watches the load sends these all the time. They would hide that of a quiet server. */

@@ -38,7 +38,9 @@ class ConsoleOverviewTest {
     String overview = page.post("overview", "{}").body();
 
     assertThat(overview.split("sample_")).hasSizeGreaterThan(2);
-    assertThat(overview).contains("calls=2,", "keys=1", "last_stall_command", "evicted_keys");
+    assertThat(overview)
+        .contains("calls=2,", "clients=1,keys=1", "last_stall_command", "evicted_keys");
+    assertThat(overview).doesNotContain("clients=2");
     assertThat(server.execute("LATENCY", "LATEST").list()).as("as in Redis").isEmpty();
     assertThat(server.execute("INFO", "everything").text()).doesNotContain("sample_");
   }

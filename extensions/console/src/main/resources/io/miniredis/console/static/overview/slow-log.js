@@ -74,7 +74,7 @@ export function SlowLog({ params: { node, q, order }, children }) {
   ];
   const toolbar = div(
     { class: 'toolbar' },
-    h(SearchBox, { label: 'Filter by command or client', value: q, onSearch: (q) => go({ q }) }),
+    h(SearchBox, { label: 'Filter', value: q, onSearch: (q) => go({ q }) }),
     h(Tabs, { label: 'Order', tabs }),
   );
   const note = log.data && `${plural(log.data.entries.length, 'slow command')} on ${log.data.node}`;
