@@ -97,7 +97,7 @@ class UpgradesPageTest {
     stop(7002);
     Map<Path, Integer> files = filesOf(7002);
     assertThat(shell.tryRun("old/bin/mini-redis 7002.conf").status()).isEqualTo(1);
-    assertThat(shell.logs().lines().filter(line -> line.contains("too old"))).hasSize(1);
+    assertThat(shell.logs()).containsOnlyOnce("Fatal error").containsPattern("start: .*too old");
     assertThat(filesOf(7002)).isEqualTo(files);
 
     // the leader sends a snapshot, which has a value of the new type
