@@ -160,7 +160,7 @@ final class DeploymentHealth {
                             + " more failure"
                             + (spare > 1 ? "s. " : ". ")
                         : "One more failure stops the " + name + ". ")
-                    + "Restart a lost member, or replace it with CLUSTER MEET and CLUSTER FORGET."));
+                    + "Restart a lost member, or replace it with CLUSTER FORGET and CLUSTER MEET."));
       }
     }
     return problems;

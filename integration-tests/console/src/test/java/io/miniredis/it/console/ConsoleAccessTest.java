@@ -35,7 +35,7 @@ class ConsoleAccessTest {
           client|trackinginfo command command|count command|docs command|getkeys
           command|getkeysandflags command|help command|info command|list
           dbsize info lolwut randomkey scan
-          ft.aggregate ft.get ft.hybrid ft.mget ft.profile ft.search
+          ft.get ft.mget ft.search
           ts.mget ts.mrange ts.mrevrange ts.queryindex ts.querylabels
           """
               .split("\\s+"));

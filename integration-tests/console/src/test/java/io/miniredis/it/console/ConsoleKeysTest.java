@@ -73,6 +73,17 @@ class ConsoleKeysTest extends BrowserTestBase {
   }
 
   @Test
+  void aDeletionSparesLettersThatOnlyShareBytesWithTheSearch() {
+    given("MSET ёж x сж x Бж x");
+    open("keys");
+    browser.type("Search keys", "ё", Keys.ENTER);
+    browser.click("Delete the matching keys");
+    browser.confirm("Delete 1 key");
+
+    assertThat(server.execute("EXISTS", "сж", "Бж").number()).isEqualTo(2);
+  }
+
+  @Test
   void aKeyIsAddedCopiedAndDownloadedInAnotherDatabaseAndWithAnotherDelimiter() {
     given("SET shop/taken x", "MOVE shop/taken 3");
     open("keys");

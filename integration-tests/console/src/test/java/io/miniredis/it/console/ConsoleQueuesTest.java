@@ -49,6 +49,20 @@ class ConsoleQueuesTest extends BrowserTestBase {
   }
 
   @Test
+  void aSelectedJobThatAWorkerHasTakenIsNotCancelled() {
+    given("Q.MPUT mail VALUES 2 anna ben");
+    open("queues?queue=mail&state=ready");
+    browser.tick("Select 1");
+    browser.tick("Select 2");
+    browser.click("Cancel selected");
+    given("Q.GET mail");
+    browser.click("Cancel 2 jobs");
+    browser.sees("1 of 2 done");
+
+    assertThat(server.execute("Q.SCAN", "mail", "0").list().get(1).texts()).containsExactly("1");
+  }
+
+  @Test
   void failuresAreGroupedByErrorWithTheNewestFirstAndAreSelected() {
     given("Q.MPUT mail VALUES 4 anna ben chloe david", "Q.GET mail COUNT 4");
     fail("2", "Mailbox 70012 is full");

@@ -101,23 +101,29 @@ export const toLiteral = (bytes) => bytes.replace(/[\\*?[\]]/g, '\\$&');
  * The glob pattern for a character in either case. Redis matches bytes, so each has its own class.
  *
  * @param {string} char
+ * @param {boolean} isStrict
  */
-function inAnyCase(char) {
+function inAnyCase(char, isStrict) {
   const bytes = toBytes(char);
   const forms = [bytes, toBytes(char.toLowerCase()), toBytes(char.toUpperCase())].filter(
     (form) => form.length === bytes.length && [...(toText(form) ?? '')].length === 1,
   );
   const classes = [...bytes].map((_, i) => [...new Set(forms.map((form) => form[i]))].join(''));
+  if (isStrict && classes.filter((each) => each.length > 1).length > 1) return toLiteral(bytes);
   return classes.map((each) => (each.length > 1 ? `[${each}]` : toLiteral(each))).join('');
 }
 
 /**
  * The glob pattern for a search. Text is literal, and is found anywhere and in any case.
  *
+ * If the cases of a letter differ in several bytes, their classes match other letters too. A change
+ * must not hit those, so in its `strict` pattern such a letter matches only itself.
+ *
  * @param {TextSearch} search
  */
-export function toPattern({ q = '', glob }) {
+export function toPattern({ q = '', glob }, { strict = false } = {}) {
   if (!q || glob) return q;
   const text = toText(q);
-  return `*${text === null ? toLiteral(q) : [...text].map(inAnyCase).join('')}*`;
+  if (text === null) return `*${toLiteral(q)}*`;
+  return `*${[...text].map((char) => inAnyCase(char, strict)).join('')}*`;
 }

@@ -225,7 +225,7 @@ function Summary({ keys, bytes, complete, filter, search, isFiltered, onDeleted 
       title,
       description: 'This deletes the keys below. It cannot be undone.',
       facts,
-      filter,
+      filter: { ...filter, pattern: toPattern(search, { strict: true }) },
       verb: 'Delete',
       noun: 'key',
       danger: true,

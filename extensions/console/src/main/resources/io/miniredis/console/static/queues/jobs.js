@@ -1,6 +1,6 @@
 // The jobs of one state, which follow the queue, and the actions for several of them.
 import { useRef, useState } from 'preact/hooks';
-import { isError, run, tryAll } from '../core/api.js';
+import { run, stream } from '../core/api.js';
 import { isCut, show, startOf, toPattern } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { count, duration, moment, plural } from '../core/format.js';
@@ -127,7 +127,7 @@ export function Jobs({ name, state, params, onChange }) {
       noun: 'job',
       counting: 'jobs',
       changing: 'change-jobs',
-      filter: { ...filter, action },
+      filter: { ...filter, pattern: toPattern(search, { strict: true }), action },
       onDone: refresh,
       description: `This applies to the ${state} jobs below.`,
       facts: { Queue: mono(name), ...searchFacts(search), Error: error && mono(error) },
@@ -136,6 +136,7 @@ export function Jobs({ name, state, params, onChange }) {
   const confirmSelected = (action) =>
     open(SelectedDialog, {
       name,
+      state,
       action,
       ids: selection,
       onDone: () => {
@@ -217,22 +218,28 @@ export function Jobs({ name, state, params, onChange }) {
 /**
  * @param {{
  *   name: Bytes,
+ *   state: JobState,
  *   action: Action,
  *   ids: Bytes[],
  *   onDone: () => void,
  *   onClose: () => void,
  * }} props
  */
-function SelectedDialog({ name, action: { verb, danger, command }, ids, onDone, onClose }) {
+function SelectedDialog({ name, state, action: { action, verb, danger }, ids, onDone, onClose }) {
   const [hasRun, setHasRun] = useState(false);
-  async function action() {
-    const replies = await tryAll(...ids.map((id) => command(name, id)));
+  // The scan spares a job that has left the state, such as one that a worker has taken.
+  async function change() {
+    const { changed, error } = await stream(
+      'change-jobs',
+      { key: name, state, pattern: '', action, limit: ids.length, only: ids },
+      new AbortController().signal,
+      () => {},
+    );
     setHasRun(true);
     onDone();
-    const done = replies.filter((reply) => reply === 1).length;
-    const refusal = replies.find(isError);
-    const cause = refusal ? show(refusal.$error) : 'The others have changed their state meanwhile.';
-    if (done < ids.length) throw new Error(`${count(done)} of ${count(ids.length)} done. ${cause}`);
+    const cause = error || 'The others have changed their state meanwhile.';
+    if (changed < ids.length)
+      throw new Error(`${count(changed)} of ${count(ids.length)} done. ${cause}`);
   }
   return h(
     FormDialog,
@@ -241,10 +248,10 @@ function SelectedDialog({ name, action: { verb, danger, command }, ids, onDone, 
       verb: `${verb} ${plural(ids.length, 'job')}`,
       ready: !hasRun,
       danger,
-      action,
+      action: change,
       onClose,
     },
-    p('This applies to these jobs of ', mono(name), '.'),
+    p(`This applies to these ${state} jobs of `, mono(name), '.'),
     h(Names, { names: ids, total: ids.length }),
   );
 }

@@ -47,5 +47,5 @@ export const searchAdvice = ({ q = '', glob }) =>
  */
 export const searchFacts = (search) => ({
   Contains: !search.glob && search.q ? [mono(search.q), ', in any case'] : null,
-  Pattern: search.q ? mono(toPattern(search), 2000) : null,
+  Pattern: search.q ? mono(toPattern(search, { strict: true }), 2000) : null,
 });
