@@ -260,6 +260,7 @@ final class Experiment {
   }
 
   private void checkApplicationsStartWithoutTheMachine() throws Exception {
+    machines.stopBalancingToA(); // in turn, one of a client's three connections would always fail
     for (Map.Entry<Probe, Callable<Client>> each : javaClients.entrySet()) {
       if (each.getKey().promised) {
         retry(

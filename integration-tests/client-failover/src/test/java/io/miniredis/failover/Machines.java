@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * shards. Machine a leads, is first in every list, and is the one that fails.
  *
  * <p>The load balancer {@code redis} rewrites addresses, as a Service of Kubernetes does. It sends
- * all connections to a at first, and never notices the failure.
+ * all connections to a at first, and does not notice the failure by itself.
  *
  * <p>This class changes the firewall and {@code /etc/hosts}, so it needs namespaces of its own.
  */
@@ -180,6 +180,11 @@ final class Machines implements AutoCloseable {
   void kill() {
     processes.subList(0, ports.size()).forEach(ChildProcess::kill);
     balanceOverAll();
+  }
+
+  /** Takes a out of the load balancer, as a health check does in the end. */
+  void stopBalancingToA() {
+    balance("-I", "", B);
   }
 
   private static void balanceOverAll() {
