@@ -5,7 +5,7 @@ services:
     image: mini-redis
     environment:
       MINI_REDIS_APPENDONLY: "yes"
-      MINI_REDIS_BACKUP_INTERVAL: "3600" # into /data/backups: docs/backup.md
+      MINI_REDIS_BACKUP_INTERVAL: "3600" # into /data/backups: docs/guides/backup.md
       MINI_REDIS_CONSOLE_PORT: "8001"
       # MINI_REDIS_REQUIREPASS_FILE: /run/secrets/mini-redis-password
       # MINI_REDIS_METRICS_PORT: "9121"

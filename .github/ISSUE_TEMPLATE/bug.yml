@@ -23,5 +23,5 @@ body:
   - type: textarea
     attributes:
       label: Reply of Redis, and its version
-      description: docs/compatibility.md lists the intended differences.
+      description: docs/reference/compatibility.md lists the intended differences.
       render: text

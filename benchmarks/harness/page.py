@@ -14,7 +14,7 @@ PUBLISHED = ("applications", "cpu-per-op", "embedded-startup", "memory", "queue"
              "large-collections", "hostile-clients")
 BESIDE_BEFORE = ("cpu-per-op", "embedded-startup")
 RESULTS = ROOT / "benchmarks/target/results"
-CHARTS = ROOT / "docs/charts"
+CHARTS = ROOT / "docs/images/charts"
 MARKED = re.compile(r"(<!-- measured: ([\w -]+) -->).*?(<!-- end -->)", re.S)
 
 
@@ -111,13 +111,13 @@ def publish(benchmark, figures):
 
 def gallery():
     drawn = [name for name in PUBLISHED if (CHARTS / f"{name}.svg").exists()]
-    images = [f"![{catalogue.find(name).module.CHART.title}](charts/{name}.svg)" for name in drawn]
+    images = [f"![{catalogue.find(name).module.CHART.title}](../images/charts/{name}.svg)" for name in drawn]
     return "\n\n" + "\n".join(images) + "\n\n"
 
 
 def replace_marked(texts):
     unplaced = set(texts)
-    for page in ROOT / "README.md", *ROOT.glob("docs/*.md"):
+    for page in ROOT / "README.md", *ROOT.glob("docs/*/*.md"):
         old = page.read_text()
         unplaced -= {match[2] for match in MARKED.finditer(old)}
         new = MARKED.sub(lambda match: match[1] + texts[match[2]] + match[3] if match[2] in texts else match[0], old)

@@ -11,8 +11,8 @@ x-node: &node
   environment:
     MINI_REDIS_CLUSTER_ENABLED: "yes"
     MINI_REDIS_CLUSTER_NODES: 127.0.0.1:7000,127.0.0.1:7001,127.0.0.1:7002
-    MINI_REDIS_BACKUP_INTERVAL: "3600" # into /data/backups: docs/backup.md
-    # From your environment, if set. A password or an ACL user needs the secret: docs/cluster-security.md
+    MINI_REDIS_BACKUP_INTERVAL: "3600" # into /data/backups: docs/guides/backup.md
+    # From your environment, if set. A password or an ACL user needs the secret: docs/guides/cluster-security.md
     MINI_REDIS_REQUIREPASS:
     MINI_REDIS_CLUSTER_SECRET:
     MINI_REDIS_CLUSTER_PREVIOUS_SECRET:

@@ -1,11 +1,11 @@
-# docker compose -f distribution/standalone/docker-compose.replication-group.yml up: a replication group of three containers (docs/high-availability.md)
+# docker compose -f distribution/standalone/docker-compose.replication-group.yml up: a replication group of three containers (docs/guides/high-availability.md)
 #
 #   from another container   redis://redis:6379       only for clients that try every address of a name
 #   from this machine        redis-cli -p 7100        7100 to 7102 serve the leader's data
 #                            http://localhost:7300    7300 to 7302 are the console
 #                            redis-cli -p 7200        7200 to 7202 answer as Sentinels
 #
-# Lettuce, Spring Boot and Redisson try only one, so they need the Sentinels (docs/high-availability-clients.md).
+# Lettuce, Spring Boot and Redisson try only one, so they need the Sentinels (docs/guides/high-availability-clients.md).
 # The Sentinels announce the published ports. For Sentinel clients in containers, delete the three commands and
 # MINI_REDIS_REPLICA_ANNOUNCE_IP, and use node-1:26379, node-2:26379 and node-3:26379.
 name: mini-redis-replication-group
@@ -20,8 +20,8 @@ x-node: &node
     MINI_REDIS_LEADER_PORT: "6379"
     MINI_REDIS_SENTINEL_PORT: "26379"
     MINI_REDIS_REPLICA_ANNOUNCE_IP: 127.0.0.1
-    MINI_REDIS_BACKUP_INTERVAL: "3600" # into /data/backups: docs/backup.md
-    # From your environment, if set. A password or an ACL user needs the secret: docs/cluster-security.md
+    MINI_REDIS_BACKUP_INTERVAL: "3600" # into /data/backups: docs/guides/backup.md
+    # From your environment, if set. A password or an ACL user needs the secret: docs/guides/cluster-security.md
     MINI_REDIS_REQUIREPASS:
     MINI_REDIS_CLUSTER_SECRET:
     MINI_REDIS_CLUSTER_PREVIOUS_SECRET:

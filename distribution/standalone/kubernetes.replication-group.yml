@@ -1,4 +1,4 @@
-# A replication group of three pods (docs/high-availability-deployment.md). Clients use redis://:PASSWORD@mini-redis:6379.
+# A replication group of three pods (docs/guides/high-availability-deployment.md). Clients use redis://:PASSWORD@mini-redis:6379.
 #
 #   kubectl create secret generic mini-redis --from-literal password=... --from-literal cluster-secret="$(openssl rand -hex 32)"
 #   kubectl apply -f kubernetes.replication-group.yml        after you have set the image
@@ -84,12 +84,12 @@ spec:
             - { name: MINI_REDIS_SENTINEL_PORT, value: "26379" }
             - { name: MINI_REDIS_METRICS_PORT, value: "9121" }
             - { name: MINI_REDIS_METRICS_BIND, value: "*" }
-            - { name: MINI_REDIS_BACKUP_INTERVAL, value: "3600" } # docs/backup.md#kubernetes
+            - { name: MINI_REDIS_BACKUP_INTERVAL, value: "3600" } # docs/guides/backup.md#kubernetes
             - name: MINI_REDIS_REQUIREPASS
               valueFrom: { secretKeyRef: { name: mini-redis, key: password } }
             - name: MINI_REDIS_CLUSTER_SECRET
               valueFrom: { secretKeyRef: { name: mini-redis, key: cluster-secret } }
-            - name: MINI_REDIS_CLUSTER_PREVIOUS_SECRET # during a rotation: docs/cluster-security.md
+            - name: MINI_REDIS_CLUSTER_PREVIOUS_SECRET # during a rotation: docs/guides/cluster-security.md
               valueFrom: { secretKeyRef: { name: mini-redis, key: cluster-previous-secret, optional: true } }
           ports:
             - { name: redis, containerPort: 6379 }

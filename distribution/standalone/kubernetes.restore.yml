@@ -1,5 +1,5 @@
 # Restores a backup on the volumes of one pod of kubernetes.replication-group.yml, while no pod runs.
-# Follow the steps of docs/backup.md#kubernetes: they choose the pod and the backup, and reset the other pods.
+# Follow the steps of docs/guides/backup.md#kubernetes: they choose the pod and the backup, and reset the other pods.
 apiVersion: batch/v1
 kind: Job
 metadata:

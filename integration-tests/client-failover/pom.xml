@@ -12,7 +12,7 @@
 
   <artifactId>mini-redis-client-failover-tests</artifactId>
   <name>Mini-Redis client failover tests</name>
-  <description>The client settings of docs/high-availability-clients.md, while a machine drops all packets.</description>
+  <description>The client settings of docs/guides/high-availability-clients.md, while a machine drops all packets.</description>
 
   <properties>
     <!-- Only tests live here. -->

@@ -16,7 +16,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: bad does not answer Prometheus.
-              runbook: docs/alerts.md#miniredisnodedown
+              runbook: docs/reference/alerts.md#miniredisnodedown
   - name: MiniRedisNoTargets
     interval: 1m
     input_series:
@@ -30,7 +30,7 @@ tests:
           - exp_labels: { severity: critical }
             exp_annotations:
               summary: Prometheus has no target whose job has mini-redis in its name.
-              runbook: docs/alerts.md#miniredisnotargets
+              runbook: docs/reference/alerts.md#miniredisnotargets
       - { eval_time: 15m, alertname: MiniRedisNoTargets }
   - name: MiniRedisNoLeader
     interval: 1m
@@ -45,7 +45,7 @@ tests:
           - exp_labels: { severity: critical, job: mini-redis, instance: bad }
             exp_annotations:
               summary: bad has no leader, and refuses commands.
-              runbook: docs/alerts.md#miniredisnoleader
+              runbook: docs/reference/alerts.md#miniredisnoleader
   - name: MiniRedisClusterDown
     interval: 1m
     input_series:
@@ -61,7 +61,7 @@ tests:
           - exp_labels: { severity: critical, job: mini-redis, instance: bad }
             exp_annotations:
               summary: bad leads its shard, but reports that the cluster is down.
-              runbook: docs/alerts.md#miniredisclusterdown
+              runbook: docs/reference/alerts.md#miniredisclusterdown
   - name: MiniRedisFrequentLeaderChanges
     interval: 1m
     input_series:
@@ -75,7 +75,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: bad has seen more than 6 leader changes in 15 minutes.
-              runbook: docs/alerts.md#miniredisfrequentleaderchanges
+              runbook: docs/reference/alerts.md#miniredisfrequentleaderchanges
   - name: MiniRedisRedundancyLost
     interval: 1m
     input_series:
@@ -91,7 +91,7 @@ tests:
           - exp_labels: { severity: critical, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The group that bad leads cannot survive another failure.
-              runbook: docs/alerts.md#miniredisredundancylost
+              runbook: docs/reference/alerts.md#miniredisredundancylost
   - name: MiniRedisMemberUnhealthy
     interval: 1m
     input_series:
@@ -105,7 +105,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad, member: "c:6379" }
             exp_annotations:
               summary: The member c:6379 is down, behind, or has an alarm.
-              runbook: docs/alerts.md#miniredismemberunhealthy
+              runbook: docs/reference/alerts.md#miniredismemberunhealthy
   - name: MiniRedisMemberAlarm
     interval: 1m
     input_series:
@@ -119,7 +119,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad, alarm: disk-stalled }
             exp_annotations:
               summary: bad has the alarm disk-stalled, and serves no reads.
-              runbook: docs/alerts.md#miniredismemberalarm
+              runbook: docs/reference/alerts.md#miniredismemberalarm
   - name: MiniRedisMemberLagging
     interval: 1m
     input_series:
@@ -135,7 +135,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: bad is more than 10 seconds behind its leader.
-              runbook: docs/alerts.md#miniredismemberlagging
+              runbook: docs/reference/alerts.md#miniredismemberlagging
   - name: MiniRedisDataMismatch
     interval: 1m
     input_series:
@@ -150,7 +150,7 @@ tests:
           - exp_labels: { severity: critical, job: mini-redis, instance: bad }
             exp_annotations:
               summary: A consistency check on bad has found members with different data.
-              runbook: docs/alerts.md#miniredisdatamismatch
+              runbook: docs/reference/alerts.md#miniredisdatamismatch
   - name: MiniRedisConsistencyCheckIncomplete
     interval: 1m
     input_series:
@@ -166,7 +166,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: No consistency check on bad has found all members equal for 3 hours.
-              runbook: docs/alerts.md#miniredisconsistencycheckincomplete
+              runbook: docs/reference/alerts.md#miniredisconsistencycheckincomplete
   - name: MiniRedisClockDrift
     interval: 1m
     input_series:
@@ -180,7 +180,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The clock of bad is more than 0.5 seconds from that of the majority.
-              runbook: docs/alerts.md#miniredisclockdrift
+              runbook: docs/reference/alerts.md#miniredisclockdrift
   - name: MiniRedisMemoryNearLimit
     interval: 1m
     input_series:
@@ -198,7 +198,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The data on bad takes more than 90 % of what its smallest member can hold.
-              runbook: docs/alerts.md#miniredismemorynearlimit
+              runbook: docs/reference/alerts.md#miniredismemorynearlimit
   - name: MiniRedisDiskStalls
     interval: 1m
     input_series:
@@ -211,7 +211,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The disk of bad has exceeded cluster-disk-timeout.
-              runbook: docs/alerts.md#miniredisdiskstalls
+              runbook: docs/reference/alerts.md#miniredisdiskstalls
   - name: MiniRedisSlowFsync
     interval: 1m
     input_series:
@@ -229,7 +229,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The 99th percentile of fsync on bad is above 250 ms.
-              runbook: docs/alerts.md#miniredisslowfsync
+              runbook: docs/reference/alerts.md#miniredisslowfsync
   - name: MiniRedisSlowCommits
     interval: 1m
     input_series:
@@ -247,7 +247,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The 99th percentile of commits on bad is above 500 ms.
-              runbook: docs/alerts.md#miniredisslowcommits
+              runbook: docs/reference/alerts.md#miniredisslowcommits
   - name: MiniRedisSnapshotFailed
     interval: 1m
     input_series:
@@ -260,7 +260,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad, event: failed }
             exp_annotations:
               summary: bad could not save a snapshot, so its Raft log keeps growing.
-              runbook: docs/alerts.md#miniredissnapshotfailed
+              runbook: docs/reference/alerts.md#miniredissnapshotfailed
   - name: MiniRedisLogNotCompacted
     interval: 1m
     input_series:
@@ -276,7 +276,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The Raft log of bad is far larger than the size at which a snapshot is due.
-              runbook: docs/alerts.md#miniredislognotcompacted
+              runbook: docs/reference/alerts.md#miniredislognotcompacted
   - name: MiniRedisDiskSpaceLow
     interval: 1m
     input_series:
@@ -292,7 +292,7 @@ tests:
           - exp_labels: { severity: critical, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The disk of bad has little more room than its next snapshot and its log need.
-              runbook: docs/alerts.md#miniredisdiskspacelow
+              runbook: docs/reference/alerts.md#miniredisdiskspacelow
   - name: MiniRedisDiskFillingUp
     interval: 1m
     input_series:
@@ -306,7 +306,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: At the present rate, the disk of bad is full within 4 hours.
-              runbook: docs/alerts.md#miniredisdiskfillingup
+              runbook: docs/reference/alerts.md#miniredisdiskfillingup
   - name: MiniRedisBackupTooOld
     interval: 1m
     input_series:
@@ -322,7 +322,7 @@ tests:
           - exp_labels: { severity: critical, job: mini-redis, instance: bad }
             exp_annotations:
               summary: bad has missed two scheduled backups.
-              runbook: docs/alerts.md#miniredisbackuptooold
+              runbook: docs/reference/alerts.md#miniredisbackuptooold
   - name: MiniRedisBackupFailing
     interval: 1m
     input_series:
@@ -336,7 +336,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: The backups of bad are failing.
-              runbook: docs/alerts.md#miniredisbackupfailing
+              runbook: docs/reference/alerts.md#miniredisbackupfailing
   - name: MiniRedisUpgradeNotFinalized
     interval: 1m
     input_series:
@@ -354,7 +354,7 @@ tests:
           - exp_labels: { severity: info, job: mini-redis, instance: bad }
             exp_annotations:
               summary: All nodes around bad support a newer feature version than the active one.
-              runbook: docs/alerts.md#miniredisupgradenotfinalized
+              runbook: docs/reference/alerts.md#miniredisupgradenotfinalized
   - name: MiniRedisSecretRotationUnfinished
     interval: 1m
     input_series:
@@ -368,7 +368,7 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: bad still accepts the previous secret of the cluster bus.
-              runbook: docs/alerts.md#miniredissecretrotationunfinished
+              runbook: docs/reference/alerts.md#miniredissecretrotationunfinished
   - name: MiniRedisBusConnectionsRefused
     interval: 1m
     input_series:
@@ -382,4 +382,4 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: bad keeps refusing connections to its cluster bus.
-              runbook: docs/alerts.md#miniredisbusconnectionsrefused
+              runbook: docs/reference/alerts.md#miniredisbusconnectionsrefused

@@ -1,4 +1,4 @@
-# Alert rules for a replication group or a cluster. docs/alerts.md says what to do for each alert.
+# Alert rules for a replication group or a cluster. docs/reference/alerts.md says what to do for each alert.
 # They work for any number of groups and shards, and expect "mini-redis" in the name of the job.
 # After a change: promtool test rules alerts.test.yml
 groups:
@@ -10,28 +10,28 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} does not answer Prometheus."
-          runbook: docs/alerts.md#miniredisnodedown
+          runbook: docs/reference/alerts.md#miniredisnodedown
       - alert: MiniRedisNoTargets
         expr: absent(up{job=~".*mini-redis.*"})
         for: 5m
         labels: { severity: critical }
         annotations:
           summary: "Prometheus has no target whose job has mini-redis in its name."
-          runbook: docs/alerts.md#miniredisnotargets
+          runbook: docs/reference/alerts.md#miniredisnotargets
       - alert: MiniRedisNoLeader
         expr: miniredis_cluster_has_leader == 0
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has no leader, and refuses commands."
-          runbook: docs/alerts.md#miniredisnoleader
+          runbook: docs/reference/alerts.md#miniredisnoleader
       - alert: MiniRedisClusterDown
         expr: miniredis_cluster_up == 0 and miniredis_cluster_leader == 1
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} leads its shard, but reports that the cluster is down."
-          runbook: docs/alerts.md#miniredisclusterdown
+          runbook: docs/reference/alerts.md#miniredisclusterdown
       - alert: MiniRedisFrequentLeaderChanges
         # A rolling restart of five members changes the leader up to five times.
         expr: increase(miniredis_cluster_leader_changes_total[15m]) > 6
@@ -39,7 +39,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has seen more than 6 leader changes in 15 minutes."
-          runbook: docs/alerts.md#miniredisfrequentleaderchanges
+          runbook: docs/reference/alerts.md#miniredisfrequentleaderchanges
   - name: mini-redis-members
     rules:
       - alert: MiniRedisRedundancyLost
@@ -48,35 +48,35 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The group that {{ $labels.instance }} leads cannot survive another failure."
-          runbook: docs/alerts.md#miniredisredundancylost
+          runbook: docs/reference/alerts.md#miniredisredundancylost
       - alert: MiniRedisMemberUnhealthy
         expr: miniredis_cluster_member_healthy == 0
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "The member {{ $labels.member }} is down, behind, or has an alarm."
-          runbook: docs/alerts.md#miniredismemberunhealthy
+          runbook: docs/reference/alerts.md#miniredismemberunhealthy
       - alert: MiniRedisMemberAlarm
         expr: miniredis_cluster_alarm == 1
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has the alarm {{ $labels.alarm }}, and serves no reads."
-          runbook: docs/alerts.md#miniredismemberalarm
+          runbook: docs/reference/alerts.md#miniredismemberalarm
       - alert: MiniRedisMemberLagging
         expr: miniredis_cluster_lag_seconds > 10 and miniredis_cluster_has_leader == 1
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} is more than 10 seconds behind its leader."
-          runbook: docs/alerts.md#miniredismemberlagging
+          runbook: docs/reference/alerts.md#miniredismemberlagging
       - alert: MiniRedisDataMismatch
         # Also after a repair, since the cause is still unknown.
         expr: miniredis_cluster_digest_mismatch == 1 or increase(miniredis_cluster_digest_mismatches_total[1h]) > 0
         labels: { severity: critical }
         annotations:
           summary: "A consistency check on {{ $labels.instance }} has found members with different data."
-          runbook: docs/alerts.md#miniredisdatamismatch
+          runbook: docs/reference/alerts.md#miniredisdatamismatch
       - alert: MiniRedisConsistencyCheckIncomplete
         expr: |
           increase(miniredis_cluster_digest_checks_total[3h]) > 2
@@ -85,7 +85,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "No consistency check on {{ $labels.instance }} has found all members equal for 3 hours."
-          runbook: docs/alerts.md#miniredisconsistencycheckincomplete
+          runbook: docs/reference/alerts.md#miniredisconsistencycheckincomplete
       - alert: MiniRedisClockDrift
         # Half of the default cluster-max-clock-skew.
         expr: abs(miniredis_cluster_clock_offset_seconds) > 0.5
@@ -93,7 +93,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The clock of {{ $labels.instance }} is more than 0.5 seconds from that of the majority."
-          runbook: docs/alerts.md#miniredisclockdrift
+          runbook: docs/reference/alerts.md#miniredisclockdrift
       - alert: MiniRedisMemoryNearLimit
         expr: |
           miniredis_memory_used_bytes / (miniredis_cluster_memory_limit_bytes > 0) > 0.9
@@ -102,7 +102,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The data on {{ $labels.instance }} takes more than 90 % of what its smallest member can hold."
-          runbook: docs/alerts.md#miniredismemorynearlimit
+          runbook: docs/reference/alerts.md#miniredismemorynearlimit
   - name: mini-redis-disk
     rules:
       - alert: MiniRedisDiskStalls
@@ -110,48 +110,48 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The disk of {{ $labels.instance }} has exceeded cluster-disk-timeout."
-          runbook: docs/alerts.md#miniredisdiskstalls
+          runbook: docs/reference/alerts.md#miniredisdiskstalls
       - alert: MiniRedisSlowFsync
         expr: histogram_quantile(0.99, rate(miniredis_cluster_fsync_duration_seconds_bucket[5m])) > 0.25
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "The 99th percentile of fsync on {{ $labels.instance }} is above 250 ms."
-          runbook: docs/alerts.md#miniredisslowfsync
+          runbook: docs/reference/alerts.md#miniredisslowfsync
       - alert: MiniRedisSlowCommits
         expr: histogram_quantile(0.99, rate(miniredis_cluster_commit_duration_seconds_bucket[5m])) > 0.5
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "The 99th percentile of commits on {{ $labels.instance }} is above 500 ms."
-          runbook: docs/alerts.md#miniredisslowcommits
+          runbook: docs/reference/alerts.md#miniredisslowcommits
       - alert: MiniRedisSnapshotFailed
         expr: increase(miniredis_cluster_snapshots_total{event="failed"}[1h]) > 0
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} could not save a snapshot, so its Raft log keeps growing."
-          runbook: docs/alerts.md#miniredissnapshotfailed
+          runbook: docs/reference/alerts.md#miniredissnapshotfailed
       - alert: MiniRedisLogNotCompacted
         expr: miniredis_cluster_log_bytes > 3 * miniredis_cluster_snapshot_threshold_bytes + 64 * 1024 * 1024
         for: 15m
         labels: { severity: warning }
         annotations:
           summary: "The Raft log of {{ $labels.instance }} is far larger than the size at which a snapshot is due."
-          runbook: docs/alerts.md#miniredislognotcompacted
+          runbook: docs/reference/alerts.md#miniredislognotcompacted
       - alert: MiniRedisDiskSpaceLow
         expr: miniredis_cluster_disk_free_bytes < 2 * miniredis_cluster_snapshot_threshold_bytes + 256 * 1024 * 1024
         for: 5m
         labels: { severity: critical }
         annotations:
           summary: "The disk of {{ $labels.instance }} has little more room than its next snapshot and its log need."
-          runbook: docs/alerts.md#miniredisdiskspacelow
+          runbook: docs/reference/alerts.md#miniredisdiskspacelow
       - alert: MiniRedisDiskFillingUp
         expr: predict_linear(miniredis_cluster_disk_free_bytes[1h], 4 * 3600) < 0
         for: 1h
         labels: { severity: warning }
         annotations:
           summary: "At the present rate, the disk of {{ $labels.instance }} is full within 4 hours."
-          runbook: docs/alerts.md#miniredisdiskfillingup
+          runbook: docs/reference/alerts.md#miniredisdiskfillingup
   - name: mini-redis-operations
     rules:
       - alert: MiniRedisBackupTooOld
@@ -160,14 +160,14 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has missed two scheduled backups."
-          runbook: docs/alerts.md#miniredisbackuptooold
+          runbook: docs/reference/alerts.md#miniredisbackuptooold
       - alert: MiniRedisBackupFailing
         expr: miniredis_backup_consecutive_failures > 0
         for: 15m
         labels: { severity: warning }
         annotations:
           summary: "The backups of {{ $labels.instance }} are failing."
-          runbook: docs/alerts.md#miniredisbackupfailing
+          runbook: docs/reference/alerts.md#miniredisbackupfailing
       - alert: MiniRedisUpgradeNotFinalized
         expr: |
           miniredis_cluster_feature_version_available > miniredis_cluster_feature_version
@@ -176,18 +176,18 @@ groups:
         labels: { severity: info }
         annotations:
           summary: "All nodes around {{ $labels.instance }} support a newer feature version than the active one."
-          runbook: docs/alerts.md#miniredisupgradenotfinalized
+          runbook: docs/reference/alerts.md#miniredisupgradenotfinalized
       - alert: MiniRedisSecretRotationUnfinished
         expr: miniredis_cluster_bus_previous_secret == 1
         for: 1d
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} still accepts the previous secret of the cluster bus."
-          runbook: docs/alerts.md#miniredissecretrotationunfinished
+          runbook: docs/reference/alerts.md#miniredissecretrotationunfinished
       - alert: MiniRedisBusConnectionsRefused
         expr: increase(miniredis_cluster_bus_refused_total[5m]) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} keeps refusing connections to its cluster bus."
-          runbook: docs/alerts.md#miniredisbusconnectionsrefused
+          runbook: docs/reference/alerts.md#miniredisbusconnectionsrefused

@@ -3,7 +3,7 @@
  *
  * <p>Start at {@link io.miniredis.async.Async}. Names, edge cases, cancellation and exceptions
  * follow CPython 3.13. The Javadoc states each difference that Java requires, and {@code
- * docs/async-python.md} lists them.
+ * docs/reference/async-python.md} lists them.
  *
  * <h2>Scheduling</h2>
  *

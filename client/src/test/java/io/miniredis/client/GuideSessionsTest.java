@@ -35,8 +35,8 @@ class GuideSessionsTest {
   static Stream<String> sessions() throws IOException {
     Path docs = Path.of("..", "docs");
     String pages =
-        Files.readString(docs.resolve("queue.md"))
-            + Files.readString(docs.resolve("queue-production.md"));
+        Files.readString(docs.resolve("guides/queue.md"))
+            + Files.readString(docs.resolve("guides/queue-production.md"));
     return SESSION.matcher(pages).results().map(session -> session.group(1));
   }
 

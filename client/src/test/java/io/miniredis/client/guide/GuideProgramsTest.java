@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class GuideProgramsTest {
 
   @ParameterizedTest
-  @CsvSource({"EmailProducer, queue-java.md", "EmailWorker, queue-production.md"})
+  @CsvSource({"EmailProducer, guides/queue-java.md", "EmailWorker, guides/queue-production.md"})
   void thePageHasTheWholeProgram(String program, String page) throws IOException {
     Path file = Path.of("src/test/java/io/miniredis/client/guide", program + ".java");
     String source = Files.readString(file).replaceFirst("package .*;\n\n", "");

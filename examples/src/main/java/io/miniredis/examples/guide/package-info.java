@@ -1,5 +1,6 @@
 /**
- * The programs of {@code docs/async.md}. Each is one file that also works in a project of its own.
+ * The programs of {@code docs/guides/async.md}. Each is one file that also works in a project of
+ * its own.
  */
 @NullMarked
 package io.miniredis.examples.guide;

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the programs of {@code docs/async.md}, and ends them with SIGTERM, which acts as Ctrl-C. */
+/**
+ * Runs the programs of {@code docs/guides/async.md}, and ends them with SIGTERM, which acts as
+ * Ctrl-C.
+ */
 @Timeout(120)
 @Tag("external")
 class GuideProgramsTest {
@@ -41,7 +44,7 @@ class GuideProgramsTest {
   void theGuideHasTheWholeProgramAndItNeedsOnlyTheLibrary(Class<?> program) throws IOException {
     String file = "src/main/java/" + program.getName().replace('.', '/') + ".java";
     String source = Files.readString(Path.of(file)).replaceFirst("package .*;\n\n", "");
-    assertThat(Files.readString(Path.of("../docs/async.md")))
+    assertThat(Files.readString(Path.of("../docs/guides/async.md")))
         .contains("```java\n" + source + "```");
     assertThat(source.lines().filter(line -> line.startsWith("import ")))
         .allMatch(line -> line.matches("import (static )?(java|io\\.miniredis\\.async)\\..*"));

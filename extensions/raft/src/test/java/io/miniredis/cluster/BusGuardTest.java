@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node with a password or an ACL user never has an open bus: docs/cluster-security.md. */
+/** A node with a password or an ACL user never has an open bus: docs/guides/cluster-security.md. */
 class BusGuardTest {
   private static final String NEEDS_SECRET = "needs cluster-secret";
   private static final String MUST_DIFFER = "must differ from the password";

@@ -22,7 +22,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What docs/members.md promises beside its procedures: refusals, restarts, and other shards. */
+/**
+ * What docs/guides/members.md promises beside its procedures: refusals, restarts, and other shards.
+ */
 @Tag("slow")
 class MembersOnRaftTest {
   @TempDir Path directory;

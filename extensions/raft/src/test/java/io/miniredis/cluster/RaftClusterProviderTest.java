@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The procedures of docs/cluster.md, with whole servers in one JVM. */
+/** The procedures of docs/guides/cluster.md, with whole servers in one JVM. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class RaftClusterProviderTest {

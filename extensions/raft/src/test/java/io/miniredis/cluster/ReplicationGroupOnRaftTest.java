@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The parts of docs/high-availability.md that an embedded group lacks: TLS, and the founding by
- * Raft.
+ * The parts of docs/guides/high-availability.md that an embedded group lacks: TLS, and the founding
+ * by Raft.
  */
 class ReplicationGroupOnRaftTest {
   @TempDir Path directory;

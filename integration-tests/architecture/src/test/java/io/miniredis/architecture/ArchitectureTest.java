@@ -312,7 +312,7 @@ class ArchitectureTest {
   @Test
   void thePageOnConcurrencyListsEveryLock() {
     Pattern lock = Pattern.compile("\\bsynchronized\\b|\\bnew (Reentrant\\w*|Stamped)Lock\\b");
-    String page = Repository.read(Repository.ROOT.resolve("docs/concurrency.md"));
+    String page = Repository.read(Repository.ROOT.resolve("docs/internals/concurrency.md"));
     String section = page.substring(page.indexOf("## Locks"), page.indexOf("## Transactions"));
     assertThat(
             Repository.mainSources()
@@ -321,7 +321,8 @@ class ArchitectureTest {
                 .filter(file -> lock.matcher(withoutComments(file)).find())
                 .map(file -> file.getFileName().toString().replace(".java", "")))
         .isNotEmpty()
-        .allMatch(name -> section.contains("`" + name + "`"), "named in docs/concurrency.md");
+        .allMatch(
+            name -> section.contains("`" + name + "`"), "named in docs/internals/concurrency.md");
   }
 
   @Test

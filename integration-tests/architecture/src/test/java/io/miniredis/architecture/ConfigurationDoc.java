@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Generates {@code docs/configuration.md} from the table of settings. The descriptions are the
- * Javadoc of the rows.
+ * Generates {@code docs/reference/configuration.md} from the table of settings. The descriptions
+ * are the Javadoc of the rows.
  */
 final class ConfigurationDoc {
   /** A Javadoc comment without its period, and the setting's name. */
@@ -46,7 +46,7 @@ final class ConfigurationDoc {
     # Configuration
 
     This page lists the settings. Put them into a `redis.conf` (the file of a real Redis works) or on the command line, which has
-    priority: `bin/mini-redis redis.conf --port 7000 --save ""`. [Operations](operations.md#settings) shows all ways.
+    priority: `bin/mini-redis redis.conf --port 7000 --save ""`. [Operations](../guides/operations.md#settings) shows all ways.
 
     - **At run time**: whether `CONFIG SET` can change the setting; *guarded* ones require
       `enable-protected-configs`.
@@ -55,7 +55,7 @@ final class ConfigurationDoc {
       - *ignored*: any value is accepted, so that existing files load. The description says why nothing is lost, and the server logs that reason if you might miss the effect.
       - *refused*: ignoring it would be unsafe, so any value but the default stops the start, and fails in `CONFIG SET`.
     - Units of bytes: `k`, `m`, `g` are thousands, `kb`, `mb`, `gb` are 1024.
-    - `rename-command`, `include` and `user` are supported too; `loadmodule` takes [the modules that are built in](migrating.md#from-redis-stack). `sentinel` is rejected.
+    - `rename-command`, `include` and `user` are supported too; `loadmodule` takes [the modules that are built in](../guides/migrating.md#from-redis-stack). `sentinel` is rejected.
 
     This file is generated from the table of settings: `%s`
     """

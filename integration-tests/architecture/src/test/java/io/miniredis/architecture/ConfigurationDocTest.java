@@ -58,7 +58,7 @@ class ConfigurationDocTest {
 
   @Test
   void theDocumentationIsUpToDate() throws IOException {
-    Path file = Repository.ROOT.resolve("docs/configuration.md");
+    Path file = Repository.ROOT.resolve("docs/reference/configuration.md");
     if ("write".equals(System.getProperty("docs"))) {
       Files.createDirectories(file.getParent());
       Files.writeString(file, ConfigurationDoc.text());

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The classes in the second column of {@code docs/glossary.md} exist. */
+/** The classes in the second column of {@code docs/reference/glossary.md} exist. */
 class GlossaryTest {
   private static final Pattern CLASS = Pattern.compile("`([A-Z]\\w+)`");
 
@@ -22,7 +22,7 @@ class GlossaryTest {
             .map(file -> file.getFileName().toString())
             .collect(Collectors.toSet());
     List<String> classes =
-        Files.readAllLines(Repository.ROOT.resolve("docs/glossary.md")).stream()
+        Files.readAllLines(Repository.ROOT.resolve("docs/reference/glossary.md")).stream()
             .filter(line -> line.startsWith("| "))
             .map(line -> line.split("\\|")[2])
             .flatMap(cell -> CLASS.matcher(cell).results())

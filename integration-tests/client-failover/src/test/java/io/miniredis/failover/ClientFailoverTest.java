@@ -24,9 +24,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the settings of {@code docs/high-availability-clients.md}. Only the kernel can drop packets
- * so that TCP keepalive and {@code TCP_USER_TIMEOUT} notice, so the {@link Experiment} gets a
- * network namespace with a firewall of its own.
+ * Runs the settings of {@code docs/guides/high-availability-clients.md}. Only the kernel can drop
+ * packets so that TCP keepalive and {@code TCP_USER_TIMEOUT} notice, so the {@link Experiment} gets
+ * a network namespace with a firewall of its own.
  *
  * <p>The script {@code run} of this module chooses other deployments and faults.
  */
@@ -76,7 +76,7 @@ class ClientFailoverTest {
         sources.add(withoutIndentation(Files.readString(file)));
       }
     }
-    String page = Files.readString(ROOT.resolve("docs/high-availability-clients.md"));
+    String page = Files.readString(ROOT.resolve("docs/guides/high-availability-clients.md"));
 
     assertThat(EXAMPLE.matcher(page).results().map(found -> withoutIndentation(found.group(1))))
         .isNotEmpty()

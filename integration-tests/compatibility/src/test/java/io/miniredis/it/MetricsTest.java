@@ -59,7 +59,7 @@ class MetricsTest {
 
   @Test
   void theAlarmRulesOfTheGuideSeeAQueueInTrouble() throws Exception {
-    String rules = Files.readString(Path.of("../../docs/observability.md"));
+    String rules = Files.readString(Path.of("../../docs/guides/observability.md"));
     List<MatchResult> series =
         Pattern.compile("(?<![`\\w])(miniredis_queue_\\w+)(?:\\{(.+?)})?")
             .matcher(rules)

@@ -25,14 +25,14 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs each section of {@code docs/migrating.md} in an empty directory, with a real redis-server
- * and under traffic with expiring keys. As in a reader's shell, a failed command does not end the
- * script.
+ * Runs each section of {@code docs/guides/migrating.md} in an empty directory, with a real
+ * redis-server and under traffic with expiring keys. As in a reader's shell, a failed command does
+ * not end the script.
  */
 @Tag("external")
 class MigrationGuideTest {
   private static final Path PAGE =
-      Path.of(System.getProperty("mini-redis.root", "."), "docs", "migrating.md");
+      Path.of(System.getProperty("mini-redis.root", "."), "docs", "guides/migrating.md");
 
   private static final Pattern COMMANDS = Pattern.compile("```sh\\n(.*?)```", Pattern.DOTALL);
 

@@ -294,7 +294,7 @@ public final class BackupScheduler {
     int doublings = Math.min(consecutiveFailures.get(), MAX_DOUBLINGS);
     nextAttemptNanos = engine.clock().nanos() + (FIRST_RETRY_NANOS << doublings);
     LOG.error(
-        "The backup to {} has failed, and the older ones are kept: {}. See docs/backup.md",
+        "The backup to {} has failed, and the older ones are kept: {}. See docs/guides/backup.md",
         directory().path(),
         FileErrors.describe(cause));
     failures.incrementAndGet();

@@ -118,7 +118,7 @@ final class DataDirectory {
           "this is the Raft log of a member of a replication group or a cluster, but cluster-nodes"
               + " is not set. Set it again. To move to a single server, take a snapshot from the"
               + " running leader, and start in a new directory: see 'Back to one server' in"
-              + " docs/high-availability.md");
+              + " docs/guides/high-availability.md");
     }
     if (PendingRestore.isIn(disk, directory)) {
       throw new DataException(
@@ -316,7 +316,7 @@ final class DataDirectory {
     if (isSnapshotAhead) {
       LOG.warn(
           "The append-only file {} has lost its end, so {} may have newer data. To load that"
-              + " instead, see docs/recovery.md",
+              + " instead, see docs/guides/recovery.md",
           stored.path(),
           snapshotFile);
     }

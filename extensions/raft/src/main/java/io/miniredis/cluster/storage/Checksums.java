@@ -24,7 +24,7 @@ public final class Checksums {
   /** The remedy for a file that the member cannot do without. */
   public static final String RESYNCHRONIZE =
       "Move this node's raft directory away and start it again: it then copies the data from the"
-          + " other members. If no other member has the data, see docs/recovery.md first";
+          + " other members. If no other member has the data, see docs/guides/recovery.md first";
 
   private static final int TRAILER_BYTES = trailer(new byte[0]).length;
 

@@ -35,20 +35,20 @@ class GuideTest {
   @ValueSource(
       strings = {
         "README.md",
-        "docs/clock.md",
-        "docs/embedded.md",
-        "docs/faults.md",
-        "docs/journal.md",
-        "docs/junit.md",
-        "docs/junit4-testng.md",
-        "docs/quarkus-micronaut.md",
-        "docs/queue-java.md",
-        "docs/queue-production.md",
-        "docs/queue-spring.md",
-        "docs/spring.md",
-        "docs/switching.md",
-        "docs/test-options.md",
-        "docs/testcontainers.md"
+        "docs/guides/clock.md",
+        "docs/guides/embedded.md",
+        "docs/guides/faults.md",
+        "docs/guides/journal.md",
+        "docs/guides/junit.md",
+        "docs/guides/junit4-testng.md",
+        "docs/guides/quarkus-micronaut.md",
+        "docs/guides/queue-java.md",
+        "docs/guides/queue-production.md",
+        "docs/guides/queue-spring.md",
+        "docs/guides/spring.md",
+        "docs/getting-started/switching.md",
+        "docs/guides/test-options.md",
+        "docs/guides/testcontainers.md"
       })
   void everyExampleIsPartOfATest(String page) throws IOException {
     assertTested(EXAMPLE, Files.readString(Path.of("../..", page)));

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
-/** The examples of docs/switching.md. Those with fixed ports are compiled, but do not run. */
+/**
+ * The examples of docs/getting-started/switching.md. Those with fixed ports are compiled, but do
+ * not run.
+ */
 class SwitchingTest {
   @RegisterExtension
   static final MiniRedisExtension redis = MiniRedisExtension.builder().version("7").build();

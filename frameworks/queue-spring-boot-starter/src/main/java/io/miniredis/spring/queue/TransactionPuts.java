@@ -191,7 +191,7 @@ final class TransactionPuts implements TransactionSynchronization {
     String message =
         "The transaction has committed, but these jobs were not put, or may not have been: "
             + describe(sending.failed)
-            + ". Put them again, or use an outbox (docs/queue-spring.md). The reason: "
+            + ". Put them again, or use an outbox (docs/guides/queue-spring.md). The reason: "
             + cause.getMessage();
     LOG.error(message, cause);
     return new PutAfterCommitException(message, sending.failed, cause);

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Generates {@code docs/compatibility.md} from the commands of the server. */
+/** Generates {@code docs/reference/compatibility.md} from the commands of the server. */
 final class CompatibilityDoc {
   /** A table of the page: a command group, as {@code commands.tsv} names it. */
   private record Section(String group, String title) {}
@@ -186,9 +186,9 @@ final class CompatibilityDoc {
 
     This page lists which commands work, and how they differ from Redis. The server has the commands of Redis 8.12, is compared with Redis 8.8, and reports itself as 8.8.
     Of the %d commands and subcommands of Redis 8.12 and its built-in modules, %d work. The tables also contain commands of Valkey, and those of
-    [queues](queue.md), which Redis does not have.
+    [queues](../guides/queue.md), which Redis does not have.
 
-    - **works**: with all options, errors and edge cases. [Test cases](../integration-tests/compatibility/src/test/resources/conformance/README.md)
+    - **works**: with all options, errors and edge cases. [Test cases](../../integration-tests/compatibility/src/test/resources/conformance/README.md)
       and random command sequences compare the replies of the core commands and of vector sets byte for byte with a real Redis.
       JSON, search, time series, probabilistic types and commands newer than 8.8 follow Redis's documentation instead.
     - **not yet**: an unknown command, or one that only replies with an error.
@@ -244,7 +244,7 @@ final class CompatibilityDoc {
 
   private String link(String command) {
     String source = sources.get(command);
-    return source == null ? "`" + command + "`" : "[`" + command + "`](../" + source + ")";
+    return source == null ? "`" + command + "`" : "[`" + command + "`](../../" + source + ")";
   }
 
   private String state(Row row) {

@@ -40,7 +40,7 @@ class CompatibilityDocTest {
 
   @Test
   void theDocumentationIsUpToDate() throws IOException {
-    Path file = ROOT.resolve("docs/compatibility.md");
+    Path file = ROOT.resolve("docs/reference/compatibility.md");
     String text = new CompatibilityDoc(there, notes, CommandSources.find(ROOT)).text();
     if ("write".equals(System.getProperty("docs"))) {
       Files.writeString(file, text);

@@ -5,7 +5,7 @@ import java.util.Locale;
 
 /**
  * A line of {@code compatibility-notes.tsv}, the remarks on commands in {@code
- * docs/compatibility.md}.
+ * docs/reference/compatibility.md}.
  *
  * @param command in capitals, {@code @group}, or {@code *} for the whole server
  * @param text a sentence in Markdown, including the reason

@@ -78,7 +78,9 @@ class ComposeFilesTest {
   void theCommandsOfTheDeploymentPageSurviveTheLossOfAContainer() throws IOException {
     project = new ComposeProject("docker-compose.replication-group.yml", image, directory);
     try (ComposeProject running = project) {
-      assertThat(running.runPage(DocPage.of("high-availability-deployment.md").block("Compose")))
+      assertThat(
+              running.runPage(
+                  DocPage.of("guides/high-availability-deployment.md").block("Compose")))
           .endsWith("value");
     }
   }

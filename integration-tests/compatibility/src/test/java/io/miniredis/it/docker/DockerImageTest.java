@@ -238,7 +238,7 @@ class DockerImageTest {
   @ParameterizedTest
   @CsvSource({"128 MiB, 128", "192 MiB, 192", "256 MiB, 256", "512 MiB, 512", "1 GiB, 1024"})
   void eachSizeHoldsTheDataThatThePageNames(String size, long mib) throws IOException {
-    Path page = Path.of(System.getProperty("mini-redis.root", "."), "docs/memory.md");
+    Path page = Path.of(System.getProperty("mini-redis.root", "."), "docs/guides/memory.md");
     Matcher row =
         Pattern.compile("(?m)^\\| " + size + "[^|]*\\| (\\d+) MiB").matcher(Files.readString(page));
     assertThat(row.find()).isTrue();

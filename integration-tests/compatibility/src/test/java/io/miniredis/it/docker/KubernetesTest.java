@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("external")
 @SuppressWarnings("NullAway.Init") // the test starts its shell
 class KubernetesTest {
-  private static final DocPage BACKUP = DocPage.of("backup.md");
+  private static final DocPage BACKUP = DocPage.of("guides/backup.md");
   private static final List<String> RESTORE = BACKUP.blocks("Restore with a Job");
   private static final int UPLOAD = 0;
   private static final int RUN_THE_JOB = 1;
@@ -51,7 +51,7 @@ class KubernetesTest {
   }
 
   private void thePodsWriteBackups() {
-    shell.run(DocPage.of("high-availability-deployment.md").blocks("Kubernetes").get(0));
+    shell.run(DocPage.of("guides/high-availability-deployment.md").blocks("Kubernetes").get(0));
     for (int pod = 0; pod < 3; pod++) {
       shell.await("kubectl exec mini-redis-" + pod + " -- ls /data/backups", "backup-000001");
     }

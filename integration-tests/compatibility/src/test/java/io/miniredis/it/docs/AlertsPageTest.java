@@ -23,10 +23,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks docs/alerts.md, its rules and its dashboard with promtool and against real members. */
+/**
+ * Checks docs/reference/alerts.md, its rules and its dashboard with promtool and against real
+ * members.
+ */
 @Tag("external")
 class AlertsPageTest {
-  private static final DocPage PAGE = DocPage.of("alerts.md");
+  private static final DocPage PAGE = DocPage.of("reference/alerts.md");
   private static final Path FILES = DocPage.ROOT.resolve("distribution/standalone/monitoring");
   private static final Pattern SELECTOR = Pattern.compile("(miniredis_\\w+)(?:\\{([^}]*)})?");
 
@@ -48,9 +51,10 @@ class AlertsPageTest {
     assertThat(find("alertname: (\\w+)\n +exp_alerts", read("alerts.test.yml")))
         .isNotEmpty()
         .isEqualTo(alerts);
-    assertThat(find("### (\\w+)", Files.readString(DocPage.ROOT.resolve("docs/alerts.md"))))
+    assertThat(
+            find("### (\\w+)", Files.readString(DocPage.ROOT.resolve("docs/reference/alerts.md"))))
         .isEqualTo(alerts);
-    assertThat(find("runbook: docs/alerts.md#(\\w+)", rules))
+    assertThat(find("runbook: docs/reference/alerts.md#(\\w+)", rules))
         .isEqualTo(alerts.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList());
   }
 

@@ -9,13 +9,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows docs/backup.md from top to bottom, up to the steps of {@code KubernetesTest}. The shards
- * of its cluster have one node each; with {@code -Dbackup.replicas=true}, three as on the page.
+ * Follows docs/guides/backup.md from top to bottom, up to the steps of {@code KubernetesTest}. The
+ * shards of its cluster have one node each; with {@code -Dbackup.replicas=true}, three as on the
+ * page.
  */
 @Tag("external")
 @SuppressWarnings("NullAway.Init") // the test starts its shell
 class BackupPageTest {
-  private static final DocPage PAGE = DocPage.of("backup.md");
+  private static final DocPage PAGE = DocPage.of("guides/backup.md");
 
   @TempDir Path directory;
   private PageShell shell;

@@ -10,10 +10,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The procedures of {@code docs/cluster-security.md}, one after the other on one group. */
+/** The procedures of {@code docs/guides/cluster-security.md}, one after the other on one group. */
 @Tag("external")
 class ClusterSecurityPageTest {
-  private static final DocPage PAGE = DocPage.of("cluster-security.md");
+  private static final DocPage PAGE = DocPage.of("guides/cluster-security.md");
 
   private static final String START_WRITER =
       """

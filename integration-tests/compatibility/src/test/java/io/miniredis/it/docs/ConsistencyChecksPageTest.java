@@ -8,10 +8,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The procedures of {@code docs/cluster-consistency-checks.md}. */
+/** The procedures of {@code docs/guides/cluster-consistency-checks.md}. */
 @Tag("external")
 class ConsistencyChecksPageTest {
-  private static final DocPage PAGE = DocPage.of("cluster-consistency-checks.md");
+  private static final DocPage PAGE = DocPage.of("guides/cluster-consistency-checks.md");
   private static final String CHECK = "Check now";
   private static final String REPAIR = "Automatic repair";
   private static final String DECIDE = "No majority agrees with the leader";

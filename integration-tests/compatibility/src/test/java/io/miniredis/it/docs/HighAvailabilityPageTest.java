@@ -7,10 +7,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The procedures of {@code docs/high-availability.md}. */
+/** The procedures of {@code docs/guides/high-availability.md}. */
 @Tag("external")
 class HighAvailabilityPageTest {
-  private static final DocPage PAGE = DocPage.of("high-availability.md");
+  private static final DocPage PAGE = DocPage.of("guides/high-availability.md");
 
   @TempDir Path directory;
 

@@ -15,15 +15,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows docs/members.md under load, the procedures of cluster.md, and the repair of a member in
- * recovery.md. With {@code -Dmembers.all=true} the cluster also runs all that the group does.
+ * Follows docs/guides/members.md under load, the procedures of cluster.md, and the repair of a
+ * member in recovery.md. With {@code -Dmembers.all=true} the cluster also runs all that the group
+ * does.
  */
 @SuppressWarnings("NullAway.Init")
 @Tag("external")
 class MembersPageTest {
-  private static final DocPage PAGE = DocPage.of("members.md");
-  private static final DocPage CLUSTER = DocPage.of("cluster.md");
-  private static final DocPage RECOVERY = DocPage.of("recovery.md");
+  private static final DocPage PAGE = DocPage.of("guides/members.md");
+  private static final DocPage CLUSTER = DocPage.of("guides/cluster.md");
+  private static final DocPage RECOVERY = DocPage.of("guides/recovery.md");
   private static final String DAMAGED = "`The Raft log is damaged or incomplete at byte N of FILE`";
   private static final String INFO =
       "redis-cli -p 7000 INFO cluster; redis-cli -p 7000 CLUSTER INFO";

@@ -13,14 +13,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The sections "Start" of docs/high-availability.md and cluster.md. The machines a, b and c are
- * directories, each with ports of its own. {@code ComposeFilesTest} starts the containers.
+ * The sections "Start" of docs/guides/high-availability.md and cluster.md. The machines a, b and c
+ * are directories, each with ports of its own. {@code ComposeFilesTest} starts the containers.
  */
 @SuppressWarnings("NullAway.Init")
 @Tag("external")
 class StartSectionsTest {
-  private static final List<String> GROUP = DocPage.of("high-availability.md").blocks("Start");
-  private static final List<String> CLUSTER = DocPage.of("cluster.md").blocks("Start");
+  private static final List<String> GROUP =
+      DocPage.of("guides/high-availability.md").blocks("Start");
+  private static final List<String> CLUSTER = DocPage.of("guides/cluster.md").blocks("Start");
   private static final List<String> MACHINES = List.of("a", "b", "c");
 
   @TempDir Path directory;

@@ -8,10 +8,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The procedures of {@code docs/cluster-unequal-members.md}. */
+/** The procedures of {@code docs/guides/cluster-unequal-members.md}. */
 @Tag("external")
 class UnequalMembersPageTest {
-  private static final DocPage PAGE = DocPage.of("cluster-unequal-members.md");
+  private static final DocPage PAGE = DocPage.of("guides/cluster-unequal-members.md");
 
   @TempDir Path directory;
 

@@ -22,12 +22,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows docs/cluster-upgrades.md with this build and a {@linkplain Build#next later one}. With
- * {@code -Dupgrade.shards=2} the rolling upgrade runs in a cluster of six nodes.
+ * Follows docs/guides/cluster-upgrades.md with this build and a {@linkplain Build#next later one}.
+ * With {@code -Dupgrade.shards=2} the rolling upgrade runs in a cluster of six nodes.
  */
 @Tag("external")
 class UpgradesPageTest {
-  private static final DocPage PAGE = DocPage.of("cluster-upgrades.md");
+  private static final DocPage PAGE = DocPage.of("guides/cluster-upgrades.md");
   private static final int SHARDS = Integer.getInteger("upgrade.shards", 1);
   private static final String REFUSED = "needs feature version 2, but the active version is 1";
 

@@ -102,7 +102,7 @@ class CorruptFilesTest {
         .isEqualTo(
             file("dump.rdb")
                 + ", byte 0: not an RDB file: it does not begin with REDIS or VALKEY. If the file is"
-                + " damaged, restore a backup: see docs/recovery.md");
+                + " damaged, restore a backup: see docs/guides/recovery.md");
     write("dump.rdb", new byte[0]);
     assertThat(refusal()).startsWith(file("dump.rdb") + ", byte 0: not an RDB file");
   }

@@ -92,7 +92,7 @@ class ConsoleAccessTest {
 
   private void createDocumentedUser() throws IOException {
     List<String> recipes =
-        Files.readString(Path.of("../../docs/console.md"))
+        Files.readString(Path.of("../../docs/guides/console.md"))
             .lines()
             .filter(line -> line.startsWith("ACL SETUSER support "))
             .toList();

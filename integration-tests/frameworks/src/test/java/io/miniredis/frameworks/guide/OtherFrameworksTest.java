@@ -19,8 +19,8 @@ import org.testng.TestNG;
 import redis.clients.jedis.Jedis;
 
 /**
- * Runs the examples of docs/junit4-testng.md and docs/quarkus-micronaut.md. Those of Quarkus and
- * Micronaut run without an application, which would need a build of its own.
+ * Runs the examples of docs/guides/junit4-testng.md and docs/guides/quarkus-micronaut.md. Those of
+ * Quarkus and Micronaut run without an application, which would need a build of its own.
  */
 class OtherFrameworksTest {
   @Test

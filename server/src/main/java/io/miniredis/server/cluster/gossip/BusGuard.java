@@ -158,7 +158,7 @@ public final class BusGuard {
           + (accepted.accepted().get(0).isEmpty()
               ? "set the same long random cluster-secret on all nodes"
               : "clear cluster-previous-secret, whose value 'none' keeps the bus open")
-          + " (docs/cluster-security.md)";
+          + " (docs/guides/cluster-security.md)";
     }
     String sentinelPassword = config.get(Settings.SENTINEL_PASSWORD);
     if (all.stream().anyMatch(sharesSecret)

@@ -167,7 +167,7 @@ public final class MemberChanges {
     return CommandError.of(
         "CLUSTERDOWN Changing the members needs a leader, and none has answered: "
             + describeUnusable(list.of(group.members()))
-            + ". Start a majority of the members; if their disks are lost, see docs/members.md");
+            + ". Start a majority of the members; if their disks are lost, see docs/guides/members.md");
   }
 
   // ---- on the leader

@@ -65,7 +65,7 @@ record Verdict(
             ? ". A majority agrees with the leader, so the others are repaired from its data"
             : ". No majority agrees with the leader, so nothing is overwritten. Run SAVE on each"
                 + " member before any restart or failover, and see"
-                + " docs/cluster-consistency-checks.md");
+                + " docs/guides/cluster-consistency-checks.md");
     return new Verdict(
         Outcome.DIFFERENT, details.toString(), confirmed, confirmed ? different : List.of());
   }

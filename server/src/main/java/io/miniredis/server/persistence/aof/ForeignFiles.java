@@ -61,7 +61,7 @@ final class ForeignFiles {
     LOG.warn(
         "{} has append-only files that this server has not loaded, and now replaces. They are kept"
             + " in {}: delete that directory if you do not need their data, or see"
-            + " docs/recovery.md",
+            + " docs/guides/recovery.md",
         files.directory(),
         aside);
     for (int i = unlisted.size() - 1; i >= 0; i--) { // a base marks the others as leftovers

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Hashes what the log determines of a key, and nothing that a member decides by itself: no
  * encoding, no time of access, nothing that depends on its clock. So keys and elements that have
- * expired count until the leader has deleted them. docs/cluster-consistency-checks.md lists what is
- * left out.
+ * expired count until the leader has deleted them. docs/guides/cluster-consistency-checks.md lists
+ * what is left out.
  *
  * <p>{@code DEBUG DIGEST} does not serve here: it equals that of Redis, which ignores the times of
  * expiry and the groups of a stream, and cannot be computed in steps.

@@ -31,7 +31,8 @@ public class DataException extends IOException {
     }
     DataException advised =
         new DataException(
-            getMessage() + ". If the file is damaged, restore a backup: see docs/recovery.md");
+            getMessage()
+                + ". If the file is damaged, restore a backup: see docs/guides/recovery.md");
     advised.initCause(getCause());
     return advised;
   }
