@@ -163,9 +163,9 @@ public final class StreamWriter implements AutoCloseable {
 
   /**
    * Returns a property of the connection: {@code peername} and {@code sockname} (a {@link
-   * SocketAddress}), {@code socket} (Netty's channel), and with TLS {@code ssl_object} (the {@link
-   * SSLEngine}), {@code cipher} (the suite's name) and {@code peercert} (the peer's certificate).
-   * Null if it is unknown.
+   * java.net.SocketAddress}), {@code socket} (Netty's channel), and with TLS {@code ssl_object}
+   * (the {@link javax.net.ssl.SSLEngine}), {@code cipher} (the suite's name) and {@code peercert}
+   * (the peer's certificate). Null if it is unknown.
    */
   public @Nullable Object getExtraInfo(String name) {
     return switch (name) {
