@@ -940,6 +940,46 @@
       </build>
     </profile>
 
+    <!-- The Javadoc of the public API as one set of pages, for docs/site. -->
+    <profile>
+      <id>site</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <inherited>false</inherited>
+            <configuration>
+              <doctitle>Mini-Redis ${project.version}</doctitle>
+              <windowtitle>Mini-Redis API</windowtitle>
+              <overview>${project.basedir}/distribution/site/overview.html</overview>
+              <header><![CDATA[<a href="{@docRoot}/../index.html">Mini-Redis documentation</a>]]></header>
+              <bottom>Apache License 2.0</bottom>
+              <outputDirectory>${project.build.directory}/javadoc</outputDirectory>
+              <release>21</release>
+              <use>false</use>
+              <notimestamp>true</notimestamp>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <sourceFileIncludes>
+                <include>io/miniredis/server/*.java</include>
+                <include>io/miniredis/server/faults/*.java</include>
+                <include>io/miniredis/server/settings/*.java</include>
+                <include>io/miniredis/junit/*.java</include>
+                <include>io/miniredis/spring/queue/*.java</include>
+                <include>io/miniredis/client/*.java</include>
+                <include>io/miniredis/async/**/*.java</include>
+              </sourceFileIncludes>
+              <!-- The internal classes that the API uses. -->
+              <additionalOptions>-sourcepath "${project.basedir}/protocol/src/main/java${path.separator}${project.basedir}/lua/src/main/java${path.separator}${project.basedir}/server/src/main/java${path.separator}${project.basedir}/frameworks/spring/src/main/java"</additionalOptions>
+              <additionalJOptions>
+                <option>-J-XX:TieredStopAtLevel=1</option>
+                <option>-J-XX:+UseSerialGC</option>
+              </additionalJOptions>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- Writes target/site/jacoco/index.html in each module. It is a report, without a threshold. -->
     <profile>
       <id>coverage</id>
