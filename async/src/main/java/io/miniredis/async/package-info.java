@@ -1,6 +1,8 @@
 /**
  * asyncio's programming model for Java: coroutines on virtual threads, one of which runs at a time.
  *
+ * <p><b>Experimental:</b> a minor release may change this API without a deprecation period.
+ *
  * <p>Start at {@link io.miniredis.async.Async}. Names, edge cases, cancellation and exceptions
  * follow CPython 3.13. The Javadoc states each difference that Java requires, and {@code
  * docs/reference/async-python.md} lists them.

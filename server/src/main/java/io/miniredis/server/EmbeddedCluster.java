@@ -58,6 +58,8 @@ import org.jspecify.annotations.Nullable;
  * MiniRedis#takeDown} and {@link MiniRedis#bringUp} of a node. One thread at a time may call these,
  * while any number of clients work. They throw {@link IllegalArgumentException} for a server that
  * is no node of this cluster.
+ *
+ * <p>Cluster mode is <b>experimental</b>: a minor release may change how the nodes behave.
  */
 public final class EmbeddedCluster implements AutoCloseable {
   private final NodeOptions options;

@@ -38,7 +38,8 @@
  * }</pre>
  *
  * <p>The API is this package, {@code faults} and {@code settings}. All else is internal, and may
- * change in any release.
+ * change in any release. Cluster mode and search are <b>experimental</b>: a minor release may
+ * change their commands and settings.
  */
 @NullMarked
 package io.miniredis.server;

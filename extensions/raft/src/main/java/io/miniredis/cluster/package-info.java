@@ -1,4 +1,10 @@
-/** A cluster of several processes. The server finds this module on the class path. */
+/**
+ * A replication group or a cluster of several processes. The server finds this module on the class
+ * path.
+ *
+ * <p><b>Experimental:</b> a minor release may change cluster mode ({@code cluster-enabled yes}).
+ * Later releases still load its files. A replication group is stable. These classes are internal.
+ */
 @NullMarked
 package io.miniredis.cluster;
 
