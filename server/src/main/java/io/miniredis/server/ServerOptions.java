@@ -108,7 +108,11 @@ public abstract sealed class ServerOptions<B extends ServerOptions<B>>
     return config("emulated-version", version);
   }
 
-  /** Keeps JSON, search, time series and probabilistic types in a {@link #version} before 8.0. */
+  /**
+   * Emulates Redis Stack: keeps JSON, search, time series and probabilistic types in a {@link
+   * #version} before 8.0. In any version, the errors for a missing or existing index have the texts
+   * of Redis Stack, such as {@code Unknown Index name}.
+   */
   public B stack() {
     return config("emulated-stack", "yes");
   }

@@ -92,6 +92,8 @@ final class Catalogs {
   private static boolean isFailure(UserRequest request, RespValue error) {
     return error.isUnavailable()
         ? request.client().missingShards().isEmpty()
-        : !error.text().matches("(NOPERM|NOQUEUE|WRONGTYPE) .*|.*Index not found.*");
+        : !error
+            .text()
+            .matches("(NOPERM|NOQUEUE|WRONGTYPE) .*|.*Index not found.*|Unknown [Ii]ndex name");
   }
 }

@@ -47,7 +47,16 @@ public enum SearchError {
 
   /** An error with this code. A long text is cut, since it may quote a huge argument. */
   public CommandError of(String text) {
+    return CommandError.of("SEARCH_" + name() + " " + shortened(text));
+  }
+
+  /** As {@link #of}, in the form of Redis Stack. */
+  public static CommandError withoutCode(String text) {
+    return CommandError.of(shortened(text));
+  }
+
+  private static String shortened(String text) {
     String head = text.substring(0, Math.min(text.length(), MAX_TEXT_LENGTH));
-    return CommandError.of("SEARCH_" + name() + " " + Slice.of(Utf8.encode(head)));
+    return Slice.of(Utf8.encode(head)).toString();
   }
 }

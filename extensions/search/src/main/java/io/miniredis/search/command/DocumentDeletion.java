@@ -1,7 +1,7 @@
 package io.miniredis.search.command;
 
 import io.miniredis.backport.Lists;
-import io.miniredis.search.argument.SearchError;
+import io.miniredis.search.index.IndexErrors;
 import io.miniredis.search.index.IndexView;
 import io.miniredis.search.index.IndexedDocument;
 import io.miniredis.search.index.Indexes;
@@ -41,7 +41,7 @@ final class DocumentDeletion {
   static void execute(Call call) {
     DocumentDeletion deletion =
         call.isResumed()
-            ? call.<DocumentDeletion>offloaded().checked()
+            ? call.<DocumentDeletion>offloaded().checked(call)
             : new DocumentDeletion(Indexes.of(call).find(call, SearchCommands.text(call, 1)));
     deletion.index.checkAccess(call, true);
     while (!deletion.deleteBatch(call)) {
@@ -49,9 +49,9 @@ final class DocumentDeletion {
     }
   }
 
-  private DocumentDeletion checked() {
+  private DocumentDeletion checked(Call call) {
     if (index.isDropped()) {
-      throw SearchError.INDEX_NOT_FOUND.of("Index not found: " + index.name());
+      throw IndexErrors.missing(call, index.name());
     }
     index.checkContents();
     return this;
@@ -101,7 +101,7 @@ final class DocumentDeletion {
     } else {
       call.offload(() -> this, index::whenAllDocuments, null);
     }
-    checked();
+    checked(call);
   }
 
   private DocumentDeletion sleep() {

@@ -7,6 +7,7 @@ import static io.miniredis.search.command.SearchCommands.writing;
 
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.argument.Utf8;
+import io.miniredis.search.index.IndexErrors;
 import io.miniredis.search.index.Indexes;
 import io.miniredis.search.index.SearchIndex;
 import io.miniredis.server.engine.Call;
@@ -43,7 +44,8 @@ final class IndexAliases {
     Indexes indexes = Indexes.of(call);
     String alias = text(call, 1);
     if (!indexes.contains(text(call, 2))) {
-      throw SearchError.INDEX_NOT_FOUND.of("Unknown index name (or name is an alias itself)");
+      throw IndexErrors.of(
+          call, SearchError.INDEX_NOT_FOUND, "Unknown index name (or name is an alias itself)");
     }
     SearchIndex index = indexes.find(call, text(call, 2));
     if (indexes.contains(alias)) {
@@ -52,7 +54,7 @@ final class IndexAliases {
     SearchIndex old = indexes.aliases().get(alias);
     if (old != null) {
       if (!replaces) {
-        throw SearchError.INDEX_EXISTS.of("Alias already exists");
+        throw IndexErrors.of(call, SearchError.INDEX_EXISTS, "Alias already exists");
       }
       old.checkAccess(call, false);
     }
@@ -85,7 +87,7 @@ final class IndexAliases {
   static void list(Call call) {
     Indexes indexes = Indexes.of(call);
     if (!indexes.contains(text(call, 1))) {
-      throw SearchError.INDEX_NOT_FOUND.of("Index not found: " + text(call, 1));
+      throw IndexErrors.missing(call, text(call, 1));
     }
     SearchIndex index = indexes.find(call, text(call, 1));
     List<String> names =

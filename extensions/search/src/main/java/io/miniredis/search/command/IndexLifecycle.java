@@ -9,6 +9,7 @@ import io.miniredis.protocol.SharedReplies;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.argument.SearchOptions;
 import io.miniredis.search.argument.Utf8;
+import io.miniredis.search.index.IndexErrors;
 import io.miniredis.search.index.Indexes;
 import io.miniredis.search.index.SearchIndex;
 import io.miniredis.search.schema.IndexDefinition;
@@ -53,7 +54,7 @@ final class IndexLifecycle {
     }
     Indexes indexes = Indexes.of(call);
     if (indexes.contains(text(call, 1))) {
-      throw SearchError.INDEX_EXISTS.of("Index already exists");
+      throw IndexErrors.of(call, SearchError.INDEX_EXISTS, "Index already exists");
     }
     IndexDefinition definition =
         new IndexDefinition(text(call, 1), call.copyFrom(2), call.isReplayed());

@@ -1,6 +1,5 @@
 package io.miniredis.search.index;
 
-import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.argument.Utf8;
 import io.miniredis.search.schema.IndexDefinition;
 import io.miniredis.server.config.Config;
@@ -97,7 +96,7 @@ public final class Indexes implements Extension.State {
   public SearchIndex find(Call call, String name) {
     SearchIndex index = byName.getOrDefault(name, aliases.get(name));
     if (index == null) {
-      throw SearchError.INDEX_NOT_FOUND.of("Index not found: " + name);
+      throw IndexErrors.missing(call, name);
     }
     index.checkAccess(call, false);
     index.touch();

@@ -34,7 +34,7 @@ public interface TestingSettings {
               RedisRelease::validate)
           .with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
-  /** Keep JSON, search, time series and probabilistic types in a version before 8.0. */
+  /** Be Redis Stack: its types in a version before 8.0, and its error texts for indexes. */
   Setting<Boolean> EMULATED_STACK =
       TESTING.bool("emulated-stack", false).with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
