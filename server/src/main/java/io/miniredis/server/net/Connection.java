@@ -238,7 +238,10 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) {
-    loop().flushSoon(this);
+    // A deferred script runs next, and flushes.
+    if (session.holdReason() != HoldReason.SCRIPT || output.isUnflushed()) {
+      loop().flushAfterReads(this);
+    }
   }
 
   /** Whether its next command can run now. */
@@ -687,7 +690,10 @@ final class Connection extends ChannelInboundHandlerAdapter
     channel.close();
   }
 
-  /** Executes postponed commands and scripts; called only from tasks of the event loop. */
+  /**
+   * Executes postponed commands and scripts; called only from tasks of the event loop. Their
+   * replies leave together with those of the other clients that the loop resumes now.
+   */
   private void resumeExecution() {
     LongScriptScheduler scripts = loop().active().state().longScriptScheduler();
     scripts.inTask(true);
@@ -697,20 +703,26 @@ final class Connection extends ChannelInboundHandlerAdapter
       if (inputPoll != null) {
         makeRoomForInput();
       }
-      durableReplies.flush();
-      if (inputClosed && !running && !hasPendingWork() && !autoReadControl.isPeerSlow()) {
-        stopped = true;
-        durableReplies.close();
-      } else if (inputClosed) {
-        limitCancellableWork();
+      if (inputClosed) {
+        closeIfDone();
       }
-      account.update();
-      moveIfWanted();
+      loop().flushSoon(this);
     } catch (RuntimeException | Error e) {
       fail(e);
+      loop().endWork();
     } finally {
       scripts.inTask(false);
-      loop().endWork();
+    }
+  }
+
+  /** Closes a connection whose peer sends no more, unless a command or a reply still waits. */
+  private void closeIfDone() {
+    durableReplies.flush();
+    if (!running && !hasPendingWork() && !autoReadControl.isPeerSlow()) {
+      stopped = true;
+      durableReplies.close();
+    } else {
+      limitCancellableWork();
     }
   }
 

@@ -41,6 +41,7 @@ final class EventLoopContext {
   private final Runnable flush = this::flush;
   private final Runnable endTurn = () -> active().state().timer().endTurn(flush);
   private boolean flushScheduled;
+  private boolean flushFollowsReads;
   private final long maxUnflushedMessages;
   private long unflushedMessages;
   private long unflushedBytes; // in direct memory
@@ -193,6 +194,16 @@ final class EventLoopContext {
   }
 
   /**
+   * Like {@link #flushSoon}, from a read handler. It does not rely on a flush that an earlier task
+   * has scheduled, since that may be queued behind slow scripts.
+   */
+  void flushAfterReads(Connection connection) {
+    flushScheduled &= flushFollowsReads;
+    flushFollowsReads = true;
+    flushSoon(connection);
+  }
+
+  /**
    * Counts a message to a client. One turn of the loop can send thousands of messages to each of
    * thousands of subscribers, so it flushes them before their objects fill the heap.
    */
@@ -236,6 +247,7 @@ final class EventLoopContext {
 
   private void flush() {
     flushScheduled = false;
+    flushFollowsReads = false;
     unflushedMessages = 0;
     unflushedBytes = 0;
     dropShared();
