@@ -27,7 +27,7 @@ import io.miniredis.server.command.testing.TestingCommands;
 import io.miniredis.server.command.transaction.TransactionCommands;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
-import io.miniredis.server.engine.CommandDefinition;
+import io.miniredis.server.engine.CommandList;
 import io.miniredis.server.engine.CommandSource;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.Engine;
@@ -39,9 +39,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** The groups of all commands. A group's classes are loaded at the first use of one of them. */
+/** The groups of all commands. The classes of a command are loaded at its first use. */
 public final class Commands {
-  /** The groups of the core. A name without a prefix builds them in this order. */
+  /** The groups of the core. A name without a prefix is looked for in this order. */
   private enum Group {
     CONNECTION,
     STRING,
@@ -87,33 +87,33 @@ public final class Commands {
     }
 
     @Override
-    public List<CommandDefinition> commands() {
-      return switch (group) {
-        case CONNECTION -> ConnectionCommands.all(server);
-        case STRING -> StringCommands.all(server);
-        case GENERIC -> GenericCommands.all(server);
-        case SERVER -> ServerCommands.all(server);
-        case HASH -> HashCommands.all(server);
-        case LIST -> ListCommands.all();
-        case SET -> SetCommands.all();
-        case SORTED_SET -> SortedSetCommands.all();
-        case TRANSACTION -> TransactionCommands.all(server);
-        case PUBSUB -> PubSubCommands.all(server);
-        case SCRIPTING -> ScriptingCommands.all(server);
-        case BITMAP -> BitmapCommands.all();
-        case CLUSTER -> ClusterCommands.all(server);
-        case STREAM -> StreamCommands.all();
-        case QUEUE -> QueueCommands.all(server);
-        case GEO -> GeoCommands.all();
-        case HYPERLOGLOG -> HyperLogLogCommands.all(server);
-        case ARRAY -> ArrayCommands.all();
-        case ACL -> AclCommands.all(server);
-        case LATENCY -> LatencyCommands.all(server);
-        case MEMORY -> MemoryCommands.all(server);
-        case MODULE -> ModuleCommands.all(server);
-        case TESTING -> TestingCommands.all(server);
-        case SLOWLOG -> SlowLogCommands.all(server);
-      };
+    public void addTo(CommandList list) {
+      switch (group) {
+        case CONNECTION -> ConnectionCommands.addTo(list, server);
+        case STRING -> StringCommands.addTo(list, server);
+        case GENERIC -> GenericCommands.addTo(list, server);
+        case SERVER -> ServerCommands.addTo(list, server);
+        case HASH -> HashCommands.addTo(list, server);
+        case LIST -> ListCommands.addTo(list);
+        case SET -> SetCommands.addTo(list);
+        case SORTED_SET -> SortedSetCommands.addTo(list);
+        case TRANSACTION -> TransactionCommands.addTo(list, server);
+        case PUBSUB -> PubSubCommands.addTo(list, server);
+        case SCRIPTING -> ScriptingCommands.addTo(list, server);
+        case BITMAP -> BitmapCommands.addTo(list);
+        case CLUSTER -> ClusterCommands.addTo(list, server);
+        case STREAM -> list.addAll(StreamCommands.all());
+        case QUEUE -> list.addAll(QueueCommands.all(server));
+        case GEO -> list.addAll(GeoCommands.all());
+        case HYPERLOGLOG -> list.addAll(HyperLogLogCommands.all(server));
+        case ARRAY -> list.addAll(ArrayCommands.all());
+        case ACL -> list.addAll(AclCommands.all(server));
+        case LATENCY -> list.addAll(LatencyCommands.all(server));
+        case MEMORY -> list.addAll(MemoryCommands.all(server));
+        case MODULE -> list.addAll(ModuleCommands.all(server));
+        case TESTING -> list.addAll(TestingCommands.all(server));
+        case SLOWLOG -> SlowLogCommands.addTo(list, server);
+      }
     }
   }
 

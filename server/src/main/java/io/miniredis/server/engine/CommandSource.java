@@ -2,7 +2,7 @@ package io.miniredis.server.engine;
 
 import java.util.List;
 
-/** A group of commands that the {@link CommandTable} builds at the first use of one of them. */
+/** A group of commands that the {@link CommandTable} builds when they are first used. */
 public interface CommandSource {
   /**
    * The beginnings of the commands' names, in lower case; empty if they have none in common. A name
@@ -10,6 +10,6 @@ public interface CommandSource {
    */
   List<String> prefixes();
 
-  /** Builds the commands. */
-  List<CommandDefinition> commands();
+  /** Builds the commands that the list wants. */
+  void addTo(CommandList list);
 }

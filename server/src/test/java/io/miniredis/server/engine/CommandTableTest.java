@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class CommandTableTest {
   private final List<String> built = new ArrayList<>();
+  private int listings;
 
   @Test
   void findsNamesInAnyCase() {
@@ -78,21 +79,48 @@ class CommandTableTest {
   }
 
   @Test
-  void buildsGroupsUntilOneHasTheName() {
+  void buildsOnlyTheCommandThatIsUsed() {
     CommandTable table =
         table(
             Map.of(),
             new Source(List.of(), "A"),
-            new Source(List.of(), "B"),
+            new Source(List.of(), "B1", "B", "B2"),
             new Source(List.of(), "C"),
             new Source(List.of("x."), "X.A"));
     assertThat(built).isEmpty();
 
     assertThat(find(table, "b")).isEqualTo("B");
-    assertThat(built).containsExactly("A", "B");
+    assertThat(built).containsExactly("B");
 
     assertThat(find(table, "unknown")).isNull();
-    assertThat(built).containsExactly("A", "B", "C");
+    assertThat(built).containsExactly("B");
+  }
+
+  @Test
+  void buildsEachCommandOnceAndKeepsTheOrderOfItsGroup() {
+    CommandTable table = table(Map.of(), new Source(List.of(), "A", "B", "C"));
+    CommandTable.Row c = table.find("c");
+    table.find("a");
+
+    assertThat(table.rows()).extracting(row -> row.spec().name()).containsExactly("A", "B", "C");
+    assertThat(table.find("c")).isSameAs(c);
+    assertThat(built).containsExactly("C", "A", "B");
+  }
+
+  @Test
+  void unknownNamesListAGroupOnlyOnce() {
+    CommandTable table = table(Map.of());
+
+    assertThat(find(table, "unknown")).isNull();
+    assertThat(find(table, "other")).isNull();
+    assertThat(listings).isOne();
+  }
+
+  @Test
+  void refusesACommandThatIsListedUnderAnotherName() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(table(Map.of(), new Source(List.of(), "MISNAMED"))::buildAll)
+        .withMessage("OTHER is listed as misnamed");
   }
 
   @Test
@@ -127,9 +155,19 @@ class CommandTableTest {
     }
 
     @Override
-    public List<CommandDefinition> commands() {
-      built.addAll(names);
-      return names.stream().map(CommandTableTest::named).toList();
+    public void addTo(CommandList list) {
+      if (!prefixes.isEmpty()) {
+        built.addAll(names);
+        list.addAll(names.stream().map(CommandTableTest::named).toList());
+        return;
+      }
+      listings++;
+      for (String name : names) {
+        if (list.wants(name)) {
+          built.add(name);
+          list.add(named(name.equals("MISNAMED") ? "OTHER" : name));
+        }
+      }
     }
   }
 
