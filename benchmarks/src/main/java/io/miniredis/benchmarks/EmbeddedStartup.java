@@ -13,7 +13,8 @@ import java.net.Socket;
  * Times servers that start in this JVM, for {@code benchmarks/run embedded-startup}.
  *
  * <p>Arguments: {@code mini-redis} or {@code jedis-mock}, and the number of starts. Prints a line
- * for each start, in nanoseconds: until PING is answered, until a small test has run, and the stop.
+ * for each start, in nanoseconds: until PING is answered, until a small test has run, the first
+ * EVAL after it, and the stop.
  */
 public final class EmbeddedStartup {
   /** Each command, followed by the end of its reply. */
@@ -29,6 +30,8 @@ public final class EmbeddedStartup {
     {"EXPIRE hash 100", ":1"},
     {"DBSIZE", ":4"}
   };
+
+  private static final String EVAL = "EVAL return(redis.call('GET',KEYS[1])) 1 greeting";
 
   private EmbeddedStartup() {}
 
@@ -50,6 +53,8 @@ public final class EmbeddedStartup {
     long begin = System.nanoTime();
     Running server = jedisMock ? startJedisMock() : startMiniRedis();
     long answered;
+    long tested;
+    long evaluated;
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
       socket.setTcpNoDelay(true);
       socket.setSoTimeout(30_000);
@@ -58,11 +63,20 @@ public final class EmbeddedStartup {
       for (String[] step : SMALL_TEST) {
         expect(socket, step[0], step[1]);
       }
+      tested = System.nanoTime();
+      expect(socket, EVAL, "hello");
+      evaluated = System.nanoTime();
     }
-    long tested = System.nanoTime();
     server.stop().close();
     long stopped = System.nanoTime();
-    System.out.println((answered - begin) + " " + (tested - begin) + " " + (stopped - tested));
+    System.out.println(
+        (answered - begin)
+            + " "
+            + (tested - begin)
+            + " "
+            + (evaluated - tested)
+            + " "
+            + (stopped - evaluated));
   }
 
   private static Running startMiniRedis() {

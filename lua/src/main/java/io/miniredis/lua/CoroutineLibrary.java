@@ -8,9 +8,8 @@ import io.miniredis.lua.Coroutine.Status;
 final class CoroutineLibrary {
   private CoroutineLibrary() {}
 
-  static void open(LuaState rt) {
-    LuaLibrary.named(rt, "coroutine")
-        .function("create", t -> t.ret(create(t)))
+  static void open(LuaLibrary lib) {
+    lib.function("create", t -> t.ret(create(t)))
         .function("resume", CoroutineLibrary::resume)
         .function("running", t -> t.ret(t.coroutine == null ? NIL : t.coroutine))
         .function("status", t -> t.ret(coroutine(t).status.label))

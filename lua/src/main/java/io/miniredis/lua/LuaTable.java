@@ -3,6 +3,7 @@ package io.miniredis.lua;
 import static io.miniredis.lua.Nil.NIL;
 
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,7 @@ public final class LuaTable {
   private int lastFree; // free nodes are below this index
   @Nullable LuaTable meta;
   private boolean readOnly;
+  private @Nullable Consumer<LuaLibrary> library; // whose functions it lacks until its first use
 
   public LuaTable(LuaState rt) {
     this(rt, 0, 0);
@@ -41,6 +43,33 @@ public final class LuaTable {
       Arrays.fill(array, NIL);
     }
     sizeHash(hashSize);
+  }
+
+  /** Creates a table that registers the functions of a library at its first use. */
+  LuaTable(LuaState rt, Consumer<LuaLibrary> library) {
+    this(rt);
+    this.library = library;
+  }
+
+  /** Whether this is a library that has not been used yet. */
+  boolean isUnopened() {
+    return library != null;
+  }
+
+  /** Opens the library, if there is one. Returns false if there is none. */
+  private boolean open() {
+    if (library == null) {
+      return false;
+    }
+    LuaLibrary filled = LuaLibrary.unnamed(rt); // another table: this may run out of memory
+    library.accept(filled);
+    library = null;
+    LuaTable from = filled.table();
+    keys = from.keys;
+    values = from.values;
+    next = from.next;
+    lastFree = from.lastFree;
+    return keys.length > 0;
   }
 
   /** Makes the table read-only: further changes are errors. */
@@ -91,7 +120,7 @@ public final class LuaTable {
   }
 
   public Object get(LuaString key) {
-    if (keys.length == 0) {
+    if (keys.length == 0 && !open()) {
       return NIL;
     }
     int i = key.luaHash() & (keys.length - 1);
@@ -116,7 +145,7 @@ public final class LuaTable {
   }
 
   private int findNumber(double key) {
-    if (keys.length == 0) {
+    if (keys.length == 0 && !open()) {
       return -1;
     }
     int i = position(key);
@@ -131,7 +160,7 @@ public final class LuaTable {
 
   /** Returns the node of a key, or -1. */
   private int find(Object key) {
-    if (keys.length == 0) {
+    if (keys.length == 0 && !open()) {
       return -1;
     }
     if (key instanceof Double d) {
@@ -444,6 +473,7 @@ public final class LuaTable {
 
   /** Returns the first position from {@code place} on that has a value, or -1. */
   int advance(int place) {
+    open();
     int i = place;
     for (; i < array.length; i++) {
       if (array[i] != NIL) {

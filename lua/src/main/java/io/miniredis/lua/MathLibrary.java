@@ -14,8 +14,7 @@ final class MathLibrary {
 
   private MathLibrary() {}
 
-  static void open(LuaState rt) {
-    LuaLibrary lib = LuaLibrary.named(rt, "math");
+  static void open(LuaLibrary lib) {
     unary(lib, "abs", Math::abs);
     unary(lib, "acos", Math::acos);
     unary(lib, "asin", Math::asin);

@@ -154,11 +154,13 @@ final class MemoryQuota {
     if (o instanceof LuaString s) {
       return 40L + s.length();
     } else if (o instanceof LuaTable t) {
-      t.forEach(
-          (key, value) -> {
-            push(key, rest);
-            push(value, rest);
-          });
+      if (!t.isUnopened()) {
+        t.forEach(
+            (key, value) -> {
+              push(key, rest);
+              push(value, rest);
+            });
+      }
       if (t.meta != null) {
         rest.add(t.meta);
       }

@@ -8,8 +8,7 @@ final class StringLibrary {
 
   private StringLibrary() {}
 
-  static void open(LuaState rt) {
-    LuaLibrary lib = LuaLibrary.named(rt, "string");
+  static void open(LuaLibrary lib) {
     lib.function("byte", StringLibrary::bytes)
         .function("char", StringLibrary::chars)
         .function("dump", StringLibrary::dump)
@@ -25,9 +24,6 @@ final class StringLibrary {
         .function("reverse", StringLibrary::reverse)
         .function("sub", StringLibrary::sub)
         .function("upper", t -> t.ret(mapped(t, 'a', 'z', 'A' - 'a')));
-    LuaTable meta = new LuaTable(rt);
-    meta.set(Metamethods.INDEX, lib.table());
-    rt.stringMeta = meta;
   }
 
   private static long position(long index, int length) {

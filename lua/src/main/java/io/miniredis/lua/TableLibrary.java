@@ -6,9 +6,8 @@ import static io.miniredis.lua.Nil.NIL;
 final class TableLibrary {
   private TableLibrary() {}
 
-  static void open(LuaState rt) {
-    LuaLibrary.named(rt, "table")
-        .function("concat", TableLibrary::concat)
+  static void open(LuaLibrary lib) {
+    lib.function("concat", TableLibrary::concat)
         .function("foreach", TableLibrary::forEach)
         .function("foreachi", TableLibrary::forEachIndex)
         .function("getn", t -> t.ret((double) t.table(1).length()))

@@ -1,7 +1,6 @@
 package io.miniredis.server.scripting;
 
 import io.miniredis.lua.LuaLibrary;
-import io.miniredis.lua.LuaState;
 import io.miniredis.lua.LuaString;
 import io.miniredis.lua.LuaThread;
 import java.util.Locale;
@@ -14,8 +13,7 @@ final class BitLibrary {
 
   private BitLibrary() {}
 
-  static void open(LuaState rt) {
-    LuaLibrary lib = LuaLibrary.named(rt, "bit");
+  static void open(LuaLibrary lib) {
     unary(lib, "tobit", x -> x);
     unary(lib, "bnot", x -> ~x);
     unary(lib, "bswap", Integer::reverseBytes);

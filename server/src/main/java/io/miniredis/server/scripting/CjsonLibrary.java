@@ -37,11 +37,7 @@ final class CjsonLibrary {
 
   private CjsonLibrary() {}
 
-  static void open(LuaState rt) {
-    fill(LuaLibrary.named(rt, "cjson"), rt);
-  }
-
-  private static LuaTable fill(LuaLibrary lib, LuaState rt) {
+  static LuaTable open(LuaLibrary lib, LuaState rt) {
     CjsonLibrary json = new CjsonLibrary();
     return lib.function("encode", json::encode)
         .function("decode", json::decode)
@@ -83,7 +79,7 @@ final class CjsonLibrary {
               json.marksArrays = bool(one(t), 1, json.marksArrays);
               return t.ret((Object) json.marksArrays);
             })
-        .function("new", t -> t.ret(fill(LuaLibrary.unnamed(rt), rt)))
+        .function("new", t -> t.ret(open(LuaLibrary.unnamed(rt), rt)))
         .value("null", NULL)
         .value("_NAME", LuaString.of("cjson"))
         .value("_VERSION", LuaString.of("2.1.0"))

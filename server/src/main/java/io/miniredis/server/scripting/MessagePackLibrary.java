@@ -2,7 +2,6 @@ package io.miniredis.server.scripting;
 
 import io.miniredis.lua.LuaError;
 import io.miniredis.lua.LuaLibrary;
-import io.miniredis.lua.LuaState;
 import io.miniredis.lua.LuaString;
 import io.miniredis.lua.LuaThread;
 import java.util.ArrayList;
@@ -13,9 +12,8 @@ import java.util.Locale;
 final class MessagePackLibrary {
   private MessagePackLibrary() {}
 
-  static void open(LuaState rt) {
-    LuaLibrary.named(rt, "cmsgpack")
-        .function("pack", MessagePackLibrary::pack)
+  static void open(LuaLibrary lib) {
+    lib.function("pack", MessagePackLibrary::pack)
         .function("unpack", t -> unpack(t, 0, 0))
         .function("unpack_one", t -> unpack(t, 1, t.integer(2, 0)))
         .function("unpack_limit", t -> unpack(t, t.integer(2), t.integer(3, 0)))

@@ -76,10 +76,10 @@ public final class Scripting {
 
   private void openLibraries(Clock clock) {
     LuaLibrary.openAll(rt);
-    CjsonLibrary.open(rt);
-    MessagePackLibrary.open(rt);
-    StructLibrary.open(rt);
-    BitLibrary.open(rt);
+    LuaLibrary.lazy(rt, "cjson", lib -> CjsonLibrary.open(lib, rt));
+    LuaLibrary.lazy(rt, "cmsgpack", lib -> MessagePackLibrary.open(lib));
+    LuaLibrary.lazy(rt, "struct", lib -> StructLibrary.open(lib));
+    LuaLibrary.lazy(rt, "bit", lib -> BitLibrary.open(lib));
     LuaLibrary.named(rt, "os").function("clock", t -> t.ret(clock.nanos() / 1e9));
   }
 

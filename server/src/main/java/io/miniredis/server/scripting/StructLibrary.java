@@ -7,7 +7,6 @@ import io.miniredis.lua.LuaBuffer;
 import io.miniredis.lua.LuaError;
 import io.miniredis.lua.LuaLibrary;
 import io.miniredis.lua.LuaNumbers;
-import io.miniredis.lua.LuaState;
 import io.miniredis.lua.LuaString;
 import io.miniredis.lua.LuaThread;
 import java.util.ArrayList;
@@ -22,9 +21,8 @@ final class StructLibrary {
 
   private StructLibrary() {}
 
-  static void open(LuaState rt) {
-    LuaLibrary.named(rt, "struct")
-        .function("pack", StructLibrary::pack)
+  static void open(LuaLibrary lib) {
+    lib.function("pack", StructLibrary::pack)
         .function("unpack", StructLibrary::unpack)
         .function("size", StructLibrary::size);
   }

@@ -18,9 +18,9 @@ class LibraryQuotaTest {
   void open() {
     rt = new LuaState(8 << 20);
     LuaLibrary.openAll(rt);
-    CjsonLibrary.open(rt);
-    MessagePackLibrary.open(rt);
-    StructLibrary.open(rt);
+    CjsonLibrary.open(LuaLibrary.named(rt, "cjson"), rt);
+    MessagePackLibrary.open(LuaLibrary.named(rt, "cmsgpack"));
+    StructLibrary.open(LuaLibrary.named(rt, "struct"));
   }
 
   private Object run(String program) {

@@ -1,6 +1,5 @@
 package io.miniredis.server.command.bitmap;
 
-
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.CommandList;
 import io.miniredis.server.engine.spec.CommandError;

@@ -1,6 +1,5 @@
 package io.miniredis.server.command.list;
 
-
 import io.miniredis.server.engine.CommandList;
 
 /** The commands on lists. */

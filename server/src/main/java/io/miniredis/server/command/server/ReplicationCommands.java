@@ -1,6 +1,5 @@
 package io.miniredis.server.command.server;
 
-
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.command.shared.ServerParts;

@@ -1,6 +1,5 @@
 package io.miniredis.server.command.set;
 
-
 import io.miniredis.server.command.shared.ElementExpiration;
 import io.miniredis.server.command.shared.ElementPersist;
 import io.miniredis.server.command.shared.ElementRemoval;

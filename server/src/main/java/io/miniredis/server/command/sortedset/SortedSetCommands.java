@@ -1,6 +1,5 @@
 package io.miniredis.server.command.sortedset;
 
-
 import io.miniredis.server.command.shared.ElementRemoval;
 import io.miniredis.server.engine.CommandList;
 

@@ -1,6 +1,5 @@
 package io.miniredis.server.command.string;
 
-
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.engine.CommandList;
 import io.miniredis.server.engine.Engine;
