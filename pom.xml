@@ -546,6 +546,8 @@
               <!-- javac ends before the optimizing compiler pays off. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
+              <!-- A StringBuilder for + on strings: the default generates classes at each first use. -->
+              <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
         </plugin>
