@@ -8,12 +8,15 @@ LIBRARIES = ("protocol", "lua", "server", "extensions/*", "client", "async", "ex
 
 def builds(options):
     """The folders of the builds of Mini-Redis, by name."""
-    return {OURS: options.build} | ({BEFORE: options.before} if options.before else {})
+    compares = options.before or options.before_settings
+    return {OURS: options.build} | ({BEFORE: options.before or options.build} if compares else {})
 
 
 def programs(options, without=()):
     """The command of each server, by name. `without` may name REDIS."""
     ours = {name: [launcher(build), *options.settings] for name, build in builds(options).items()}
+    if options.before_settings:
+        ours[BEFORE] += options.before_settings
     return ours if REDIS in without else ours | {REDIS: [redis_tool(options, "server")]}
 
 

@@ -27,6 +27,14 @@ class Figures:
     def cell(self, row, server):
         return number(self.median(row, server)) if server in self.samples[row] else ""
 
+    def spread(self, row, server):
+        """The median, and the range if there are several rounds: "12.0 (11.5 to 14.2)"."""
+        return with_range(self.samples[row][server])
+
+    def ratios(self, row, server, base):
+        """The ratio of each round. The servers of a round ran one after the other, under the same conditions."""
+        return [value / other for value, other in zip(self.samples[row][server], self.samples[row][base])]
+
     def table(self, rows=None):
         """The medians, with a column for each server."""
         rows = rows or list(self.samples)
@@ -44,13 +52,10 @@ class Figures:
 
     def comparison(self):
         """This build beside that of --before, with the range of the rounds as a measure of noise; or nothing."""
-        def spread(row, server):
-            samples = self.samples[row][server]
-            return f"{self.cell(row, server)} ({number(min(samples))} to {number(max(samples))})"
-
-        rows = [[row, spread(row, OURS), spread(row, BEFORE), ratio(self.median(row, OURS), self.median(row, BEFORE))]
+        rows = [[row, self.spread(row, OURS), self.spread(row, BEFORE),
+                 ratio(self.median(row, OURS), self.median(row, BEFORE))]
                 for row, servers in self.samples.items() if BEFORE in servers]
-        return table(["median (range)", "this build", "the build before", "ratio"], rows) if rows else ""
+        return table(["median (range)", "this build", "before", "ratio"], rows) if rows else ""
 
 
 def percentile(times, rank):
@@ -63,6 +68,11 @@ def number(value):
         return "0"
     decimals = 2 - math.floor(math.log10(abs(value)))
     return f"{round(value, decimals):,.{max(decimals, 0)}f}"
+
+
+def with_range(samples, text=number):
+    median = text(statistics.median(samples))
+    return f"{median} ({text(min(samples))} to {text(max(samples))})" if len(samples) > 1 else median
 
 
 def ratio(value, base):

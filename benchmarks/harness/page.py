@@ -2,9 +2,10 @@
 
 All of them take about 13 minutes on 2 idle cores, once everything is built. Each is saved to
 benchmarks/target/results and published as soon as it has ended; one that fails does not stop the others.
-The build of --before runs in cpu-per-op and embedded-startup. Its figures are printed, but never published.
+The build of --before runs in cpu-per-op and embedded-startup, and a server with --before-settings in all
+benchmarks that have a server process. Their figures are printed, but never published.
 """
-import importlib.util, json, os, re, signal, time, traceback
+import importlib.util, json, os, re, shlex, signal, time, traceback
 
 from . import ROOT, Failure, builds, catalogue, charts
 from .figures import Figures
@@ -44,6 +45,8 @@ def main(arguments):
 
 def own_options(benchmark, options):
     before = ["--before", str(options.before)] if options.before and benchmark.name in BESIDE_BEFORE else []
+    if benchmark.name != "embedded-startup":
+        before.append(f"--before-settings={shlex.join(options.before_settings)}")
     return benchmark.parse(["--redis", options.redis, "--valkey", options.valkey, "--build", str(options.build), *before,
                             *["--quick"] * options.quick])
 

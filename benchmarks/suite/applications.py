@@ -5,17 +5,18 @@ The others run on 16 threads of a JVM, for 5,000 users. Redisson changes an entr
 session, reads a cache and saves the session. The rate limiter is a token bucket in Lua, on Lettuce.
 
 Each program gets new servers, and each server gets three rounds in a row: the first round and all three are the figures
-of a new server. Mini-Redis then warms up further. In the warm rounds the servers take turns. The CPU time is that of
-the whole process, with compilation and garbage collection. Resident memory is read after the last round.
+of a new server. Mini-Redis then warms up further. In the warm rounds the servers take turns, and the table has the median
+and the range of these rounds. The CPU time is that of the whole process, with compilation and garbage collection.
+Resident memory is read after the last round.
 
-Needs node, npm and Maven, which install the clients once. All programs together take 4 to 6 minutes; --programs runs fewer.
+Needs node, npm and Maven, which install the clients once. All programs together take about 10 minutes; --programs runs fewer.
 """
-import contextlib, shutil, subprocess, typing
+import contextlib, shutil, statistics, subprocess, typing
 
 from harness import OURS, REDIS, ROOT, Failure
 from harness.builds import jdk_tool, output, programs
 from harness.charts import Chart
-from harness.figures import table
+from harness.figures import table, with_range
 from harness.load import Driver
 from harness.servers import Server
 from suite.queue import BULLMQ, install_bullmq
@@ -23,7 +24,7 @@ from suite.queue import BULLMQ, install_bullmq
 OPTIONS = {
     "programs": ("bullmq,redisson,spring,limiter", "bullmq,redisson,spring,limiter", "the programs to run"),
     "scale": (1.0, 0.01, "a factor for the operations of a round"),
-    "rounds": (2, 1, "warm rounds"),
+    "rounds": (9, 1, "warm rounds"),
 }
 JAVA = ROOT / "benchmarks/peers/applications"
 CLASS_PATH = JAVA / "target/class-path"
@@ -41,7 +42,7 @@ PROGRAMS = {
     "bullmq": Program("BullMQ", "job", 20_000, 1),
     "redisson": Program("Redisson", "update", 8_000, 5),
     "spring": Program("Spring Session and cache", "request", 12_000, 5),
-    "limiter": Program("Rate limiter", "call", 50_000, 3),
+    "limiter": Program("Rate limiter", "call", 50_000, 5),
 }
 
 
@@ -96,10 +97,12 @@ def measure_program(name, servers, options, figures):
             figures.add(new, server.name, (server.cpu() - begin) * 1e6 / operations / NEW_ROUNDS)
             for _ in range(0 if server.name in (REDIS, VALKEY) else program.warm_up):
                 run(server)
-        for server in servers * options.rounds:
-            begin = server.cpu()
-            figures.add(p99_warm, server.name, run(server))
-            figures.add(warm, server.name, (server.cpu() - begin) * 1e6 / operations)
+        for number in range(options.rounds):
+            leader = number % len(servers)  # no server always comes first
+            for server in servers[leader:] + servers[:leader]:
+                begin = server.cpu()
+                figures.add(p99_warm, server.name, run(server))
+                figures.add(warm, server.name, (server.cpu() - begin) * 1e6 / operations)
         for server in servers:
             figures.add(resident, server.name, server.resident() / 1e6)
 
@@ -121,5 +124,14 @@ def measure(options, figures):
 def tables(figures):
     servers = OURS, REDIS, VALKEY
     return table(["", *servers, "Mini-Redis / Redis"], [
-        [row, *(figures.cell(row, server) for server in servers), f"{figures.median(row, OURS) / figures.median(row, REDIS):.2f}"]
+        [row, *(figures.cell(row, server) for server in servers), with_range(figures.ratios(row, OURS, REDIS), "{:.2f}".format)]
         for program in PROGRAMS.values() for row in rows(program) if row in figures.samples])
+
+
+def phrases(figures):
+    """For the README: the lowest and the highest multiple of Redis's CPU time among the programs."""
+    def span(index):
+        multiples = [statistics.median(figures.ratios(rows(program)[index], OURS, REDIS)) for program in PROGRAMS.values()]
+        return f"{min(multiples):.1f} to {max(multiples):.1f}"
+
+    return {"new": span(0), "warm": span(2)}

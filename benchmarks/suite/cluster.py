@@ -111,7 +111,7 @@ def compare_builds(options, figures):
 
 
 def measure(options, figures):
-    if options.before:
+    if options.before or options.before_settings:
         return compare_builds(options, figures)
     ports = node_ports()
     our_ports, redis_ports = ([next(ports) for _ in range(3)] for _ in range(2))

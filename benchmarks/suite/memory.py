@@ -4,7 +4,7 @@ A key's bytes are the growth of the live heap after a full collection in Mini-Re
 Strings have 32 bytes, and their keys 10. Hashes have five fields with values of 10 bytes. Resident memory is read
 before any forced collection, so it includes the JVM itself and uncollected garbage.
 """
-from harness import REDIS
+from harness import OURS, REDIS
 from harness.builds import programs
 from harness.charts import Chart
 from harness.load import strings
@@ -56,3 +56,8 @@ def measure(options, figures):
 
 def tables(figures):
     return figures.table([STRING, HASH, CONNECTION, EMPTY, FILLED])
+
+
+def phrases(figures):
+    """For the README."""
+    return {f"idle {server}": f"{figures.median(EMPTY, server):.0f} MB" for server in (OURS, REDIS)}
