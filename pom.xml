@@ -73,6 +73,14 @@
     <maven.compiler.testRelease>21</maven.compiler.testRelease>
     <jdk17.skip>true</jdk17.skip>
     <slow-and-external.phase>integration-test</slow-and-external.phase>
+    <!-- For the jars that bundle libraries: where the licences go, and the group that stays outside the jar. -->
+    <licenses.directory>${project.build.outputDirectory}/META-INF/licenses</licenses.directory>
+    <licenses.unbundled>org.slf4j</licenses.unbundled>
+    <!-- Keeps what a jar bundles off the class paths of the modules that use it. -->
+    <bundled.optional>true</bundled.optional>
+    <!-- The modules with a stable API set this to false. -->
+    <japicmp.skip>true</japicmp.skip>
+    <api.interfacesMayGrow>false</api.interfacesMayGrow>
 
     <netty.version>4.2.18.Final</netty.version>
     <micrometer.version>1.17.2</micrometer.version>
@@ -485,6 +493,30 @@
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.11.0</version>
+          <executions>
+            <!-- The licence files of bundled libraries. A module that bundles some gives it a phase. -->
+            <execution>
+              <id>licenses</id>
+              <phase>none</phase>
+              <goals>
+                <goal>unpack-dependencies</goal>
+              </goals>
+              <configuration>
+                <includeScope>runtime</includeScope>
+                <excludeGroupIds>io.miniredis,${licenses.unbundled}</excludeGroupIds>
+                <includes>META-INF/LICENSE*,META-INF/NOTICE*,META-INF/resources/webjars/*/*/LICENSE</includes>
+                <outputDirectory>${licenses.directory}</outputDirectory>
+                <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
+                <stripVersion>true</stripVersion>
+                <stripType>true</stripType>
+                <overWriteReleases>true</overWriteReleases>
+                <silent>true</silent>
+                <fileMappers>
+                  <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper" />
+                </fileMappers>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
@@ -498,6 +530,54 @@
         <plugin>
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.2</version>
+        </plugin>
+        <!-- Lists the libraries in a jar: see distribution/licenses. Newer versions need Maven 3.9. -->
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>license-maven-plugin</artifactId>
+          <version>2.7.1</version>
+          <executions>
+            <execution>
+              <id>licenses</id>
+              <phase>prepare-package</phase>
+              <goals>
+                <goal>add-third-party</goal>
+              </goals>
+              <configuration>
+                <fileTemplate>${maven.multiModuleProjectDirectory}/distribution/licenses/THIRD-PARTY.ftl</fileTemplate>
+                <outputDirectory>${licenses.directory}</outputDirectory>
+                <addOutputDirectoryAsResourceDir>false</addOutputDirectoryAsResourceDir>
+                <includedScopes>compile,runtime</includedScopes>
+                <excludedGroups>${licenses.unbundled}</excludedGroups>
+                <failOnMissing>true</failOnMissing>
+                <force>true</force>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <!-- The libraries in a jar, as a CycloneDX SBOM. -->
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
+          <configuration>
+            <outputFormat>json</outputFormat>
+            <includeProvidedScope>false</includeProvidedScope>
+            <skipNotDeployed>false</skipNotDeployed>
+          </configuration>
+          <executions>
+            <execution>
+              <phase>generate-resources</phase>
+              <goals>
+                <goal>makeBom</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>flatten-maven-plugin</artifactId>
+          <version>1.8.0</version>
         </plugin>
         <!--
           Adds src/main/module/module-info.java to a jar. The code is compiled and tested on the class
@@ -1007,9 +1087,13 @@
       </build>
     </profile>
 
-    <!-- For Maven Central, with Maven 3.9 or newer: see .github/workflows/release.yml. -->
+    <!-- What Maven Central requires beside a jar. distribution/release builds with it, and signs the results. -->
     <profile>
       <id>release</id>
+      <properties>
+        <!-- An SBOM would call them optional too. The published POM does not name them either way. -->
+        <bundled.optional>false</bundled.optional>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -1034,27 +1118,112 @@
             </executions>
           </plugin>
           <plugin>
-            <artifactId>maven-gpg-plugin</artifactId>
-            <version>3.2.8</version>
+            <artifactId>maven-resources-plugin</artifactId>
             <executions>
               <execution>
+                <id>own-license</id>
+                <phase>process-resources</phase>
                 <goals>
-                  <goal>sign</goal>
+                  <goal>copy-resources</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
+                  <resources>
+                    <resource>
+                      <directory>${maven.multiModuleProjectDirectory}</directory>
+                      <includes>
+                        <include>LICENSE</include>
+                      </includes>
+                    </resource>
+                  </resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- A published POM has no parent and no test dependencies. After shading, which also rewrites it. -->
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>flatten-maven-plugin</artifactId>
+            <configuration>
+              <flattenMode>oss</flattenMode>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+            <executions>
+              <execution>
+                <phase>verify</phase>
+                <goals>
+                  <goal>flatten</goal>
                 </goals>
               </execution>
             </executions>
           </plugin>
           <plugin>
-            <groupId>org.sonatype.central</groupId>
-            <artifactId>central-publishing-maven-plugin</artifactId>
-            <version>0.12.0</version>
-            <extensions>true</extensions>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <inherited>false</inherited>
             <configuration>
-              <!-- It is built with the published modules, since their tests use it. -->
-              <excludeArtifacts>
-                <artifact>mini-redis-testkit</artifact>
-              </excludeArtifacts>
+              <skip>true</skip>
             </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- `-Dapi.baseline=1.2.3` fails if the stable API breaks code that was written for that release. -->
+    <profile>
+      <id>api</id>
+      <activation>
+        <property>
+          <name>api.baseline</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+            <version>0.27.0</version>
+            <configuration>
+              <oldVersion>
+                <dependency>
+                  <groupId>io.miniredis</groupId>
+                  <artifactId>${project.artifactId}</artifactId>
+                  <version>${api.baseline}</version>
+                </dependency>
+              </oldVersion>
+              <parameter>
+                <includes>
+                  <include>io.miniredis.client</include>
+                  <include>io.miniredis.junit</include>
+                  <include>io.miniredis.server</include>
+                  <include>io.miniredis.server.faults</include>
+                  <include>io.miniredis.server.settings</include>
+                  <include>io.miniredis.spring</include>
+                  <include>io.miniredis.spring.boot</include>
+                  <include>io.miniredis.spring.queue</include>
+                </includes>
+                <!-- Without their subpackages, which are internal. -->
+                <includeExclusively>true</includeExclusively>
+                <onlyModified>true</onlyModified>
+                <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
+                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                <overrideCompatibilityChangeParameters>
+                  <overrideCompatibilityChangeParameter>
+                    <compatibilityChange>METHOD_ADDED_TO_INTERFACE</compatibilityChange>
+                    <binaryCompatible>true</binaryCompatible>
+                    <sourceCompatible>${api.interfacesMayGrow}</sourceCompatible>
+                    <semanticVersionLevel>MINOR</semanticVersionLevel>
+                  </overrideCompatibilityChangeParameter>
+                </overrideCompatibilityChangeParameters>
+              </parameter>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

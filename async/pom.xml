@@ -22,22 +22,22 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-buffer</artifactId>
-      <optional>true</optional>
+      <optional>${bundled.optional}</optional>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-common</artifactId>
-      <optional>true</optional>
+      <optional>${bundled.optional}</optional>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
-      <optional>true</optional>
+      <optional>${bundled.optional}</optional>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport</artifactId>
-      <optional>true</optional>
+      <optional>${bundled.optional}</optional>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -81,6 +81,19 @@
         </configuration>
       </plugin>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>license-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>licenses</id>
+            <phase>prepare-package</phase>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
@@ -104,7 +117,14 @@
                 <filter>
                   <artifact>io.netty:*</artifact>
                   <excludes>
-                    <exclude>META-INF/**</exclude>
+                    <!-- Vulnerability scanners find a library's version in its pom.properties. -->
+                    <exclude>%regex[META-INF.(?!maven.*pom.properties).*]</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>io.miniredis:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/LICENSE</exclude>
                   </excludes>
                 </filter>
               </filters>
@@ -113,10 +133,6 @@
                   <resource>META-INF/LICENSE</resource>
                   <file>../LICENSE</file>
                 </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                  <resource>META-INF/NOTICE</resource>
-                  <file>src/main/shade/META-INF/NOTICE</file>
-                </transformer>
               </transformers>
             </configuration>
           </execution>
@@ -124,4 +140,23 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The SBOM is in the jar, and is published beside it. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}/META-INF/sbom</outputDirectory>
+              <outputName>${project.artifactId}.cdx</outputName>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -11,7 +11,7 @@
 
   <artifactId>mini-redis-lua</artifactId>
   <name>Mini-Redis Lua</name>
-  <description>An interpreter of Lua 5.1, for the server's scripts.</description>
+  <description>A part of mini-redis-server, without a stable API: the Lua 5.1 interpreter for scripts.</description>
 
   <dependencies>
     <dependency>

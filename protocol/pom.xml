@@ -11,7 +11,7 @@
 
   <artifactId>mini-redis-protocol</artifactId>
   <name>Mini-Redis protocol</name>
-  <description>RESP2 and RESP3 on plain byte arrays: parse requests, write replies.</description>
+  <description>A part of mini-redis-server, without a stable API: RESP2 and RESP3.</description>
 
   <properties>
     <fuzz.phase>none</fuzz.phase>

@@ -11,7 +11,7 @@
 
   <artifactId>mini-redis-server</artifactId>
   <name>Mini-Redis server</name>
-  <description>The core of the server, without extensions. For embedding, mini-redis-embedded has everything.</description>
+  <description>A part of mini-redis-embedded: the core of the server, without extensions and with Netty as a dependency.</description>
 
   <properties>
     <forkCount>2</forkCount>

@@ -17,51 +17,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <dependency>
-        <groupId>io.miniredis</groupId>
-        <artifactId>mini-redis-protocol</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.miniredis</groupId>
-        <artifactId>mini-redis-monitoring</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.miniredis</groupId>
-        <artifactId>mini-redis-console</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.miniredis</groupId>
-        <artifactId>mini-redis-search</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.miniredis</groupId>
-        <artifactId>mini-redis-server</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.miniredis</groupId>
-        <artifactId>mini-redis-cluster</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.miniredis</groupId>
-        <artifactId>mini-redis-lua</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.miniredis</groupId>
-        <artifactId>mini-redis-stack</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.miniredis</groupId>
-        <artifactId>mini-redis-embedded</artifactId>
-        <version>${project.version}</version>
-      </dependency>
+      <!-- Choose among these: a server in a JUnit test, in a Spring Boot test, or in any program. -->
       <dependency>
         <groupId>io.miniredis</groupId>
         <artifactId>mini-redis-junit</artifactId>
@@ -69,14 +25,16 @@
       </dependency>
       <dependency>
         <groupId>io.miniredis</groupId>
-        <artifactId>mini-redis-spring</artifactId>
+        <artifactId>mini-redis-spring-boot</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.miniredis</groupId>
-        <artifactId>mini-redis-spring-boot</artifactId>
+        <artifactId>mini-redis-embedded</artifactId>
         <version>${project.version}</version>
       </dependency>
+
+      <!-- The job queue, for Java and for Spring Boot. -->
       <dependency>
         <groupId>io.miniredis</groupId>
         <artifactId>mini-redis-client</artifactId>
@@ -87,9 +45,60 @@
         <artifactId>mini-redis-queue-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
+
+      <!-- Add-ons for an embedded server. -->
+      <dependency>
+        <groupId>io.miniredis</groupId>
+        <artifactId>mini-redis-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.miniredis</groupId>
+        <artifactId>mini-redis-monitoring</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.miniredis</groupId>
+        <artifactId>mini-redis-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+
+      <!-- Experimental. -->
       <dependency>
         <groupId>io.miniredis</groupId>
         <artifactId>mini-redis-async</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+
+      <!-- Parts of the artifacts above, which bring them along. -->
+      <dependency>
+        <groupId>io.miniredis</groupId>
+        <artifactId>mini-redis-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.miniredis</groupId>
+        <artifactId>mini-redis-stack</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.miniredis</groupId>
+        <artifactId>mini-redis-search</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.miniredis</groupId>
+        <artifactId>mini-redis-protocol</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.miniredis</groupId>
+        <artifactId>mini-redis-lua</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.miniredis</groupId>
+        <artifactId>mini-redis-spring</artifactId>
         <version>${project.version}</version>
       </dependency>
     </dependencies>
@@ -101,9 +110,9 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.8.0</version>
         <configuration>
           <updatePomFile>true</updatePomFile>
+          <keepCommentsInPom>true</keepCommentsInPom>
           <flattenMode>bom</flattenMode>
           <pomElements>
             <dependencies>remove</dependencies>

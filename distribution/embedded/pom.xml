@@ -19,6 +19,9 @@
     <jdk17.skip>false</jdk17.skip>
     <!-- The sources jar is made below, from the sources of the modules inside. -->
     <maven.source.skip>true</maven.source.skip>
+    <japicmp.skip>false</japicmp.skip>
+    <!-- Users implement none of its interfaces. -->
+    <api.interfacesMayGrow>true</api.interfacesMayGrow>
   </properties>
 
   <dependencies>
@@ -26,7 +29,7 @@
       <groupId>io.miniredis</groupId>
       <artifactId>mini-redis-server</artifactId>
       <!-- It is inside: nobody who has this needs it, in this build either. -->
-      <optional>true</optional>
+      <optional>${bundled.optional}</optional>
       <exclusions>
         <!-- NIO only. -->
         <exclusion>
@@ -42,12 +45,12 @@
     <dependency>
       <groupId>io.miniredis</groupId>
       <artifactId>mini-redis-stack</artifactId>
-      <optional>true</optional>
+      <optional>${bundled.optional}</optional>
     </dependency>
     <dependency>
       <groupId>io.miniredis</groupId>
       <artifactId>mini-redis-search</artifactId>
-      <optional>true</optional>
+      <optional>${bundled.optional}</optional>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -144,7 +147,15 @@
               <outputDirectory>${project.build.outputDirectory}/META-INF/versions/21</outputDirectory>
             </configuration>
           </execution>
+          <execution>
+            <id>licenses</id>
+            <phase>prepare-package</phase>
+          </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>license-maven-plugin</artifactId>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
@@ -236,7 +247,11 @@
                   <excludes>
                     <exclude>META-INF/INDEX.LIST</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
-                    <exclude>META-INF/maven/**</exclude>
+                    <!-- Vulnerability scanners find a library's version in its pom.properties. -->
+                    <exclude>META-INF/maven/**/pom.xml</exclude>
+                    <!-- They are in META-INF/licenses, by library. -->
+                    <exclude>META-INF/LICENSE*</exclude>
+                    <exclude>META-INF/NOTICE*</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
                     <!-- They name Netty's classes as they were. -->
                     <exclude>META-INF/native-image/**</exclude>
@@ -244,7 +259,7 @@
                     <exclude>**/module-info.class</exclude>
                   </excludes>
                 </filter>
-                <!-- Its services and licence; its classes are in this module's own jar. -->
+                <!-- Its services; its classes are in this module's own jar. -->
                 <filter>
                   <artifact>org.apache.lucene:*</artifact>
                   <includes>
@@ -261,6 +276,7 @@
                 <filter>
                   <artifact>commons-codec:commons-codec</artifact>
                   <includes>
+                    <include>META-INF/maven/**</include>
                     <include>org/apache/commons/codec/*.class</include>
                     <include>org/apache/commons/codec/binary/**</include>
                     <include>org/apache/commons/codec/language/DoubleMetaphone*</include>
@@ -272,10 +288,6 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/LICENSE</resource>
                   <file>../../LICENSE</file>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                  <resource>META-INF/NOTICE</resource>
-                  <file>src/main/shade/META-INF/NOTICE</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <manifestEntries>
@@ -312,4 +324,23 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The SBOM is in the jar, and is published beside it. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}/META-INF/sbom</outputDirectory>
+              <outputName>${project.artifactId}.cdx</outputName>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

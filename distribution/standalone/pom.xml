@@ -17,6 +17,7 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <licenses.unbundled>none</licenses.unbundled>
   </properties>
 
   <dependencies>
@@ -116,8 +117,13 @@
                     <exclude>META-INF/INDEX.LIST</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/DEPENDENCIES</exclude>
-                    <!-- The console reads the versions of its WebJars. -->
-                    <exclude>%regex[META-INF.maven.(?!org.webjars.npm).*]</exclude>
+                    <!-- Vulnerability scanners and the console find a library's version in its pom.properties. -->
+                    <exclude>META-INF/maven/**/pom.xml</exclude>
+                    <!-- The jars of both processors have the same one. -->
+                    <exclude>META-INF/maven/io.netty/netty-transport-native-*/**</exclude>
+                    <!-- They are in META-INF/licenses, by library. -->
+                    <exclude>META-INF/LICENSE*</exclude>
+                    <exclude>META-INF/NOTICE*</exclude>
                     <!-- For native-image builds only. -->
                     <exclude>META-INF/native-image/**</exclude>
                     <exclude>**/module-info.class</exclude>
@@ -138,13 +144,6 @@
               </filters>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer" />
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer" />
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/NOTICE</resource>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/NOTICE.txt</resource>
-                </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>META-INF/io.netty.versions.properties</resource>
                 </transformer>
@@ -171,6 +170,53 @@
   </build>
 
   <profiles>
+    <!-- The licences of the libraries, in the jar and in target/licenses. bin/build, whose jar stays here, saves the time. -->
+    <profile>
+      <id>licenses</id>
+      <activation>
+        <property>
+          <name>!licenses.skip</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>license-maven-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>licenses</id>
+                <phase>prepare-package</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>licenses</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>copy-resources</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/licenses</outputDirectory>
+                  <resources>
+                    <resource>
+                      <directory>${licenses.directory}</directory>
+                    </resource>
+                  </resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- Writes target/bom.json: the libraries in mini-redis.jar, as a CycloneDX SBOM. -->
     <profile>
       <id>sbom</id>
@@ -179,21 +225,9 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.1</version>
             <configuration>
               <projectType>application</projectType>
-              <outputFormat>json</outputFormat>
-              <includeProvidedScope>false</includeProvidedScope>
-              <skipNotDeployed>false</skipNotDeployed>
             </configuration>
-            <executions>
-              <execution>
-                <phase>package</phase>
-                <goals>
-                  <goal>makeBom</goal>
-                </goals>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>

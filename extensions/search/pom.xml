@@ -12,7 +12,7 @@
 
   <artifactId>mini-redis-search</artifactId>
   <name>Mini-Redis search</name>
-  <description>The FT.* commands: full-text, numeric, geographic and vector search. A server finds them on the class path.</description>
+  <description>A part of mini-redis-embedded: the FT.* commands for full-text, numeric, geographic and vector search.</description>
 
   <dependencies>
     <!-- The program brings the server: this one, or mini-redis-embedded. -->

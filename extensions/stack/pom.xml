@@ -12,7 +12,7 @@
 
   <artifactId>mini-redis-stack</artifactId>
   <name>Mini-Redis Stack types</name>
-  <description>JSON, time series, probabilistic types and vector sets. A server finds them on the class path.</description>
+  <description>A part of mini-redis-embedded: JSON, time series, probabilistic types and vector sets.</description>
 
   <dependencies>
     <!-- The program brings the server. -->

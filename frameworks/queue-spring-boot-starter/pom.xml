@@ -17,6 +17,7 @@
   <properties>
     <maven.compiler.testRelease>17</maven.compiler.testRelease>
     <jdk17.skip>false</jdk17.skip>
+    <japicmp.skip>false</japicmp.skip>
   </properties>
 
   <dependencyManagement>

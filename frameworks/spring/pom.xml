@@ -12,10 +12,11 @@
 
   <artifactId>mini-redis-spring</artifactId>
   <name>Mini-Redis for Spring</name>
-  <description>A part of mini-redis-junit and mini-redis-spring-boot; tested there.</description>
+  <description>A part of mini-redis-junit and mini-redis-spring-boot: the Spring properties that they share.</description>
 
   <properties>
     <maven.test.skip>true</maven.test.skip>
+    <japicmp.skip>false</japicmp.skip>
   </properties>
 
   <dependencies>

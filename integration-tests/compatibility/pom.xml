@@ -120,6 +120,33 @@
       <artifactId>mini-redis-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- LicensesTest reads their jars, so they are built first. They stay off the class path. -->
+    <dependency>
+      <groupId>io.miniredis</groupId>
+      <artifactId>mini-redis-embedded</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.miniredis</groupId>
+      <artifactId>mini-redis-async</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
@@ -137,6 +164,7 @@
           <systemPropertyVariables>
             <mini-redis.jar>${project.basedir}/../../distribution/standalone/target/mini-redis.jar</mini-redis.jar>
             <mini-redis.root>${project.basedir}/../..</mini-redis.root>
+            <mini-redis.version>${project.version}</mini-redis.version>
           </systemPropertyVariables>
         </configuration>
         <executions>

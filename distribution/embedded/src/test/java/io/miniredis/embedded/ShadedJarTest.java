@@ -120,15 +120,6 @@ class ShadedJarTest {
   }
 
   @Test
-  void licenceAndNoticeAreKept() throws IOException {
-    try (JarFile jar = new JarFile(JAR.toFile())) {
-      assertThat(text(jar, "META-INF/LICENSE")).contains("Apache License");
-      assertThat(text(jar, "META-INF/NOTICE")).contains("The Netty Project", "Lucene", "JTS");
-      assertThat(text(jar, "META-INF/NOTICE.txt")).contains("Apache Lucene");
-    }
-  }
-
-  @Test
   void slf4jIsTheOnlyDependency() throws IOException {
     String pom = Files.readString(Path.of("dependency-reduced-pom.xml"));
     List<String> needed =
