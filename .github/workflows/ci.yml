@@ -24,6 +24,8 @@ jobs:
         java: [21, 25]
     steps:
       - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0 # for the tag of the last release, whose API is compared
       - uses: actions/setup-java@v6
         with:
           distribution: temurin

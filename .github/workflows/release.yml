@@ -1,5 +1,5 @@
-# A tag such as v1.2.3 runs all tests, then uploads that version: the libraries to Maven Central, where
-# a maintainer publishes them by hand, the server to a draft of a release, and the image.
+# A tag such as v1.2.3 runs all tests and distribution/release. Only if everything has passed, the last job
+# uploads the files that were checked. A maintainer then publishes them: see CONTRIBUTING.md.
 name: Release
 on:
   push:
@@ -8,60 +8,122 @@ on:
 permissions:
   contents: read
 
+defaults:
+  run:
+    shell: bash
+
 jobs:
   test:
     uses: ./.github/workflows/ci.yml
 
-  libraries:
-    needs: test
-    runs-on: ubuntu-latest
+  linux:
+    name: Build and check, ${{ matrix.arch }}
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 60
+    strategy:
+      matrix:
+        include:
+          - { arch: amd64, runner: ubuntu-24.04 }
+          - { arch: arm64, runner: ubuntu-24.04-arm }
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0 # for the tag of the last release
+      - name: Require the fixtures of this version
+        if: ${{ !contains(github.ref_name, '-') }}
+        run: ls "integration-tests/fixtures/${GITHUB_REF_NAME#v}"
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: distribution/release --real-key "${GITHUB_REF_NAME#v}"
+        env:
+          RELEASE_GPG_KEY: ${{ secrets.RELEASE_GPG_KEY }}
+          RELEASE_GPG_PASSPHRASE: ${{ secrets.RELEASE_GPG_PASSPHRASE }}
+      - uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.arch }}
+          path: target/release
+          if-no-files-found: error
+
+  other-systems:
+    name: Archive, ${{ matrix.system }}
+    needs: linux
+    runs-on: ${{ matrix.system }}-latest
+    timeout-minutes: 20
+    strategy:
+      matrix:
+        system: [macos, windows]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
-          server-id: central
-          server-username: CENTRAL_USERNAME
-          server-password: CENTRAL_PASSWORD
-      - run: |
-          mvn -B org.codehaus.mojo:versions-maven-plugin:2.23.0:set \
-            -DnewVersion="${GITHUB_REF_NAME#v}" -DgenerateBackupPoms=false -DprocessAllModules
-      - run: |
-          mvn -B -T1 -Prelease -Dgpg.signer=bc -DskipTests \
-            -pl '!distribution/standalone,!examples,!examples/spring-queue,!integration-tests/architecture,!integration-tests/compatibility,!benchmarks' deploy
-        env:
-          CENTRAL_USERNAME: ${{ secrets.CENTRAL_USERNAME }}
-          CENTRAL_PASSWORD: ${{ secrets.CENTRAL_PASSWORD }}
-          MAVEN_GPG_KEY: ${{ secrets.MAVEN_GPG_KEY }}
-          MAVEN_GPG_PASSPHRASE: ${{ secrets.MAVEN_GPG_PASSPHRASE }}
+      - uses: actions/download-artifact@v4
+        with:
+          name: amd64
+          path: amd64
+      - name: Add this system's runtime to the checked jar, and check the archive
+        run: |
+          version=${GITHUB_REF_NAME#v}
+          mkdir distribution/standalone/target
+          tar -xzf "amd64/files/mini-redis-$version.tar.gz" --strip-components 1 -C distribution/standalone/target
+          archive=$(distribution/standalone/archive "$version" files)
+          distribution/rehearsal/check-archive "$archive" "$version"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.system }}
+          path: files
+          if-no-files-found: error
 
-  server:
-    needs: test
-    runs-on: ubuntu-latest
+  # It builds nothing. The image comes last, since it alone is public at once.
+  upload:
+    needs: [test, linux, other-systems]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
     permissions:
       contents: write
       packages: write
+    env:
+      GH_TOKEN: ${{ github.token }}
+      GH_REPO: ${{ github.repository }}
     steps:
-      - uses: actions/checkout@v7
-      - uses: actions/setup-java@v6
-        with:
-          distribution: temurin
-          java-version: 25
-      - run: |
-          mvn -B org.codehaus.mojo:versions-maven-plugin:2.23.0:set \
-            -DnewVersion="${GITHUB_REF_NAME#v}" -DgenerateBackupPoms=false -DprocessAllModules
-      - run: distribution/standalone/package "${GITHUB_REF_NAME#v}"
-      - run: gh release create "$GITHUB_REF_NAME" --draft --generate-notes distribution/standalone/target/release/*
+      - uses: actions/download-artifact@v4
+      - name: Collect the files
+        run: |
+          cmp amd64/files/mini-redis.jar arm64/files/mini-redis.jar
+          mkdir files
+          cp amd64/files/mini-redis* arm64/files/*-linux-* macos/* windows/* files
+          (cd files && sha256sum mini-redis* >SHA256SUMS)
+      - name: Upload the libraries to Maven Central, and wait for its validation
         env:
-          GH_TOKEN: ${{ github.token }}
-      - uses: docker/setup-qemu-action@v3
-      - uses: docker/setup-buildx-action@v3
-      - uses: docker/login-action@v3
-        with:
-          registry: ghcr.io
-          username: ${{ github.actor }}
-          password: ${{ github.token }}
-      - run: |
-          docker buildx build --platform linux/amd64,linux/arm64 --sbom=true --push \
-            --tag "ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}" .
+          CENTRAL_TOKEN: ${{ secrets.CENTRAL_USERNAME }}:${{ secrets.CENTRAL_PASSWORD }}
+        run: |
+          central() {
+            curl --silent --show-error --fail --request POST \
+              --header "Authorization: Bearer $(printf %s "$CENTRAL_TOKEN" | base64 --wrap 0)" \
+              "https://central.sonatype.com/api/v1/publisher/$1" "${@:2}"
+          }
+          id=$(central "upload?name=mini-redis-$GITHUB_REF_NAME&publishingType=USER_MANAGED" --form bundle=@amd64/central-bundle.zip)
+          while :; do
+            status=$(central "status?id=$id")
+            case $(jq -r .deploymentState <<<"$status") in
+              VALIDATED) break ;;
+              PENDING | VALIDATING) sleep 15 ;;
+              *) echo "$status"; exit 1 ;;
+            esac
+          done
+      - name: Draft the release
+        run: gh release create "$GITHUB_REF_NAME" --draft --generate-notes files/*
+      - name: Push the image
+        run: |
+          version=${GITHUB_REF_NAME#v}
+          image=ghcr.io/${GITHUB_REPOSITORY,,}:$version
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          for arch in amd64 arm64; do
+            docker load --input "$arch/image.tar"
+            docker tag "mini-redis-release:$version" "$image-$arch"
+            docker push "$image-$arch"
+          done
+          docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
