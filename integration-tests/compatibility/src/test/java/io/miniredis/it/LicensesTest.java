@@ -29,7 +29,8 @@ class LicensesTest {
     /** Its jars in Maven's local repository: one, or one for each platform. */
     List<Path> jars() throws IOException {
       Path directory =
-          Path.of(System.getProperty("localRepository"), group.replace('.', '/'), artifact, version);
+          Path.of(
+              System.getProperty("localRepository"), group.replace('.', '/'), artifact, version);
       try (Stream<Path> files = Files.list(directory)) {
         return files.filter(it -> it.toString().matches(".*(?<!sources|javadoc)\\.jar")).toList();
       }
