@@ -34,6 +34,11 @@ public final class StandaloneAccess {
     return EmbeddedServer.of(server).shutDown(options);
   }
 
+  /** Sets {@code process_supervised} of INFO. */
+  public static void supervisor(MiniRedis server, String name) {
+    EmbeddedServer.of(server).engine().identity().supervisor(name);
+  }
+
   /** Whether the settings describe a member of a replication group or a cluster. */
   public static boolean isMember(Config config) {
     return ClusterBootstrap.isWanted(config);

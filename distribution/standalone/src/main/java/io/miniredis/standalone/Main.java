@@ -1,6 +1,9 @@
 package io.miniredis.standalone;
 
 import io.miniredis.server.config.CommandLine;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.ConfigDirective;
+import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.stats.MiniRedisVersion;
 import io.miniredis.server.engine.stats.RedisVersion;
@@ -59,17 +62,34 @@ public final class Main {
     }
     try {
       runBackupProgram(List.of(args));
+      if (Daemon.isThisProcess()) {
+        ServerProcess.serve(Daemon.receiveConfig(), Supervisor.NONE);
+        return;
+      }
       CommandLine line = CommandLine.parse(List.of(args));
       switch (line.action()) {
         case HELP -> System.out.print(CommandLine.help());
         case VERSION -> System.out.println(versionLine());
-        case SERVE -> ServerProcess.serve(line.configure(System.in, System.getenv()));
+        case SERVE -> serve(line, List.of(args));
       }
     } catch (ConfigException | IllegalArgumentException e) {
       fail(String.valueOf(e.getMessage()));
     } catch (UncheckedIOException e) {
       fail(FileErrors.describe(e));
     }
+  }
+
+  /** As in Redis, a service manager takes precedence over {@code daemonize}. */
+  private static void serve(CommandLine line, List<String> args) {
+    List<ConfigDirective> directives = line.directives(System.in, System.getenv());
+    Config config = line.configure(directives);
+    Supervisor supervisor = Supervisor.of(config, System.getenv());
+    if (config.isOn(Settings.DAEMONIZE)
+        && !supervisor.isPresent()
+        && Daemon.canOutliveThisProcess()) {
+      Runtime.getRuntime().halt(Daemon.start(args, config.file(), directives));
+    }
+    ServerProcess.serve(config, supervisor);
   }
 
   /** Runs {@code restore} or {@code check-backup} and exits, if the first word names one. */

@@ -39,6 +39,7 @@ final class ServerProcess {
 
   private final Logger log = LoggerFactory.getLogger(ServerProcess.class);
   private final Config config;
+  private final Supervisor supervisor;
   private final HeapLimits limits;
   private final byte[] exhausted; // an exhausted heap has no room to build this line
   private final String pidFile;
@@ -46,8 +47,9 @@ final class ServerProcess {
   private volatile @Nullable MiniRedis server;
   private volatile boolean ready;
 
-  private ServerProcess(Config config, HeapLimits limits) {
+  private ServerProcess(Config config, Supervisor supervisor, HeapLimits limits) {
     this.config = config;
+    this.supervisor = supervisor;
     this.limits = limits;
     this.exhausted =
         ("mini-redis: the heap is exhausted (OutOfMemoryError); raise " + limits.setting() + "\n")
@@ -56,7 +58,7 @@ final class ServerProcess {
   }
 
   /** Runs a server until the process ends. */
-  static void serve(Config config) {
+  static void serve(Config config, Supervisor supervisor) {
     ListenAddresses.require(config);
     if (LoggerFactory.getILoggerFactory() instanceof ServerLoggerFactory serverLoggerFactory) {
       serverLoggerFactory.configure(config);
@@ -68,7 +70,7 @@ final class ServerProcess {
         new ProcessMemoryLimit(Path.of("/")).applyTo(HeapLimits.ofWholeHeap(), heap, fitting);
     List<String> warnings = StartupChecks.check(config, heap, fitting, limits.process());
     OomScore.follow(config, Path.of("/proc/self/oom_score_adj"));
-    new ServerProcess(config, limits).run(warnings);
+    new ServerProcess(config, supervisor, limits).run(warnings);
   }
 
   /** Writes the queued log lines, with a timeout for a stuck disk. */
@@ -81,6 +83,7 @@ final class ServerProcess {
   private void run(List<String> warnings) {
     Thread hook = new Thread(() -> end("JVM shutdown"), "shutdown");
     Runtime.getRuntime().addShutdownHook(hook); // in case signals cannot be handled
+    supervisor.loading();
     MiniRedis started = start();
     Thread.setDefaultUncaughtExceptionHandler(this::threadFailed);
     HeapWatchdog.start(this::heapExhausted);
@@ -88,6 +91,10 @@ final class ServerProcess {
     SignalHandlers.handle(this::signalled, log); // a signal may follow the next lines at once
     config.warnings().forEach(log::warn);
     warnings.forEach(log::warn);
+    supervisor.warning(config).ifPresent(log::warn);
+    if (config.isOn(Settings.DAEMONIZE) && !Daemon.canOutliveThisProcess()) {
+      log.warn("daemonize has no effect on process 1: its exit would stop the container");
+    }
     log.info(
         "Ready to accept connections {} (Mini-Redis {}, {}, {} event loops, pid {})",
         ListenAddresses.of(config),
@@ -96,6 +103,10 @@ final class ServerProcess {
         StandaloneAccess.eventLoops(started),
         ProcessHandle.current().pid());
     PidFile.write(pidFile, log);
+    supervisor.ready();
+    if (Daemon.isThisProcess()) {
+      Daemon.detach(config.path(Settings.LOGFILE));
+    }
     try {
       new CountDownLatch(1).await(); // forever: the server's threads are daemons
     } catch (InterruptedException e) {
@@ -122,6 +133,7 @@ final class ServerProcess {
 
   private void listens(MiniRedis listening) {
     server = listening;
+    StandaloneAccess.supervisor(listening, supervisor.name());
     log.info("PID: {}, Server initialized", ProcessHandle.current().pid());
   }
 
@@ -144,6 +156,7 @@ final class ServerProcess {
   }
 
   private void exit(int status) {
+    supervisor.stopping();
     if (ready) {
       PidFile.delete(pidFile, log);
     }
@@ -184,6 +197,7 @@ final class ServerProcess {
     List<String> options =
         config.get(
             reason.equals("SIGINT") ? Settings.SHUTDOWN_ON_SIGINT : Settings.SHUTDOWN_ON_SIGTERM);
+    supervisor.status("Shutting down");
     boolean ends = false;
     try {
       ends = StandaloneAccess.shutDown(running, options);
@@ -192,6 +206,8 @@ final class ServerProcess {
       exit(FAILURE);
     }
     if (!ends) {
+      supervisor.status(
+          "The shutdown failed or was aborted, so the server still runs: see its log");
       ending.set(false);
     }
   }

@@ -51,6 +51,26 @@ public record CommandLine(
    * @throws ConfigException if a setting is invalid, or the file cannot be read
    */
   public Config configure(InputStream in, Map<String, String> environment) {
+    return configure(directives(in, environment));
+  }
+
+  /**
+   * Applies the result of {@link #directives}.
+   *
+   * @throws ConfigException if a setting is invalid
+   */
+  public Config configure(List<ConfigDirective> directives) {
+    Config config = new Config(file == null ? null : file.toAbsolutePath());
+    config.load(directives);
+    return config;
+  }
+
+  /**
+   * Reads the directives of all sources, in the order of {@link #configure(InputStream, Map)}.
+   *
+   * @throws ConfigException if a file cannot be read
+   */
+  public List<ConfigDirective> directives(InputStream in, Map<String, String> environment) {
     List<ConfigDirective> directives = new ArrayList<>(EnvironmentSettings.defaults(environment));
     if (file != null) {
       directives.addAll(ConfigFile.read(file));
@@ -60,9 +80,7 @@ public record CommandLine(
       directives.addAll(ConfigFile.read("standard input", in));
     }
     directives.addAll(options);
-    Config config = new Config(file == null ? null : file.toAbsolutePath());
-    config.load(directives);
-    return config;
+    return directives;
   }
 
   /** The text for {@code --help}. */

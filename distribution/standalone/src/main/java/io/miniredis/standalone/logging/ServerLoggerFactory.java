@@ -48,6 +48,11 @@ public final class ServerLoggerFactory implements LossyLog, ILoggerFactory {
     config.follow(Settings.LOGLEVEL, to -> level = to);
   }
 
+  /** Discards all further lines, without counting them as lost. */
+  public void discard() {
+    writer.output(bytes -> {});
+  }
+
   /** Whether events of this level are logged. */
   boolean isEnabled(LogLevel of) {
     return of.compareTo(level) >= 0 && level != LogLevel.NOTHING;

@@ -43,7 +43,7 @@ final class InfoServer {
         .put("multiplexing_api", engine.serverControl().transport())
         .put("java_version", JAVA_VERSION)
         .put("process_id", ProcessHandle.current().pid())
-        .put("process_supervised", "no")
+        .put("process_supervised", identity.supervisor())
         .put("run_id", identity.runId())
         .put("tcp_port", port == 0 ? tlsPort : port)
         .put("server_time_usec", engine.clock().micros())

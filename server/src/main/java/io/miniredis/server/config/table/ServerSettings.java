@@ -29,19 +29,15 @@ public interface ServerSettings {
   Setting<Integer> ACTIVE_EXPIRE_EFFORT =
       SERVER.integer("active-expire-effort", 1, 1, 10).with(EFFECTIVE);
 
-  /** Run in the background. */
+  /** Run in the background; the command returns when the server is ready. */
   Setting<Boolean> DAEMONIZE =
-      SERVER
-          .bool("daemonize", false)
-          .with(IMMUTABLE)
-          .ignored("not implemented, so the server stays in the foreground");
+      SERVER.bool("daemonize", false).with(IMMUTABLE, EFFECTIVE, STANDALONE);
 
-  /** Notify the service manager when the server is ready. */
+  /** Notify systemd when the server is ready; a start under Upstart is refused. */
   Setting<String> SUPERVISED =
       SERVER
           .choice("supervised", "no", "upstart", "systemd", "auto", "no")
-          .with(IMMUTABLE)
-          .ignored("not implemented, so the service manager is not notified");
+          .with(IMMUTABLE, EFFECTIVE, STANDALONE);
 
   /** File that contains the process id while the server runs. */
   Setting<String> PIDFILE = SERVER.text("pidfile", "").with(IMMUTABLE, EFFECTIVE, STANDALONE);

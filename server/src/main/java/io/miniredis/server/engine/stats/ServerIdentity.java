@@ -3,12 +3,13 @@ package io.miniredis.server.engine.stats;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
-/** The run id and the start time of the server. Safe for use by all event loops. */
+/** The run id, the start time and the supervisor of the server. Safe for use by all event loops. */
 public final class ServerIdentity {
   private static final int ID_BYTES = 20;
 
   private final String runId = randomId();
   private final long startedMillis;
+  private volatile String supervisor = "no";
 
   public ServerIdentity(long startedMillis) {
     this.startedMillis = startedMillis;
@@ -22,6 +23,16 @@ public final class ServerIdentity {
   /** When the server began, in milliseconds since the epoch. */
   public long startedMillis() {
     return startedMillis;
+  }
+
+  /** The service manager that the server reports to: {@code systemd}, or {@code no}. */
+  public String supervisor() {
+    return supervisor;
+  }
+
+  /** Sets the service manager that the server reports to. */
+  public void supervisor(String name) {
+    supervisor = name;
   }
 
   /** A new id of 40 hexadecimal digits. */
