@@ -1,5 +1,5 @@
 # Builds the jar, cuts a Java runtime to what it needs, and adds the few programs that scripts call: a
-# shell, busybox and redis-cli. The image takes the place of redis and valkey/valkey.
+# shell, busybox, redis-cli and jcmd. The image takes the place of redis and valkey/valkey.
 #
 #   docker build -t mini-redis .
 #   docker run --rm -p 6379:6379 -v mini-redis-data:/data mini-redis [redis.conf] [--any-setting value]
@@ -12,11 +12,9 @@ RUN mvn -B -q -pl distribution/standalone -am -Dmaven.test.skip=true package
 RUN mkdir /native && cd /native && jar xf /src/distribution/standalone/target/mini-redis.jar META-INF/native \
     && mv META-INF/native/*"$(uname -m | sed s/aarch64/aarch_64/)".so . && rm -r META-INF
 
-# jdk.crypto.ec is in java.base since JDK 22; jdk.unsupported is Netty's memory and our signals.
 FROM maven:3.9-eclipse-temurin-25 AS runtime
-RUN "$JAVA_HOME/bin/jlink" --output /runtime --compress zip-6 --strip-java-debug-attributes \
-    --no-header-files --no-man-pages \
-    --add-modules java.base,java.logging,java.management,java.naming,jdk.httpserver,jdk.management,jdk.net,jdk.unsupported
+COPY distribution/standalone/jlink.options /
+RUN "$JAVA_HOME/bin/jlink" @/jlink.options --output /runtime
 
 FROM debian:trixie-slim AS root
 RUN apt-get update -qq && apt-get install -y -qq --no-install-recommends busybox-static valkey-tools >/dev/null

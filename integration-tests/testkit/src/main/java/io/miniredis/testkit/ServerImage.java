@@ -37,7 +37,8 @@ public final class ServerImage {
     return NAME;
   }
 
-  private static void requireEngine() {
+  /** Skips the test without a Docker engine. */
+  public static void requireEngine() {
     TestRequirements.that(
         Launcher.of(Programs.require("docker"), "info").tryRun().status() == 0,
         "no Docker engine answers: start one to test the image");

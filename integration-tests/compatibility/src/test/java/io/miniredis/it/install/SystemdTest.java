@@ -71,7 +71,8 @@ class SystemdTest {
     }
     String socket = directory.resolve("notify").toString();
     try (ChildProcess manager = manager(socket);
-        ChildProcess server = server(socket, "--supervised", "systemd", "--key-load-delay", 500).start()) {
+        ChildProcess server =
+            server(socket, "--supervised", "systemd", "--key-load-delay", 500).start()) {
       manager.awaitOutput("DBSIZE");
       server.terminate().awaitExit(0);
 
