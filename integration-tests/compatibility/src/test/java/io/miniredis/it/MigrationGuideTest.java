@@ -39,7 +39,7 @@ class MigrationGuideTest {
   private static final Pattern PORTS = Pattern.compile("(?<!\\d)(6379|6380|7[01]0[012])(?!\\d)");
 
   private static final String FIRST = "Before you begin";
-  private static final String LIVE = "A live move";
+  private static final String LIVE = "Live migration";
   private static final String BACK = "Back to Redis";
 
   private static final String HARNESS =
