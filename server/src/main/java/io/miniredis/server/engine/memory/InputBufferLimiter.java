@@ -23,7 +23,7 @@ public final class InputBufferLimiter {
     REFUSED
   }
 
-  /** The longest wait of a command; docs/guides/memory.md names it. */
+  /** The longest wait of a command; docs/reference/memory.md names it. */
   private static final long MAX_WAIT = TimeUnit.SECONDS.toNanos(5);
 
   /** The wait for the room to be read. It is shorter, so that later commands have time left. */
