@@ -19,7 +19,8 @@ RUN "$JAVA_HOME/bin/jlink" @/jlink.options --output /runtime
 FROM debian:trixie-slim AS root
 RUN apt-get update -qq && apt-get install -y -qq --no-install-recommends busybox-static valkey-tools >/dev/null
 COPY --from=runtime /runtime /opt/java
-COPY --from=build /src/distribution/standalone/target/mini-redis.jar /opt/mini-redis/
+COPY --from=build /src/distribution/standalone/target/mini-redis.jar /src/LICENSE /opt/mini-redis/
+COPY --from=build /src/distribution/standalone/target/licenses /opt/mini-redis/licenses
 COPY bin/mini-redis bin/java-home distribution/standalone/docker/docker-entrypoint.sh \
     distribution/standalone/docker/healthcheck /opt/mini-redis/bin/
 COPY distribution/standalone/docker/rootfs /

@@ -613,6 +613,11 @@
             <!-- The class path: documenting a part of a module fails on the module path. -->
             <legacyMode>true</legacyMode>
             <quiet>true</quiet>
+            <!-- javadoc ends before the optimizing compiler pays off. -->
+            <additionalJOptions>
+              <option>-J-XX:TieredStopAtLevel=1</option>
+              <option>-J-XX:+UseSerialGC</option>
+            </additionalJOptions>
           </configuration>
         </plugin>
         <plugin>
@@ -1052,10 +1057,6 @@
               </sourceFileIncludes>
               <!-- The internal classes that the API uses. -->
               <additionalOptions>-sourcepath "${project.basedir}/protocol/src/main/java${path.separator}${project.basedir}/lua/src/main/java${path.separator}${project.basedir}/server/src/main/java${path.separator}${project.basedir}/frameworks/spring/src/main/java"</additionalOptions>
-              <additionalJOptions>
-                <option>-J-XX:TieredStopAtLevel=1</option>
-                <option>-J-XX:+UseSerialGC</option>
-              </additionalJOptions>
             </configuration>
           </plugin>
         </plugins>
