@@ -1035,6 +1035,15 @@
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
             <inherited>false</inherited>
+            <executions>
+              <execution>
+                <!-- It reads the sources, so nothing has to be compiled. -->
+                <phase>validate</phase>
+                <goals>
+                  <goal>aggregate-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
             <configuration>
               <doctitle>Mini-Redis ${project.version}</doctitle>
               <windowtitle>Mini-Redis API</windowtitle>

@@ -32,6 +32,13 @@ updates:
     groups:
       console-checks:
         update-types: [minor, patch]
+  - package-ecosystem: npm
+    directory: /distribution/site
+    schedule:
+      interval: monthly
+    groups:
+      site:
+        update-types: [minor, patch]
   - package-ecosystem: github-actions
     directory: /
     schedule:

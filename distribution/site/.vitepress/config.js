@@ -20,6 +20,8 @@ export default defineConfig({
   rewrites: { 'README.md': 'index.md' },
   head: [['link', { rel: 'icon', href: `${base}logo.svg` }]],
   metaChunk: true,
+  // check-links.js checks them, with their anchors.
+  ignoreDeadLinks: true,
   buildEnd: ({ outDir }) => copyFileSync(logo, join(outDir, 'logo.svg')),
 
   markdown: {
@@ -30,8 +32,17 @@ export default defineConfig({
   },
 
   vite: {
-    // The pages are outside of this directory, and would not find its node_modules.
-    resolve: { dedupe: ['vue'] },
+    plugins: [
+      {
+        // Each page imports Vue, and is outside of the directory that has node_modules.
+        name: 'vue-for-pages',
+        enforce: 'pre',
+        resolveId(id, importer, options) {
+          if (!/^vue(\/|$)/.test(id) || !importer?.startsWith(docs)) return null;
+          return this.resolve(id, join(root, 'distribution/site/package.json'), options);
+        },
+      },
+    ],
     // The search index is large, and is loaded when the search opens.
     build: { chunkSizeWarningLimit: 2000 },
   },

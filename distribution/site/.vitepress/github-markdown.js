@@ -30,6 +30,13 @@ export function githubMarkdown(md) {
       : render(),
   );
 
+  // A cell with a sentence gets a minimum width: see style.css.
+  rules.td_open = (tokens, index, options, env, renderer) => {
+    const text = tokens[index + 1].children.map((child) => child.content).join('');
+    if (text.length > 60) tokens[index].attrJoin('class', 'prose');
+    return renderer.renderToken(tokens, index, options);
+  };
+
   // Vue would evaluate {{ this }}.
   for (const name of ['text', 'code_inline']) {
     wrap(name, (token, render) =>
