@@ -147,6 +147,20 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The same for TutorialsTest. -->
+    <dependency>
+      <groupId>io.miniredis</groupId>
+      <artifactId>mini-redis-junit</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>

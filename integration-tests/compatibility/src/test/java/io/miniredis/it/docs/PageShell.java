@@ -29,12 +29,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code bin/mini-redis} and {@code mini-redis} run the standalone jar, with the JVM flags of
  * {@code MINI_REDIS_JAVA_OPTS}. The output of a server goes to {@link #logs}. The ports 6379, 6380,
- * 26379 and 7000 to 7299 are replaced by free ones in commands, and back in their output, so a test
- * names the ports of the page. Closing the shell kills all servers that it has started.
+ * 8001, 9121, 26379 and 7000 to 7299 are replaced by free ones in commands, and back in their
+ * output, so a test names the ports of the page. Closing the shell kills all servers that it has
+ * started.
  */
 public final class PageShell implements AutoCloseable {
   private static final Pattern PAGE_PORT =
-      Pattern.compile("(?<!\\w)(6379|6380|26379|7[012]\\d\\d)(?!\\w)");
+      Pattern.compile("(?<!\\w)(6379|6380|8001|9121|26379|7[012]\\d\\d)(?!\\w)");
   private static final Pattern FREE_PORT = Pattern.compile("(?<!\\w)\\d{5}(?!\\w)");
 
   /** The long election timeout keeps a busy machine from deposing a leader. */

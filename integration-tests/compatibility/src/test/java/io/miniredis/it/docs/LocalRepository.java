@@ -1,0 +1,66 @@
+package io.miniredis.it.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A Maven repository with the libraries of this build, as {@code mvn install} would leave them. For
+ * all other artifacts, it has links to the user's repository.
+ */
+final class LocalRepository {
+  private static final List<String> MODULES =
+      List.of("distribution/embedded", "frameworks/spring", "frameworks/junit", "client");
+
+  private LocalRepository() {}
+
+  /** The version of this build. */
+  static String version() throws IOException {
+    return Pattern.compile("<version>(.+?)</version>")
+        .matcher(Files.readString(DocPage.ROOT.resolve("pom.xml")))
+        .results()
+        .findFirst()
+        .orElseThrow()
+        .group(1);
+  }
+
+  static void create(Path repository) throws IOException {
+    Path user =
+        Path.of(
+            System.getProperty(
+                "localRepository", System.getProperty("user.home") + "/.m2/repository"));
+    link(user, repository, "io");
+    link(user.resolve("io"), repository.resolve("io"), "miniredis");
+    install(DocPage.ROOT.resolve("pom.xml"), "mini-redis-parent", ".pom", repository);
+    for (String name : MODULES) {
+      Path module = DocPage.ROOT.resolve(name);
+      String artifact = "mini-redis-" + module.getFileName();
+      String pom = name.endsWith("embedded") ? "dependency-reduced-pom.xml" : "pom.xml";
+      install(module.resolve(pom), artifact, ".pom", repository);
+      Path jar = module.resolve("target/" + artifact + "-" + version() + ".jar");
+      install(jar, artifact, ".jar", repository);
+    }
+  }
+
+  private static void link(Path from, Path to, String except) throws IOException {
+    Files.createDirectories(to);
+    try (Stream<Path> entries = Files.list(from)) {
+      for (Path entry : entries.filter(each -> !each.endsWith(except)).toList()) {
+        Files.createSymbolicLink(to.resolve(entry.getFileName()), entry.toAbsolutePath());
+      }
+    }
+  }
+
+  private static void install(Path file, String artifact, String extension, Path repository)
+      throws IOException {
+    assertThat(file).as("a result of `mvn verify`").exists();
+    Path directory = repository.resolve("io/miniredis").resolve(artifact).resolve(version());
+    Files.createDirectories(directory);
+    Files.copy(file, directory.resolve(artifact + "-" + version() + extension));
+  }
+}
