@@ -31,7 +31,7 @@ jobs:
           fetch-depth: 0 # for the tag of the last release
       - name: Require the fixtures of this version
         if: ${{ !contains(github.ref_name, '-') }}
-        run: ls "integration-tests/fixtures/${GITHUB_REF_NAME#v}"
+        run: version=${GITHUB_REF_NAME#v} && ls "integration-tests/fixtures/${version%%-*}"
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
