@@ -57,9 +57,9 @@ final class EventLoops {
     return first.executor;
   }
 
-  /** The loop for a new connection: all get their turn. */
+  /** The loop for a new connection: all get their turn. The first connection needs no new one. */
   ReentrantEventLoop next() {
-    return get(Math.floorMod(turn.incrementAndGet(), size())).executor;
+    return get(Math.floorMod(turn.getAndIncrement(), size())).executor;
   }
 
   /** The loop with an index, which is created if need be; the first one if that is impossible. */

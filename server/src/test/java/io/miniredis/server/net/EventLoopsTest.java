@@ -40,12 +40,16 @@ class EventLoopsTest {
   }
 
   @Test
-  void onlyAConnectionAddsALoopToAServer() {
+  void onlyASecondConnectionAddsALoopToAServer() {
     try (MiniRedis server = MiniRedis.builder().config("io-threads", "16").start()) {
       server.clock().advance(Duration.ofHours(1));
       server.reset();
       assertThat(loopThreads()).isOne();
 
+      try (TestClient client = new TestClient(server.host(), server.port())) {
+        assertThat(client.send("PING")).isEqualTo("+PONG");
+        assertThat(loopThreads()).isOne();
+      }
       try (TestClient client = new TestClient(server.host(), server.port())) {
         assertThat(client.send("PING")).isEqualTo("+PONG");
         assertThat(loopThreads()).isEqualTo(2);
@@ -57,6 +61,7 @@ class EventLoopsTest {
   void eachLoopOpensItsSelectorOnceForItsFirstConnection() {
     withThreeLoops(
         loops -> {
+          assertThat(loops.next()).isSameAs(loops.first());
           assertThat(selectors).hasValue(1);
           assertThat(loops.next()).isNotSameAs(loops.first());
           assertThat(selectors).hasValue(2);
@@ -82,6 +87,7 @@ class EventLoopsTest {
   void aConnectionAfterTheEndCreatesNoLoop() {
     withThreeLoops(
         loops -> {
+          loops.next();
           loops.close(1, TimeUnit.MINUTES);
           assertThat(loops.next().isTerminated()).isTrue();
           assertThat(selectors).hasValue(1);
