@@ -1,10 +1,9 @@
 package io.miniredis.lua;
 
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 enum Token {
   AND,
@@ -42,10 +41,7 @@ enum Token {
   CHAR("");
 
   /** The reserved words. */
-  static final Map<String, Token> WORDS =
-      Stream.of(values())
-          .filter(t -> t.ordinal() <= WHILE.ordinal())
-          .collect(Collectors.toUnmodifiableMap(t -> t.text, Function.identity()));
+  static final Map<String, Token> WORDS = words();
 
   final String text;
 
@@ -55,5 +51,13 @@ enum Token {
 
   Token(String text) {
     this.text = text;
+  }
+
+  private static Map<String, Token> words() {
+    Map<String, Token> words = new HashMap<>();
+    for (Token word : EnumSet.range(AND, WHILE)) {
+      words.put(word.text, word);
+    }
+    return Map.copyOf(words);
   }
 }

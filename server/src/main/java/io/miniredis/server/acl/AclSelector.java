@@ -35,10 +35,17 @@ record AclSelector(
 
   /** The bytes of heap that it takes, about. */
   long heapBytes() {
-    return SELECTOR_BYTES
-        + keys.stream().mapToLong(key -> ruleBytes(key.pattern().length())).sum()
-        + channels.stream().mapToLong(channel -> ruleBytes(channel.length())).sum()
-        + commandRules.stream().mapToLong(rule -> 2 * ruleBytes(rule.length())).sum();
+    long bytes = SELECTOR_BYTES;
+    for (KeyPermission key : keys) {
+      bytes += ruleBytes(key.pattern().length());
+    }
+    for (Slice channel : channels) {
+      bytes += ruleBytes(channel.length());
+    }
+    for (String rule : commandRules) {
+      bytes += 2 * ruleBytes(rule.length());
+    }
+    return bytes;
   }
 
   static long ruleBytes(int length) {

@@ -26,8 +26,14 @@ record UserPermissions(
 
   /** The bytes of heap that they take, about. */
   long heapBytes() {
-    return passwords.stream().mapToLong(hash -> AclSelector.ruleBytes(hash.length())).sum()
-        + selectors.stream().mapToLong(AclSelector::heapBytes).sum();
+    long bytes = 0;
+    for (String hash : passwords) {
+      bytes += AclSelector.ruleBytes(hash.length());
+    }
+    for (AclSelector selector : selectors) {
+      bytes += selector.heapBytes();
+    }
+    return bytes;
   }
 
   AclSelector root() {

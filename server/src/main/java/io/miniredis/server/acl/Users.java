@@ -194,8 +194,10 @@ public final class Users {
   }
 
   private static void checkName(String name) throws AclRuleException {
-    if (name.chars().anyMatch(c -> c == 0 || c == ' ' || (c >= '\t' && c <= '\r'))) {
-      throw new AclRuleException("Usernames can't contain spaces or null characters");
+    for (char c : name.toCharArray()) {
+      if (c == 0 || c == ' ' || (c >= '\t' && c <= '\r')) {
+        throw new AclRuleException("Usernames can't contain spaces or null characters");
+      }
     }
   }
 

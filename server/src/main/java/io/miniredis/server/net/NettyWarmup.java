@@ -1,10 +1,13 @@
 package io.miniredis.server.net;
 
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.internal.PlatformDependent;
+import io.netty.util.internal.logging.InternalLoggerFactory;
+import io.netty.util.internal.logging.Slf4JLoggerFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +41,7 @@ public final class NettyWarmup {
     // Both are parts of a channel's id, which the server never shows.
     setDefault("io.netty.machineId", "02:00:00:00:00:00");
     setDefault("io.netty.processId", "0");
+    setDefault("io.netty.osClassifiers", ""); // else read from files, to choose native libraries
     LoggerFactory.getILoggerFactory(); // SLF4J warns if two threads initialize it
     Thread thread = new Thread(new Work(), "mini-redis-warmup");
     thread.setDaemon(true);
@@ -64,14 +68,18 @@ public final class NettyWarmup {
     }
   }
 
-  /** Makes channels that are never bound or connected. */
+  /** Makes channels that are never bound or connected, and a buffer. */
   private static final class Work implements Runnable {
     @Override
     public void run() {
       try {
+        // Without a provider of SLF4J, Netty would try other libraries, and start the JDK's
+        // logging.
+        InternalLoggerFactory.setDefaultFactory(Slf4JLoggerFactory.INSTANCE);
         initialize(new NioServerSocketChannel());
         initialize(new NioSocketChannel());
         PlatformDependent.newMpscQueue();
+        ByteBufAllocator.DEFAULT.directBuffer(1).writeBytes(new byte[1]).release();
       } catch (RuntimeException | LinkageError e) {
         LoggerFactory.getLogger(NettyWarmup.class)
             .debug("Preloading Netty failed; startup will report the cause", e);

@@ -8,7 +8,6 @@ import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +33,11 @@ public final class PubSub {
       ThreadLocal.withInitial(() -> new WeakReference<>(new Search()));
 
   public PubSub(int eventLoops) {
-    mailboxes = IntStream.range(0, eventLoops).mapToObj(i -> new Mailbox(i, backpressure)).toList();
+    Mailbox[] all = new Mailbox[eventLoops];
+    for (int i = 0; i < eventLoops; i++) {
+      all[i] = new Mailbox(i, backpressure);
+    }
+    mailboxes = List.of(all);
   }
 
   /** The mailbox of an event loop, by its index. */

@@ -5,7 +5,6 @@ import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
 import java.nio.ByteBuffer;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -30,18 +29,23 @@ public final class LocalWrites {
 
   private record Name(int database, ByteBuffer key) {}
 
-  private record Due(long millis, Name name, long hash) {
+  private record Due(long millis, Name name, long hash) implements Comparable<Due> {
+    @Override
+    public int compareTo(Due other) {
+      if (millis != other.millis) {
+        return Long.compare(millis, other.millis);
+      }
+      int databases = Integer.compare(name.database, other.name.database);
+      return databases != 0 ? databases : name.key.compareTo(other.name.key);
+    }
+
     long heapBytes() {
       return ENTRY_BYTES + (long) name.key.capacity();
     }
   }
 
   private final Map<Name, Due> byName = new ConcurrentHashMap<>();
-  private final NavigableSet<Due> byTime =
-      new ConcurrentSkipListSet<>(
-          Comparator.comparingLong(Due::millis)
-              .thenComparingInt(due -> due.name.database)
-              .thenComparing(due -> due.name.key));
+  private final NavigableSet<Due> byTime = new ConcurrentSkipListSet<>();
   private final AtomicLong heapBytes = new AtomicLong();
   private volatile boolean exist;
 

@@ -55,11 +55,12 @@ public final class SlowCommandRecorder {
   public SlowCommandRecorder(Config config, Clock clock) {
     this.config = config;
     this.clock = clock;
-    config.follow(Settings.SLOWLOG_LOG_SLOWER_THAN, n -> configure());
-    config.follow(Settings.SLOWLOG_MAX_LEN, n -> configure());
-    config.follow(Settings.LATENCY_MONITOR_THRESHOLD, n -> configure());
-    config.follow(Settings.COMMANDLOG_REQUEST_LARGER_THAN, n -> configure());
-    config.follow(Settings.COMMANDLOG_REPLY_LARGER_THAN, n -> configure());
+    Config.Listener<Object> changed = value -> configure();
+    config.follow(Settings.SLOWLOG_LOG_SLOWER_THAN, changed);
+    config.follow(Settings.SLOWLOG_MAX_LEN, changed);
+    config.follow(Settings.LATENCY_MONITOR_THRESHOLD, changed);
+    config.follow(Settings.COMMANDLOG_REQUEST_LARGER_THAN, changed);
+    config.follow(Settings.COMMANDLOG_REPLY_LARGER_THAN, changed);
   }
 
   private synchronized void configure() {
