@@ -307,6 +307,55 @@
         <artifactId>moditect-maven-plugin</artifactId>
       </plugin>
 
+      <!--
+        The packages that every start loads are stored uncompressed: inflating them delays a test.
+        This comes after ModiTect, which compresses all entries.
+      -->
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>store-start-classes</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <property name="jar" location="${project.build.directory}/${project.build.finalName}.jar" />
+                <property name="start" value="
+                    io/miniredis/server/acl/**,
+                    io/miniredis/server/config/**,
+                    io/miniredis/server/engine/**,
+                    io/miniredis/server/net/*,
+                    io/miniredis/shaded/netty/bootstrap/*,
+                    io/miniredis/shaded/netty/buffer/*,
+                    io/miniredis/shaded/netty/channel/*,
+                    io/miniredis/shaded/netty/channel/nio/*,
+                    io/miniredis/shaded/netty/channel/socket/**,
+                    io/miniredis/shaded/netty/util/*,
+                    io/miniredis/shaded/netty/util/concurrent/*,
+                    io/miniredis/shaded/netty/util/internal/*" />
+                <!-- Ant would keep that of an interrupted build. -->
+                <delete file="${jar}.start" />
+                <move file="${jar}" tofile="${jar}.all" />
+                <zip destfile="${jar}.start" compress="false" filesonly="true">
+                  <zipfileset src="${jar}.all" includes="${start}" />
+                </zip>
+                <!-- A time in this format gives the same bytes in every time zone. -->
+                <zip destfile="${jar}" keepcompression="true" modificationtime="01/01/2026 12:00 AM">
+                  <zipfileset src="${jar}.all" includes="META-INF/MANIFEST.MF" />
+                  <zipfileset src="${jar}.start" />
+                  <zipfileset src="${jar}.all" excludes="META-INF/MANIFEST.MF, ${start}" />
+                </zip>
+                <delete file="${jar}.all" />
+                <delete file="${jar}.start" />
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>

@@ -12,11 +12,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.jar.JarFile;
+import java.util.jar.JarInputStream;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -134,7 +137,7 @@ class ShadedJarTest {
   void itIsSmall() throws IOException {
     long size = Files.size(JAR);
     System.out.printf(Locale.ROOT, "mini-redis-embedded: %,d bytes%n", size);
-    assertThat(size).isLessThan(14 * MEBIBYTE);
+    assertThat(size).isLessThan(18 * MEBIBYTE);
   }
 
   @Test
@@ -174,7 +177,7 @@ class ShadedJarTest {
   @Test
   void aFirstStartLoadsOnlyWhatItsFirstCommandNeeds(@TempDir Path directory) throws Exception {
     String log = run(List.of("-verbose:class"), Program.class, directory.resolve("s").toString());
-    List<String> loaded = LOADED.matcher(log).results().map(match -> match.group(1)).toList();
+    List<String> loaded = loaded(log);
 
     assertThat(loaded)
         .filteredOn(name -> name.startsWith("io.miniredis."))
@@ -190,6 +193,62 @@ class ShadedJarTest {
     assertThat(loaded)
         .as("Netty's events for the Flight Recorder")
         .noneMatch(name -> name.matches(".*\\.netty\\.buffer\\.\\w+Event"));
+  }
+
+  @Test
+  void aSmallTestLoadsOnlyTheCommandsThatItSends() throws Exception {
+    String log =
+        run(List.of("-verbose:class"), SmallTestProgram.class, "SET k v", "HSET h f v", "DBSIZE");
+
+    assertThat(log).contains("reply +OK", "reply :1", "reply :2");
+    assertThat(loaded(log))
+        .filteredOn(name -> name.startsWith("io.miniredis.server.command."))
+        .map(name -> name.substring(name.lastIndexOf('.') + 1))
+        .contains("Set", "DbSize")
+        .doesNotContain("Get", "HGet", "Del", "Debug", "ClientSubcommands", "ListCommands")
+        .hasSizeLessThan(25);
+    assertThat(loaded(log)).doesNotContain("sun.security.jca.Providers");
+  }
+
+  @Test
+  void aScriptLoadsOnlyTheLuaLibrariesThatItUses() throws Exception {
+    String log =
+        run(List.of("-verbose:class"), SmallTestProgram.class, "EVAL return(math.abs(-7)) 0");
+
+    assertThat(log).contains("reply :7");
+    assertThat(loaded(log))
+        .map(name -> name.substring(name.lastIndexOf('.') + 1))
+        .filteredOn(
+            name ->
+                name.matches("(Coroutine|Table|Math|String|Cjson|MessagePack|Struct|Bit)Library"))
+        .containsExactly("MathLibrary");
+  }
+
+  @Test
+  void mostClassesOfAStartAreNotCompressed() throws Exception {
+    List<String> loaded = loaded(run(List.of("-verbose:class"), SmallTestProgram.class, "PING"));
+    try (JarFile jar = new JarFile(JAR.toFile())) {
+      List<Integer> methods =
+          loaded.stream()
+              .map(name -> jar.getEntry(name.replace('.', '/') + ".class"))
+              .filter(Objects::nonNull)
+              .map(ZipEntry::getMethod)
+              .toList();
+      assertThat(Collections.frequency(methods, ZipEntry.STORED))
+          .isGreaterThan(methods.size() * 2 / 3);
+    }
+  }
+
+  @Test
+  void aReaderOfStreamsFindsTheManifest() throws IOException {
+    try (JarInputStream jar = new JarInputStream(Files.newInputStream(JAR))) {
+      assertThat(jar.getManifest().getMainAttributes().getValue("Multi-Release")).isEqualTo("true");
+    }
+  }
+
+  /** The names of the classes in the output of {@code -verbose:class}. */
+  private static List<String> loaded(String log) {
+    return LOADED.matcher(log).results().map(match -> match.group(1)).toList();
   }
 
   private static ModuleDescriptor descriptor() {
