@@ -37,10 +37,11 @@
       <artifactId>mini-redis-examples</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- The peer of embedded-startup. -->
+    <!-- The peer of embedded-startup, which runs it from its own jars: see peers/jedis-mock. -->
     <dependency>
       <groupId>com.github.fppt</groupId>
       <artifactId>jedis-mock</artifactId>
+      <scope>provided</scope>
     </dependency>
     <!-- Annotations that Lettuce's Reactor refers to, without which the compiler complains. -->
     <dependency>

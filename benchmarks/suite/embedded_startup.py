@@ -1,13 +1,15 @@
 """The time that a test waits for a server in its own JVM, beside jedis-mock.
 
-Each round starts a new JVM with default settings for each server. Mini-Redis runs from the embedded jar. The first
-start includes the loading of all classes. The small test is ten commands on strings, a list and a hash.
+Each round starts a new JVM with default settings for each server, on the class path that its user would have: the
+embedded jar and SLF4J, or jedis-mock and its dependencies. The first start includes the loading of classes. The small
+test is ten commands on strings, a list and a hash. A script that reads one key follows it.
 """
-import pathlib, statistics, tempfile, zipfile
+import statistics
 
 from harness import OURS
-from harness.builds import benchmarks_jar, builds, embedded_jar, java, output
+from harness.builds import java, output
 from harness.charts import Chart
+from harness.embedded import embedded_class_paths, jedis_mock_class_path
 
 OPTIONS = {
     "rounds": (11, 1, "JVMs for each server"),
@@ -16,6 +18,7 @@ OPTIONS = {
 PEER = "jedis-mock"
 FIRST = "first server of a JVM, until `PING` is answered, ms"
 FIRST_TEST = "first server of a JVM, until a small test has run, ms"
+FIRST_EVAL = "its first `EVAL`, ms"
 NEXT = "later servers, until `PING` is answered, ms"
 STOP = "stopping a server, ms"
 CHART = Chart("Start inside a test (less is better)", {
@@ -23,32 +26,20 @@ CHART = Chart("Start inside a test (less is better)", {
 
 
 def prepare(options):
-    benchmarks_jar()
-    return {name: embedded_jar(build) for name, build in builds(options).items()}
-
-
-def write_probe(path):
-    """Writes a jar with the measuring program and SLF4J, the embedded jar's only dependency."""
-    with zipfile.ZipFile(benchmarks_jar()) as source, zipfile.ZipFile(path, "w") as probe:
-        for name in source.namelist():
-            if name.startswith(("io/miniredis/benchmarks/EmbeddedStartup", "org/slf4j/")):
-                probe.writestr(name, source.read(name))
+    return embedded_class_paths(options) | {PEER: jedis_mock_class_path()}
 
 
 def measure(options, figures):
-    with tempfile.TemporaryDirectory() as scratch:
-        probe = pathlib.Path(scratch, "probe.jar")
-        write_probe(probe)
-        programs = {name: java("EmbeddedStartup", "mini-redis", options.starts, class_path=[probe, jar])
-                    for name, jar in prepare(options).items()}
-        programs[PEER] = java("EmbeddedStartup", PEER, options.starts)
-        for _ in range(options.rounds):
-            for name, program in programs.items():
-                answered, tested, stopped = zip(*([int(nanos) / 1e6 for nanos in line] for line in output(program)))
-                figures.add(FIRST, name, answered[0])
-                figures.add(FIRST_TEST, name, tested[0])
-                figures.add(NEXT, name, statistics.median(answered[1:]))
-                figures.add(STOP, name, statistics.median(stopped[1:]))
+    programs = {name: java("EmbeddedStartup", PEER if name == PEER else "mini-redis", options.starts, class_path=path)
+                for name, path in prepare(options).items()}
+    for _ in range(options.rounds):
+        for name, program in programs.items():
+            answered, tested, evaluated, stopped = zip(*([int(nanos) / 1e6 for nanos in line] for line in output(program)))
+            figures.add(FIRST, name, answered[0])
+            figures.add(FIRST_TEST, name, tested[0])
+            figures.add(FIRST_EVAL, name, evaluated[0])
+            figures.add(NEXT, name, statistics.median(answered[1:]))
+            figures.add(STOP, name, statistics.median(stopped[1:]))
 
 
 def phrases(figures):
