@@ -81,8 +81,9 @@ final class ServerProcess {
   }
 
   private void run(List<String> warnings) {
-    Thread hook = new Thread(() -> end("JVM shutdown"), "shutdown");
-    Runtime.getRuntime().addShutdownHook(hook); // in case signals cannot be handled
+    Thread hook = new Thread(this::jvmExits, "shutdown");
+    Runtime.getRuntime()
+        .addShutdownHook(hook); // for a Windows service, and if signals cannot be handled
     supervisor.loading();
     MiniRedis started = start();
     Thread.setDefaultUncaughtExceptionHandler(this::threadFailed);
@@ -186,13 +187,22 @@ final class ServerProcess {
     }
   }
 
-  private void end(String reason) {
+  /** The JVM cannot be stopped from exiting, so a failed save must show in the status. */
+  private void jvmExits() {
+    if (!end("JVM shutdown")) {
+      log.error("The JVM exits anyway: all changes since the last save are lost");
+      exit(FAILURE);
+    }
+  }
+
+  /** Returns false if the server runs on. */
+  private boolean end(String reason) {
     log.info("Received {} scheduling shutdown...", reason);
     MiniRedis running = server;
     if (running == null) { // no client has written yet: there is nothing to save
       log.warn("The server is still starting, exiting now.");
       exit(0);
-      return;
+      return true;
     }
     List<String> options =
         config.get(
@@ -210,5 +220,6 @@ final class ServerProcess {
           "The shutdown failed or was aborted, so the server still runs: see its log");
       ending.set(false);
     }
+    return ends;
   }
 }

@@ -4,6 +4,7 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.settings.ConfigException;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -98,7 +99,7 @@ final class StartupChecks {
   /** Checks that files can be written to a directory. Returns the problem, or null. */
   static @Nullable String directory(Path named) {
     Path directory = named.toAbsolutePath().normalize(); // an error about "." would be useless
-    if (!Files.isDirectory(directory) || Files.isWritable(directory)) {
+    if (!Files.isDirectory(directory) || isWritable(directory)) {
       return null; // a missing directory was rejected before
     }
     return "cannot write to "
@@ -108,5 +109,18 @@ final class StartupChecks {
         + ": make it writable for that user, choose another"
         + " directory with --dir, or disable persistence with --save"
         + " \"\" --appendonly no";
+  }
+
+  /** The permissions that Windows reports may deny what the file system allows, so it tries too. */
+  private static boolean isWritable(Path directory) {
+    if (Files.isWritable(directory)) {
+      return true;
+    }
+    try {
+      Files.delete(Files.createTempFile(directory, "temp-", null));
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
   }
 }
