@@ -97,6 +97,11 @@ class DockerImageTest {
   }
 
   @Test
+  void jcmdPrintsAThreadDump() throws Exception {
+    assertThat(inContainer("jcmd 1 Thread.print")).contains("mini-redis-log");
+  }
+
+  @Test
   void dataIsAWritableVolumeAndTheRestIsNot() throws Exception {
     String asServer = "setpriv --reuid 999 --regid 999 --clear-groups sh -c ";
     assertThat(inContainer(asServer + "'>/data/probe && echo written'")).isEqualTo("written");
