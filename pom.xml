@@ -1052,11 +1052,13 @@
               <doctitle>Mini-Redis ${project.version}</doctitle>
               <windowtitle>Mini-Redis API</windowtitle>
               <overview>${project.basedir}/distribution/site/overview.html</overview>
-              <header><![CDATA[<a href="{@docRoot}/../index.html">Mini-Redis documentation</a>]]></header>
+              <header><![CDATA[<a href="{@docRoot}/../index.html" style="color: white">Mini-Redis documentation</a>]]></header>
               <bottom>Apache License 2.0</bottom>
               <outputDirectory>${project.build.directory}/javadoc</outputDirectory>
               <release>21</release>
               <use>false</use>
+              <!-- The style sheet imports them. -->
+              <disableNoFonts>true</disableNoFonts>
               <notimestamp>true</notimestamp>
               <detectOfflineLinks>false</detectOfflineLinks>
               <sourceFileIncludes>
@@ -1064,6 +1066,7 @@
                 <include>io/miniredis/server/faults/*.java</include>
                 <include>io/miniredis/server/settings/*.java</include>
                 <include>io/miniredis/junit/*.java</include>
+                <include>io/miniredis/spring/boot/*.java</include>
                 <include>io/miniredis/spring/queue/*.java</include>
                 <include>io/miniredis/client/*.java</include>
                 <include>io/miniredis/async/**/*.java</include>

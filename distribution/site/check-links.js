@@ -31,7 +31,9 @@ function lychee(files, ...options) {
   for (const [file, links] of Object.entries(report.error_map)) {
     const name = file.replace(`${scratch}/`, '').replace(/\.mentions\.md$/, '');
     for (const link of links) {
-      const target = link.url.replace(`${pathToFileURL(root)}/`, '');
+      const target = link.url
+        .replace(`${pathToFileURL(scratch)}/`, '')
+        .replace(`${pathToFileURL(root)}/`, '');
       problems.push(`${name}: ${target}: ${link.status.text}`);
     }
   }

@@ -28,6 +28,7 @@ export default defineConfig({
     anchor: { slugify: slug },
     // GitHub shows {braces} as text.
     attrs: { disable: true },
+    languageAlias: { conf: 'properties' },
     config: githubMarkdown,
   },
 
@@ -62,7 +63,24 @@ export default defineConfig({
     outline: [2, 3],
     search: {
       provider: 'local',
-      options: { detailedView: true, miniSearch: { searchOptions: { combineWith: 'AND' } } },
+      options: {
+        detailedView: true,
+        // Names such as Q.PUT and leader-port are found as a whole, and by their parts.
+        // VitePress copies the text of these functions to the browser, so they can share nothing.
+        miniSearch: {
+          options: {
+            tokenize: (text) =>
+              (text.match(/[\p{L}\d]+([._-][\p{L}\d]+)*/gu) ?? []).flatMap((name) => [
+                ...new Set([name, ...name.split(/[._-]/)]),
+              ]),
+          },
+          searchOptions: {
+            tokenize: (query) => query.match(/[\p{L}\d]+([._-][\p{L}\d]+)*/gu) ?? [],
+            combineWith: 'AND',
+            fuzzy: (term) => (term.length > 5 ? 1 : false),
+          },
+        },
+      },
     },
     socialLinks: [{ icon: 'github', link: url }],
     editLink: { pattern: `${url}/edit/main/docs/:path`, text: 'Edit this page on GitHub' },

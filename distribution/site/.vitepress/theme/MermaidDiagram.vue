@@ -25,7 +25,11 @@ const { isDark } = useData();
 
 async function draw() {
   await loadMermaid();
-  window.mermaid.initialize({ startOnLoad: false, theme: isDark.value ? 'dark' : 'neutral' });
+  window.mermaid.initialize({
+    startOnLoad: false,
+    theme: isDark.value ? 'dark' : 'neutral',
+    flowchart: { nodeSpacing: 20, rankSpacing: 30, padding: 8 },
+  });
   svg.value = (await window.mermaid.render(`diagram-${drawn++}`, text)).svg;
 }
 

@@ -66,6 +66,7 @@ public final class ExceptionGroup extends RuntimeException {
   /**
    * The result of {@link #split}.
    *
+   * @param <E> the type that the group was split by
    * @param matching the exceptions of the type
    * @param rest a group of the others, null if there are none
    */

@@ -5,6 +5,7 @@ import java.util.Set;
 /**
  * The result of {@link Async#wait}. Both sets keep the order of the arguments.
  *
+ * @param <F> the type of the futures
  * @param done the futures that are done, including cancelled and failed ones
  * @param pending the others
  */
