@@ -6,7 +6,9 @@ import io.miniredis.testkit.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,6 +47,24 @@ class StartScriptTest {
     assertThat(start(Map.of(), "--dir", "data"))
         .startsWith("LC_ALL=C.UTF-8 ")
         .endsWith("--dir data\n");
+  }
+
+  private String startWithCacheOf(String checksumOfCache, String checksumOfJar) throws IOException {
+    Files.writeString(
+        directory.resolve("mini-redis.jar.sha256"), checksumOfJar + " *mini-redis.jar\n");
+    Path cache = Files.createFile(directory.resolve("mini-redis-25-" + checksumOfCache + ".cache"));
+    Files.setLastModifiedTime(cache, FileTime.from(Instant.now().plusSeconds(3600)));
+    return start(Map.of());
+  }
+
+  @Test
+  void theStartUpCacheOfThisJarIsUsed() throws IOException {
+    assertThat(startWithCacheOf("1111", "1111")).contains("-XX:AOTCache=");
+  }
+
+  @Test
+  void theStartUpCacheOfAnArchiveThatWasOverwrittenIsNotUsed() throws IOException {
+    assertThat(startWithCacheOf("1111", "2222")).contains("-jar").doesNotContain("-XX:AOTCache=");
   }
 
   @Test

@@ -44,6 +44,7 @@ public final class PageShell implements AutoCloseable {
       #!/bin/bash
       case ${1-} in
         --prepare) exit ;;
+        --version) ;;
         '' | --* | *.conf)
           echo "$$ $* " >>'STATE/servers'
           exec >>'STATE/log' 2>&1
