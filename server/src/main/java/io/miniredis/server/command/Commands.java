@@ -53,7 +53,7 @@ public final class Commands {
     SORTED_SET,
     TRANSACTION,
     PUBSUB,
-    SCRIPTING,
+    SCRIPTING("eval", "fcall", "function", "script"),
     BITMAP,
     CLUSTER,
     STREAM("x"),
@@ -68,14 +68,10 @@ public final class Commands {
     TESTING("test."),
     SLOWLOG;
 
-    final String prefix;
+    final List<String> prefixes;
 
-    Group() {
-      this("");
-    }
-
-    Group(String prefix) {
-      this.prefix = prefix;
+    Group(String... prefixes) {
+      this.prefixes = List.of(prefixes);
     }
   }
 
@@ -83,7 +79,7 @@ public final class Commands {
   private record Source(Group group, ServerParts server) implements CommandSource {
     @Override
     public List<String> prefixes() {
-      return group.prefix.isEmpty() ? List.of() : List.of(group.prefix);
+      return group.prefixes;
     }
 
     @Override
