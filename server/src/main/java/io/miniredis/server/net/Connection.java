@@ -855,6 +855,9 @@ final class Connection extends ChannelInboundHandlerAdapter
       execute(
           () -> {
             stopped = true;
+            if (unflushed) { // such as an element that was popped for it in this turn
+              durableReplies.flush();
+            }
             channel.close();
             loop().closeKilled();
           });
