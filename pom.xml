@@ -80,7 +80,6 @@
     <bundled.optional>true</bundled.optional>
     <!-- The modules with a stable API set this to false. -->
     <japicmp.skip>true</japicmp.skip>
-    <api.interfacesMayGrow>false</api.interfacesMayGrow>
 
     <netty.version>4.2.18.Final</netty.version>
     <micrometer.version>1.17.2</micrometer.version>
@@ -1224,14 +1223,6 @@
                 <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                <overrideCompatibilityChangeParameters>
-                  <overrideCompatibilityChangeParameter>
-                    <compatibilityChange>METHOD_ADDED_TO_INTERFACE</compatibilityChange>
-                    <binaryCompatible>true</binaryCompatible>
-                    <sourceCompatible>${api.interfacesMayGrow}</sourceCompatible>
-                    <semanticVersionLevel>MINOR</semanticVersionLevel>
-                  </overrideCompatibilityChangeParameter>
-                </overrideCompatibilityChangeParameters>
               </parameter>
             </configuration>
             <executions>

@@ -20,8 +20,6 @@
     <!-- The sources jar is made below, from the sources of the modules inside. -->
     <maven.source.skip>true</maven.source.skip>
     <japicmp.skip>false</japicmp.skip>
-    <!-- Users implement none of its interfaces. -->
-    <api.interfacesMayGrow>true</api.interfacesMayGrow>
   </properties>
 
   <dependencies>
