@@ -71,9 +71,11 @@ function checkSite(site) {
   fs.cpSync(site, served, { recursive: true });
   const files = fs.readdirSync(served, { recursive: true }).map((file) => join(served, file));
   for (const file of files.filter((name) => /\.(html|css)$/.test(name))) {
-    const remote = /(?:<(?:script|img|link|iframe)\b[^>]*\b(?:src|href)=|url\(|@import )["']?((?:https?:)?\/\/[^"')]+)/;
+    const remote =
+      /(?:<(?:script|img|link|iframe)\b[^>]*\b(?:src|href)=|url\(|@import )["']?((?:https?:)?\/\/[^"')]+)/;
     const [, address] = fs.readFileSync(file, 'utf8').match(remote) ?? [];
-    if (address) problems.push(`${file.slice(scratch.length + 1)}: loads ${address}: copy it into docs/`);
+    if (address)
+      problems.push(`${file.slice(scratch.length + 1)}: loads ${address}: copy it into docs/`);
   }
   return lychee(
     files.filter((file) => file.endsWith('.html')),

@@ -7,7 +7,10 @@ import { docs, root, url } from '../repository.js';
 import { githubMarkdown } from './github-markdown.js';
 
 const base = `${process.env.SITE_BASE ?? ''}/`;
-const logo = join(root, 'extensions/console/src/main/resources/io/miniredis/console/static/logo.svg');
+const logo = join(
+  root,
+  'extensions/console/src/main/resources/io/miniredis/console/static/logo.svg',
+);
 const sidebar = navigation(docs);
 const firstPage = (item) => item.link ?? firstPage(item.items[0]);
 
