@@ -33,12 +33,12 @@ abstract class FieldExtension extends LifecycleCallbacks {
     return deployment().address().uri();
   }
 
-  /** The IP address in {@link #uri}. */
+  /** The IP address in {@code uri()}. */
   public String host() {
     return deployment().address().host();
   }
 
-  /** The TCP port in {@link #uri}. */
+  /** The TCP port in {@code uri()}. */
   public int port() {
     return deployment().address().port();
   }
