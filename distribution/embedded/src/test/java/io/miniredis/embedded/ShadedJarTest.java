@@ -207,7 +207,6 @@ class ShadedJarTest {
         .contains("Set", "DbSize")
         .doesNotContain("Get", "HGet", "Del", "Debug", "ClientSubcommands", "ListCommands")
         .hasSizeLessThan(25);
-    assertThat(loaded(log)).doesNotContain("sun.security.jca.Providers");
   }
 
   @Test

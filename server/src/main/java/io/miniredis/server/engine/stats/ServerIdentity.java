@@ -1,6 +1,6 @@
 package io.miniredis.server.engine.stats;
 
-import io.miniredis.server.value.bytes.Entropy;
+import java.security.SecureRandom;
 import java.util.HexFormat;
 
 /** The run id, the start time and the supervisor of the server. Safe for use by all event loops. */
@@ -37,6 +37,8 @@ public final class ServerIdentity {
 
   /** A new id of 40 hexadecimal digits. */
   public static String randomId() {
-    return HexFormat.of().formatHex(Entropy.bytes(ID_BYTES));
+    byte[] bytes = new byte[ID_BYTES];
+    new SecureRandom().nextBytes(bytes);
+    return HexFormat.of().formatHex(bytes);
   }
 }

@@ -2,7 +2,7 @@ package io.miniredis.server.value.bytes;
 
 import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
 
-import java.nio.ByteBuffer;
+import java.security.SecureRandom;
 
 /**
  * SipHash-1-3 (Aumasson and Bernstein, 2012) with a random key per process, so that attackers
@@ -13,9 +13,9 @@ public final class Hashing {
   private static final long K1;
 
   static {
-    ByteBuffer key = ByteBuffer.wrap(Entropy.bytes(2 * Long.BYTES));
-    K0 = key.getLong();
-    K1 = key.getLong();
+    SecureRandom random = new SecureRandom();
+    K0 = random.nextLong();
+    K1 = random.nextLong();
   }
 
   private Hashing() {}
