@@ -855,7 +855,7 @@ final class Connection extends ChannelInboundHandlerAdapter
       execute(
           () -> {
             stopped = true;
-            if (unflushed) { // such as an element that was popped for it in this turn
+            if (unflushed) { // the reply of a script that has run in this turn
               durableReplies.flush();
             }
             channel.close();
@@ -943,6 +943,7 @@ final class Connection extends ChannelInboundHandlerAdapter
       return;
     }
     resumeExecution();
+    flushEarly(); // a popped element must not wait behind the loop's other tasks
   }
 
   @Override

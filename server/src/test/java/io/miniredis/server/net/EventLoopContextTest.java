@@ -8,6 +8,7 @@ import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -69,6 +70,27 @@ class EventLoopContextTest {
     firstGate.countDown();
 
     assertThat(client.read()).isEqualTo("+PONG");
+  }
+
+  @Test
+  void aClientThatIsKilledAfterItsScriptHasRunGetsTheReply() {
+    TestClient client = server.client();
+    client.send("RPUSH", "list", "element");
+    Connection connection = connectionOf(client);
+    connection
+        .channel
+        .pipeline()
+        .addFirst(
+            new ChannelInboundHandlerAdapter() {
+              @Override
+              public void channelReadComplete(ChannelHandlerContext ctx) {
+                ctx.fireChannelReadComplete();
+                connection.close();
+              }
+            });
+
+    assertThat(client.send("EVAL", "return redis.call('LPOP', KEYS[1])", "1", "list"))
+        .isEqualTo("element");
   }
 
   private static void useUpTheTurn() {
