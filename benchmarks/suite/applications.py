@@ -55,7 +55,7 @@ def rows(program):
 
 
 CHART = Chart("Applications: CPU time (less is better)", {
-    f"{program.title}, {state}, µs per {program.unit}": rows(program)[index]
+    f"{program.title.removesuffix(' and cache')}, {state}, µs per {program.unit}": rows(program)[index]
     for program in PROGRAMS.values() for state, index in (("new", 1), ("warm", 2))})
 
 
