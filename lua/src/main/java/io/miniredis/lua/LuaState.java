@@ -64,6 +64,7 @@ public final class LuaState {
    */
   public record Environment(LuaTable globals, @Nullable LuaTable strings) {}
 
+  private static final long FIRST_RANDOM = 0x1234ABCD330EL;
   private static final int FUEL = 10_000;
   private static final Watch NO_WATCH = () -> FUEL;
   private static final int BYTES_PER_FUEL = 256; // bytes copied per unit of fuel
@@ -72,7 +73,7 @@ public final class LuaState {
   @Nullable LuaTable stringMeta;
   private Watch watch = NO_WATCH;
   int fuel = FUEL;
-  long random = 0x1234ABCD330EL; // state of math.random; programs share it
+  long random = FIRST_RANDOM; // state of math.random; programs share it
   private final MemoryQuota memory;
   private final Set<LuaFunction> kept = Collections.newSetFromMap(new IdentityHashMap<>());
   private LuaThread current;
@@ -115,6 +116,11 @@ public final class LuaState {
   /** Starts with an empty global environment, so that libraries can be registered again. */
   public void enterNew() {
     enter(new Environment(new LuaTable(this), null));
+  }
+
+  /** Makes {@code math.random} begin its sequence again, between two runs. */
+  public void resetRandom() {
+    random = FIRST_RANDOM;
   }
 
   /** Keeps a function after the end of its program. Its values count towards the memory in use. */

@@ -156,7 +156,7 @@ final class ServerReset {
   }
 
   private void replaceData(Runnable load) {
-    scripting.resetDebugSwitch();
+    scripting.resetState();
     persistence
         .replacer()
         .replace(

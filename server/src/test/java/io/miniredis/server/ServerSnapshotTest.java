@@ -363,6 +363,22 @@ class ServerSnapshotTest {
   }
 
   @Test
+  void aResetUndoesWhatScriptsHaveChangedInTheLibraries() {
+    String probe = "return cjson.encode({1.23456, math.random(1000000)})";
+    client()
+        .send(
+            "FUNCTION",
+            "LOAD",
+            "#!lua name=l\nredis.register_function('f', function() local text = cjson.encode(1.23456) cjson.encode_number_precision(2) return text end)");
+    server.setBaseline(server.snapshot());
+    String first = client().send("EVAL", probe, "0");
+    run("EVAL cjson.encode_number_precision(2) 0; FCALL f 0");
+    server.reset();
+    assertThat(client().send("EVAL", probe, "0")).isEqualTo(first);
+    assertThat(send("FCALL f 0")).isEqualTo("1.23456");
+  }
+
+  @Test
   void anEndlessScriptFailsASnapshotAndIsKilledByARestore() {
     ServerSnapshot snapshot = server.snapshot();
     restart(MiniRedis.builder().config("busy-reply-threshold", "1"));

@@ -6,7 +6,6 @@ import io.miniredis.lua.LuaError;
 import io.miniredis.lua.LuaLibrary;
 import io.miniredis.lua.LuaState;
 import io.miniredis.lua.LuaString;
-import io.miniredis.lua.LuaTable;
 import io.miniredis.lua.LuaThread;
 
 /** The script library {@code cjson}: JSON, with its encoding settings. */
@@ -25,21 +24,37 @@ final class CjsonLibrary {
 
   boolean marksArrays;
   boolean sparseConvert;
-  int sparseRatio = 2;
-  int sparseSafe = 10;
-  int encodeDepth = 1000;
-  int decodeDepth = 1000;
+  int sparseRatio;
+  int sparseSafe;
+  int encodeDepth;
+  int decodeDepth;
   boolean encodeInvalid;
   boolean encodeInvalidAsNull;
-  boolean decodeInvalid = true;
-  boolean keepBuffer = true;
-  int precision = 14;
+  boolean decodeInvalid;
+  boolean keepBuffer;
+  int precision;
 
-  private CjsonLibrary() {}
+  private CjsonLibrary() {
+    resetOptions();
+  }
 
-  static LuaTable open(LuaLibrary lib, LuaState rt) {
+  void resetOptions() {
+    marksArrays = false;
+    sparseConvert = false;
+    sparseRatio = 2;
+    sparseSafe = 10;
+    encodeDepth = 1000;
+    decodeDepth = 1000;
+    encodeInvalid = false;
+    encodeInvalidAsNull = false;
+    decodeInvalid = true;
+    keepBuffer = true;
+    precision = 14;
+  }
+
+  static CjsonLibrary open(LuaLibrary lib, LuaState rt) {
     CjsonLibrary json = new CjsonLibrary();
-    return lib.function("encode", json::encode)
+    lib.function("encode", json::encode)
         .function("decode", json::decode)
         .function("encode_sparse_array", json::sparse)
         .function(
@@ -79,11 +94,17 @@ final class CjsonLibrary {
               json.marksArrays = bool(one(t), 1, json.marksArrays);
               return t.ret((Object) json.marksArrays);
             })
-        .function("new", t -> t.ret(open(LuaLibrary.unnamed(rt), rt)))
+        .function(
+            "new",
+            t -> {
+              LuaLibrary copy = LuaLibrary.unnamed(rt);
+              open(copy, rt);
+              return t.ret(copy.table());
+            })
         .value("null", NULL)
         .value("_NAME", LuaString.of("cjson"))
-        .value("_VERSION", LuaString.of("2.1.0"))
-        .table();
+        .value("_VERSION", LuaString.of("2.1.0"));
+    return json;
   }
 
   private int encode(LuaThread t) {

@@ -54,10 +54,10 @@ public final class LazyScripting implements FunctionStore {
     }
   }
 
-  /** Undoes DEBUG SET-DISABLE-DENY-SCRIPTS. */
-  public void resetDebugSwitch() {
+  /** Undoes DEBUG SET-DISABLE-DENY-SCRIPTS, and what scripts have changed in Lua's libraries. */
+  public void resetState() {
     if (built != null) {
-      get().allowAllCommands(false);
+      get().resetState();
     }
   }
 

@@ -8,6 +8,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.spec.CommandError;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,8 @@ public final class Scripting {
   private final FunctionLibraries libraries;
   private LuaTable keys; // of the previous script
   private LuaTable args;
+  private @Nullable CjsonLibrary jsonOfScripts; // null until its first use
+  private @Nullable CjsonLibrary jsonOfFunctions;
 
   Scripting(Engine engine) {
     rt =
@@ -55,12 +58,12 @@ public final class Scripting {
             engine.conditions(),
             engine.writeRefusal(),
             new LuaToReply(engine.errors()));
-    openLibraries(engine.clock());
+    openLibraries(engine.clock(), lib -> jsonOfFunctions = CjsonLibrary.open(lib, rt));
     RedisLibrary.open(rt, runner);
     ReadOnlyGlobals.protect(rt, new LuaTable(rt));
     functions = rt.environment();
     rt.enterNew();
-    openLibraries(engine.clock());
+    openLibraries(engine.clock(), lib -> jsonOfScripts = CjsonLibrary.open(lib, rt));
     RedisLibrary.openForScripts(rt, runner);
     keys = new LuaTable(rt);
     args = new LuaTable(rt);
@@ -74,9 +77,9 @@ public final class Scripting {
     engine.memory().include(() -> cache.bytes() + libraries.heapBytes() + rt.keptBytes());
   }
 
-  private void openLibraries(Clock clock) {
+  private void openLibraries(Clock clock, Consumer<LuaLibrary> json) {
     LuaLibrary.openAll(rt);
-    LuaLibrary.lazy(rt, "cjson", lib -> CjsonLibrary.open(lib, rt));
+    LuaLibrary.lazy(rt, "cjson", json);
     LuaLibrary.lazy(rt, "cmsgpack", lib -> MessagePackLibrary.open(lib));
     LuaLibrary.lazy(rt, "struct", lib -> StructLibrary.open(lib));
     LuaLibrary.lazy(rt, "bit", lib -> BitLibrary.open(lib));
@@ -86,6 +89,20 @@ public final class Scripting {
   /** Lets scripts call the commands with the flag {@code noscript}, or forbids it again. */
   public void allowAllCommands(boolean on) {
     runner.allowsAllCommands = on;
+  }
+
+  /** Undoes what earlier runs have left behind: options of cjson, and the state of math.random. */
+  void resetState() {
+    allowAllCommands(false);
+    rt.resetRandom();
+    resetOptions(jsonOfScripts);
+    resetOptions(jsonOfFunctions);
+  }
+
+  private static void resetOptions(@Nullable CjsonLibrary json) {
+    if (json != null) {
+      json.resetOptions();
+    }
   }
 
   ScriptCache cache() {
@@ -131,8 +148,9 @@ public final class Scripting {
     return script.body.bytes();
   }
 
-  /** Removes all scripts. */
+  /** Removes all scripts, and the options of cjson that they have set. */
   public void flush() {
+    resetOptions(jsonOfScripts);
     cache.clear();
   }
 

@@ -3,6 +3,7 @@ package io.miniredis.server.scripting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.testing.TestServer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,6 +51,15 @@ class ScriptLibrariesTest {
   void fails(String expression, String text) {
     assertThat(server.client().send("EVAL", "return " + expression, "0"))
         .startsWith("-ERR user_script:1: " + text);
+  }
+
+  @Test
+  void theOptionsOfCjsonLastUntilTheScriptsAreFlushed() {
+    String encode = "return cjson.encode(1.23456)";
+    server.client().send("EVAL", "cjson.encode_number_precision(3)", "0");
+    assertThat(server.client().send("EVAL", encode, "0")).isEqualTo("1.23");
+    server.client().send("SCRIPT", "FLUSH");
+    assertThat(server.client().send("EVAL", encode, "0")).isEqualTo("1.23456");
   }
 
   @ParameterizedTest
