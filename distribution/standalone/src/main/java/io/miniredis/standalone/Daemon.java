@@ -36,9 +36,10 @@ import org.slf4j.LoggerFactory;
  * JVM exits.
  */
 final class Daemon {
+  static final String DEFAULT_PID_FILE = "/var/run/redis.pid";
+
   private static final String PROPERTY = "mini-redis.daemon";
   private static final String READY = "\0ready";
-  private static final String DEFAULT_PID_FILE = "/var/run/redis.pid";
   private static final List<String> FLAG_VARIABLES =
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 

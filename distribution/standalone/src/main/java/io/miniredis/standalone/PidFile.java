@@ -5,21 +5,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /** The file with the process id (setting {@code pidfile}). */
 final class PidFile {
   private PidFile() {}
 
-  /** Writes the file, if there is a name. A failure is only logged, as with Redis. */
-  static void write(String name, Logger log) {
+  /** Writes the file, if there is a name. A failure is only a warning, as with Redis. */
+  static void write(String name, Consumer<String> warn) {
     if (name.isEmpty()) {
       return;
     }
     try {
       Files.writeString(Path.of(name), ProcessHandle.current().pid() + "\n");
     } catch (IOException | InvalidPathException e) {
-      log.warn("Could not write the pid file {}: {}", name, FileErrors.reason(e));
+      warn.accept("Could not write the pid file " + name + ": " + FileErrors.reason(e));
     }
   }
 

@@ -91,7 +91,7 @@ final class ServerProcess {
     ready = true;
     SignalHandlers.handle(this::signalled, log); // a signal may follow the next lines at once
     config.warnings().forEach(log::warn);
-    warnings.forEach(log::warn);
+    warnings.forEach(this::warnCaller);
     supervisor.warning(config).ifPresent(log::warn);
     if (config.isOn(Settings.DAEMONIZE) && !Daemon.canOutliveThisProcess()) {
       log.warn("daemonize has no effect on process 1: its exit would stop the container");
@@ -103,7 +103,7 @@ final class ServerProcess {
         StandaloneAccess.transport(started),
         StandaloneAccess.eventLoops(started),
         ProcessHandle.current().pid());
-    PidFile.write(pidFile, log);
+    PidFile.write(pidFile, pidFile.equals(Daemon.DEFAULT_PID_FILE) ? log::warn : this::warnCaller);
     supervisor.ready();
     if (Daemon.isThisProcess()) {
       Daemon.detach(config.path(Settings.LOGFILE));
@@ -112,6 +112,14 @@ final class ServerProcess {
       new CountDownLatch(1).await(); // forever: the server's threads are daemons
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Logs a warning of the start. Whoever waits for a daemon sees it despite a log file. */
+  private void warnCaller(String warning) {
+    log.warn(warning);
+    if (Daemon.isThisProcess() && !config.path(Settings.LOGFILE).isEmpty()) {
+      System.err.println("mini-redis: " + warning);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.miniredis.it.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import io.miniredis.it.MiniRedisProcess;
 import io.miniredis.testkit.Await;
@@ -106,6 +107,24 @@ class DaemonizeTest {
       assertThat(result.output()).contains(Integer.toString(port), "in use");
       assertThat(pidFile()).doesNotExist();
     }
+  }
+
+  @Test
+  void theCallerIsWarnedOfAMissingPidFileAlthoughTheLogGoesToAFile() {
+    String output =
+        server("--daemonize", "yes", "--logfile", "server.log")
+            .arguments("--pidfile", "missing/server.pid")
+            .run();
+
+    try (TestClient client = new TestClient(port)) {
+      client.write("SHUTDOWN", "NOSAVE");
+      Await.patiently("the server has ended", () -> log().contains("bye bye"));
+    }
+    assertThat(output).contains("Could not write the pid file", "missing/server.pid");
+  }
+
+  private String log() {
+    return contentOf(directory.resolve("server.log").toFile());
   }
 
   @Test
