@@ -26,6 +26,7 @@ public final class Exchange {
   /** A stranger's unfinished sign-in must not take the memory that a full server has for users. */
   private static final int UNCOUNTED_BODY_BYTES = 12 << 10;
 
+  private static final int MAX_DISCARDED_BYTES = 64 << 20;
   private static final int PIECE_BYTES = 2048;
   private static final int COPIES_WHILE_PARSED = 5; // the bytes, their text, a growing string
   private static final int COPIES_AFTERWARDS = 3; // the values, and the commands that have them
@@ -38,6 +39,7 @@ public final class Exchange {
   private final RequestMemory.Share bodyMemory;
   private Runnable check = () -> {};
   private ByteArrayOutputStream body = new ByteArrayOutputStream();
+  private boolean authenticated;
   private boolean streaming;
   private long lastWrite = System.nanoTime();
 
@@ -77,6 +79,7 @@ public final class Exchange {
 
   /** Lifts the limits for strangers: the request has a valid token. */
   public void authenticated() {
+    authenticated = true;
     threads.authenticated();
   }
 
@@ -155,6 +158,19 @@ public final class Exchange {
       StringWriter json = new StringWriter();
       JsonWriter.write(event, json);
       send(refusal.status(), "application/json", json.toString().getBytes(UTF_8));
+      if (authenticated) {
+        discardBody();
+      }
+    }
+  }
+
+  /** Closing with unread input would reset the connection, and the browser would lose the reply. */
+  private void discardBody() throws IOException {
+    http.getResponseBody().flush();
+    byte[] piece = new byte[PIECE_BYTES];
+    int length = 0;
+    for (int left = MAX_DISCARDED_BYTES; left > 0 && length >= 0; left -= length) {
+      length = http.getRequestBody().read(piece);
     }
   }
 

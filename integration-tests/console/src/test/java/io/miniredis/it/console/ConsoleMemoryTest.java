@@ -64,7 +64,8 @@ class ConsoleMemoryTest {
     }
 
     assertThat(post("run", READ)).contains("not enough free memory", "raise MiniRedis.Builder");
-    assertThat(post("run", "{'commands':[['DEL','" + "k".repeat(2 * MIB) + "']]}"))
+    // More than the sockets' buffers hold: the refusal arrives while the browser still sends.
+    assertThat(post("run", "{'commands':[['DEL','" + "k".repeat(16 * MIB) + "']]}"))
         .contains("not enough free memory");
     assertThat(post("overview", "{}")).startsWith("HTTP/1.1 200");
     assertThat(post("run", "{'commands':[['DEL','hash']]}")).contains("[1]");
