@@ -1,6 +1,6 @@
 """Measures the published benchmarks, and rewrites their tables and charts in docs/ and README.md.
 
-All of them take about 13 minutes on 2 idle cores, once everything is built. Each is saved to
+All of them take about 20 minutes on 2 idle cores, once everything is built. Each is saved to
 benchmarks/target/results and published as soon as it has ended; one that fails does not stop the others.
 The build of --before runs in cpu-per-op and embedded-startup, and a server with --before-settings in all
 benchmarks that have a server process. Their figures are printed, but never published.
