@@ -277,7 +277,7 @@ final class ConnectionOutput {
   boolean isTooMuchFor(Session session, long more) {
     long bytes = pending() + more;
     boolean tooMuch = outputBufferLimiter.exceedsLimit(session, bytes, clock.millis());
-    if (tooMuch) {
+    if (tooMuch && session.buffers().markOverLimit()) {
       OutputBufferLimiter.logClosing(session, bytes);
       stats.outputLimitReached.increment();
     }

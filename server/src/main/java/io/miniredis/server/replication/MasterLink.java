@@ -398,8 +398,8 @@ public final class MasterLink {
     failure = "";
     changedNanos = System.nanoTime();
     hasBeenUp = true;
+    engine.role().linkIsUp(true); // first: whoever sees the link up may read
     state = State.CONNECTED;
-    engine.role().linkIsUp(true);
   }
 
   private void follow(Attempt current, MasterConnection master, Session session)

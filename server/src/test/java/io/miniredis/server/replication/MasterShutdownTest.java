@@ -60,9 +60,11 @@ class MasterShutdownTest extends ReplicationTestBase {
     MiniRedis master = server(PATIENT);
     MiniRedis replica = laggingReplicaOf(master);
     run(master, "SET brief 1 EX 100", "Q.PUT q job DELAY 100000");
+    String written = info(master, "master_repl_offset");
     CompletableFuture<Boolean> ended =
         CompletableFuture.supplyAsync(() -> EngineAccess.shutDown(master, List.of()));
     awaitWaiting(master);
+    Await.until("it has sent GETACK", () -> !info(master, "master_repl_offset").equals(written));
     TestClient writer = heldWrite(master);
     String offset = info(master, "master_repl_offset");
 

@@ -1,11 +1,14 @@
 package io.miniredis.server.engine.client;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+
 /** The memory that one client holds. Its own event loop writes the sizes; any thread reads them. */
 public final class ClientBuffers {
   private volatile long total;
   private long unread;
   private volatile long borrowed;
   volatile long softLimitSince; // when its unread replies passed the soft limit, or 0
+  private final AtomicBoolean overLimit = new AtomicBoolean();
 
   /** Bytes of its buffers and of its state. */
   public long total() {
@@ -29,5 +32,13 @@ public final class ClientBuffers {
 
   public void borrowed(long borrowed) {
     this.borrowed = borrowed;
+  }
+
+  /**
+   * Notes that the client is closed for its unread replies. Its event loop and the cron may both
+   * find that; only the first caller gets true, and logs and counts it.
+   */
+  public boolean markOverLimit() {
+    return overLimit.compareAndSet(false, true);
   }
 }

@@ -104,7 +104,8 @@ public final class SessionRegistry {
     for (Session session : byId.values()) {
       long bytes = session.clientConnection().outputBytes();
       if (session.feed() == null // its feed applies the limit
-          && guard.exceedsLimit(session, bytes > IN_FLIGHT_BYTES ? bytes : 0, now)) {
+          && guard.exceedsLimit(session, bytes > IN_FLIGHT_BYTES ? bytes : 0, now)
+          && session.buffers().markOverLimit()) {
         OutputBufferLimiter.logClosing(session, bytes);
         kill(session);
         killed++;
