@@ -397,8 +397,8 @@ public final class MasterLink {
     engine.sessionRegistry().opened(session);
     failure = "";
     changedNanos = System.nanoTime();
-    hasBeenUp = true;
     engine.role().linkIsUp(true); // first: whoever sees the link up may read
+    hasBeenUp = true;
     state = State.CONNECTED;
   }
 
