@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.miniredis.search.SearchTestBase;
+import io.miniredis.testkit.Await;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,13 +28,13 @@ class IndexViewTest extends SearchTestBase {
   void aQueryCostsItsPageIfTheCountIsKnownOrNotWanted() {
     given("FT.CREATE idx SCHEMA t TEXT g TAG SORTABLE n NUMERIC SORTABLE");
     givenDocuments(20_000);
-    assertThat(workerMillis("FT.SEARCH idx all LIMIT 0 0")).isZero();
+    awaitNoWork("FT.SEARCH idx all LIMIT 0 0");
     given("DEL p7 p14 p20000", "HSET p21 t 'now a longer text'", "HSET unsorted t all");
 
     for (String query : WITH_KNOWN_COUNT) {
       String reply = send("FT.SEARCH idx " + query);
       assertThat(send("FT.PROFILE idx SEARCH QUERY " + query)).startsWith("[" + reply);
-      assertThat(workerMillis("FT.SEARCH idx " + query)).as(query).isZero();
+      awaitNoWork("FT.SEARCH idx " + query);
     }
     assertThat(
             List.of(
@@ -43,8 +44,13 @@ class IndexViewTest extends SearchTestBase {
                 "FT.SEARCH idx all SORTBY n DESC WITHOUTCOUNT",
                 "FT.AGGREGATE idx all LOAD * LIMIT 0 10",
                 "FT.AGGREGATE idx * SORTBY 2 @n DESC MAX 10"))
-        .allSatisfy(query -> assertThat(workerMillis(query)).as(query).isZero());
+        .allSatisfy(this::awaitNoWork);
     assertThat(workerMillis("FT.SEARCH idx all")).isPositive();
+  }
+
+  /** On a busy machine, documents may still be in the buffer, which every query reads. */
+  private void awaitNoWork(String query) {
+    Await.patiently(query + " costs only its page", () -> workerMillis(query) == 0);
   }
 
   /** The least of some tries: the first query on a new segment sorts it. */
