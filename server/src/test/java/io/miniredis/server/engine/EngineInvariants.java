@@ -11,6 +11,7 @@ import io.miniredis.server.engine.keyspace.ShardInspector;
 import io.miniredis.server.engine.keyspace.ValueTimerIndex;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
+import io.miniredis.testkit.Await;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -28,7 +29,8 @@ public final class EngineInvariants {
    */
   public static void check(Engine engine) {
     assertThat(engine.sessionRegistry().all()).as("clients that are still there").isEmpty();
-    assertThat(ShardInspector.isAnyLocked(engine.shards())).as("a shard is still locked").isFalse();
+    // A background thread may be in its last step. A leaked lock is never released.
+    Await.until("no shard is locked", () -> !ShardInspector.isAnyLocked(engine.shards()));
     engine.shards().lock(engine.shards().all());
     try {
       assertThat(engine.observedKeys().isEmpty()).as("no key is observed").isTrue();
