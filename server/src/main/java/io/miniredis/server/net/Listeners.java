@@ -7,6 +7,10 @@ import io.miniredis.server.tls.TlsContextHolder;
 import io.miniredis.server.tls.TlsException;
 import java.io.IOException;
 import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +29,8 @@ final class Listeners {
   private final TcpListener plain;
   private final TcpListener secure;
   private final UnixListener unix;
+  private final Set<Integer> freePorts = ConcurrentHashMap.newKeySet(); // chosen by the system
+  private final Queue<PortReservation> reservations = new ConcurrentLinkedQueue<>();
   private volatile int port;
   private volatile int tlsPort;
 
@@ -61,17 +67,25 @@ final class Listeners {
           "port and tls-port are both " + wanted + ": give each its own, or set one of them to 0");
     }
     if (wanted != 0 || freePort) {
-      port = plain.listen(config.get(Settings.BIND), wanted);
+      port = listenFirst(plain, wanted);
       config.put(Settings.PORT, port); // the free port becomes the setting
     }
     if (hasTls) {
-      tlsPort = secure.listen(config.get(Settings.BIND), wantedTls);
+      tlsPort = listenFirst(secure, wantedTls);
       config.put(Settings.TLS_PORT, tlsPort);
     }
     openUnixSocket();
     config.onChange(Settings.PORT, this::movePort);
     config.onChange(Settings.TLS_PORT, this::moveTlsPort);
     config.onChange(Settings.BIND, this::bind);
+  }
+
+  private int listenFirst(TcpListener listener, int wanted) throws IOException {
+    int bound = listener.listen(config.get(Settings.BIND), wanted);
+    if (wanted == 0) {
+      freePorts.add(bound);
+    }
+    return bound;
   }
 
   void prepareTls() {
@@ -94,7 +108,7 @@ final class Listeners {
 
   private void movePort(int wanted) {
     try {
-      plain.listen(names(wanted), wanted);
+      move(plain, port, wanted);
       port = wanted;
     } catch (IOException e) {
       throw refusal(e, NO_PORT);
@@ -106,7 +120,7 @@ final class Listeners {
       if (wanted != 0) {
         tls.prepareOrRefuse();
       }
-      secure.listen(names(wanted), wanted);
+      move(secure, tlsPort, wanted);
       tlsPort = wanted;
     } catch (IOException e) {
       throw refusal(e, NO_PORT);
@@ -115,6 +129,19 @@ final class Listeners {
         tls.release();
       }
     }
+  }
+
+  /** Reserves a port that the system chose, since a reset of the server returns to it. */
+  private void move(TcpListener listener, int from, int to) throws IOException {
+    listener.listen(names(to), to);
+    if (from != to && freePorts.remove(from)) {
+      reservations.add(new PortReservation(from));
+    }
+  }
+
+  /** Gives up the ports from which the server has moved. */
+  void endReservations() {
+    reservations.forEach(PortReservation::close);
   }
 
   private List<String> names(int port) {

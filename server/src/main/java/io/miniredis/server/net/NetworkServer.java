@@ -398,6 +398,7 @@ public final class NetworkServer implements AutoCloseable {
     } else {
       engine.timerQueue().runDue(engine.clock().nanos()); // the remaining work of a killed script
     }
+    listeners.endReservations();
     handshakes.close();
     NettyThreadLocals.remove();
   }

@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Keeps the TCP ports of a stopped server for its next start. Connections are refused meanwhile.
+ * Keeps TCP ports for a server that will listen on them again, after a restart or a reset.
+ * Connections are refused meanwhile.
  *
  * <p>A closed port may go on listening for a moment: a process that this JVM is starting has copies
  * of all its sockets. Later, Linux may give the port to any socket that asks for a free one. So a

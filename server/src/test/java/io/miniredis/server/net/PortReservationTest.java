@@ -1,10 +1,13 @@
 package io.miniredis.server.net;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
+import io.miniredis.testkit.FreePorts;
 import io.miniredis.testkit.Launcher;
+import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
@@ -29,13 +32,33 @@ class PortReservationTest {
       node.takeDown();
 
       for (int port : ports) {
-        InetSocketAddress address = new InetSocketAddress(server.host(), port);
-        try (Socket client = new Socket();
-            Socket rival = new Socket()) {
-          assertThatThrownBy(() -> client.connect(address)).isInstanceOf(ConnectException.class);
-          assertThatThrownBy(() -> rival.bind(address)).isInstanceOf(BindException.class);
-        }
+        assertReserved(new InetSocketAddress(server.host(), port));
       }
+    }
+  }
+
+  @Test
+  void aServerThatMovesKeepsItsFirstPortForAReset() throws IOException {
+    try (MiniRedis server = MiniRedis.start()) {
+      int first = server.port();
+      try (TestClient client = new TestClient(server.host(), first)) {
+        assertThat(client.send("CONFIG", "SET", "port", Integer.toString(FreePorts.next())))
+            .isEqualTo("+OK");
+      }
+      assertReserved(new InetSocketAddress(server.host(), first));
+
+      server.reset();
+      try (TestClient client = new TestClient(server.host(), first)) {
+        assertThat(client.send("PING")).isEqualTo("+PONG");
+      }
+    }
+  }
+
+  private static void assertReserved(InetSocketAddress address) throws IOException {
+    try (Socket client = new Socket();
+        Socket rival = new Socket()) {
+      assertThatThrownBy(() -> client.connect(address)).isInstanceOf(ConnectException.class);
+      assertThatThrownBy(() -> rival.bind(address)).isInstanceOf(BindException.class);
     }
   }
 
