@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -19,7 +18,7 @@ class GuideTest {
   private static final Pattern EXAMPLE =
       Pattern.compile("```(?:java|kotlin)\\n(.*?)```", Pattern.DOTALL);
   private static final Pattern JAVADOC_EXAMPLE =
-      Pattern.compile("<pre>[{]@code\\n(.*?)\\n [}]</pre>", Pattern.DOTALL);
+      Pattern.compile("<pre>[{]@code\\s(.*?)\\n ?[}]</pre>", Pattern.DOTALL);
   private static final List<Path> SOURCES =
       List.of(
           Path.of("src/test/java"),
@@ -54,10 +53,15 @@ class GuideTest {
     assertTested(EXAMPLE, Files.readString(Path.of("../..", page)));
   }
 
-  @Test
-  void everyExampleOfTheJavadocsFrontPageIsPartOfATest() throws IOException {
-    Path page = Path.of("../../server/src/main/java/io/miniredis/server/package-info.java");
-    assertTested(JAVADOC_EXAMPLE, Files.readString(page).replaceAll("(?m)^ [*]", ""));
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "distribution/site/overview.html",
+        "server/src/main/java/io/miniredis/server/package-info.java"
+      })
+  void everyExampleOfTheJavadocsFrontPagesIsPartOfATest(String page) throws IOException {
+    String text = Files.readString(Path.of("../..", page));
+    assertTested(JAVADOC_EXAMPLE, text.replaceAll("(?m)^ [*]", ""));
   }
 
   private static void assertTested(Pattern code, String page) {
