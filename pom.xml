@@ -663,7 +663,7 @@
     </pluginManagement>
 
     <plugins>
-      <!-- `mvn -Pfull spotless:apply` formats all modules. -->
+      <!-- `mvn -Pfull spotless:apply -pl MODULE` formats a module. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>

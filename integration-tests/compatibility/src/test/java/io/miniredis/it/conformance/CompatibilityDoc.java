@@ -47,8 +47,8 @@ final class CompatibilityDoc {
           new Section("internal", "Internal commands"));
 
   private static final String WORKS = "works";
-  private static final String NOT_YET = "not implemented";
-  private static final String WILL_NOT = "not planned";
+  private static final String NOT_IMPLEMENTED = "not implemented";
+  private static final String NOT_PLANNED = "not planned";
 
   private final Set<String> there;
   private final List<CompatibilityNote> notes;
@@ -217,8 +217,8 @@ final class CompatibilityDoc {
         section.title(),
         section.title().toLowerCase(Locale.ROOT).replace(' ', '-'),
         rows(section).filter(in(WORKS)).count(),
-        rows(section).filter(in(NOT_YET)).count(),
-        rows(section).filter(in(WILL_NOT)).count());
+        rows(section).filter(in(NOT_IMPLEMENTED)).count(),
+        rows(section).filter(in(NOT_PLANNED)).count());
   }
 
   private String section(Section section) {
@@ -251,7 +251,7 @@ final class CompatibilityDoc {
     if (there.contains(row.fullName()) && !has(row, Kind.LATER)) {
       return WORKS;
     }
-    return has(row, Kind.NEVER) ? WILL_NOT : NOT_YET;
+    return has(row, Kind.NEVER) ? NOT_PLANNED : NOT_IMPLEMENTED;
   }
 
   private boolean has(Row row, Kind kind) {
