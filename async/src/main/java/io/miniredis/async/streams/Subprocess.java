@@ -10,6 +10,7 @@ import io.miniredis.async.EventLoop;
 import io.miniredis.async.Future;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * redirect them with a {@link ProcessBuilder}.
  */
 public final class Subprocess implements Awaitable<Integer>, AutoCloseable {
-  /** Pipes block, so each one that is in use needs a thread. */
+  /** Pipes block, so each one that is in use needs a thread, and so does the wait for the exit. */
   private static final Executor THREADS =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("async-pipe-", 0).factory());
 
@@ -40,10 +41,20 @@ public final class Subprocess implements Awaitable<Integer>, AutoCloseable {
 
   private Subprocess(Process process) {
     this.process = process;
-    this.exit = wrapFuture(process.onExit());
+    this.exit = wrapFuture(CompletableFuture.supplyAsync(() -> awaitExit(process), THREADS));
     this.stdin = new PipeWriter(process.getOutputStream(), THREADS);
     this.stdout = new PipeReader(process.getInputStream(), THREADS);
     this.stderr = new PipeReader(process.getErrorStream(), THREADS);
+  }
+
+  /** {@link Process#onExit} would need a thread of the common pool, which other code may block. */
+  private static Process awaitExit(Process process) {
+    try {
+      process.waitFor();
+      return process;
+    } catch (InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   /** Starts {@code command}: the program and its arguments. */

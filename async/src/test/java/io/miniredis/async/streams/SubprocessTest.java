@@ -14,6 +14,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ForkJoinPool;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,6 +37,32 @@ class SubprocessTest {
             assertThat(program.returnCode()).isEqualTo(3);
           }
         });
+  }
+
+  @Test
+  void theExitIsSeenWhileTheCommonPoolIsBlocked() {
+    CountDownLatch end = new CountDownLatch(1);
+    for (int i = 0; i < ForkJoinPool.getCommonPoolParallelism(); i++) {
+      ForkJoinPool.commonPool().execute(() -> block(end));
+    }
+    try {
+      Async.run(
+          () -> {
+            try (Subprocess program = Subprocess.shell("exit 3")) {
+              assertThat(await(program)).isEqualTo(3);
+            }
+          });
+    } finally {
+      end.countDown();
+    }
+  }
+
+  private static void block(CountDownLatch end) {
+    try {
+      end.await();
+    } catch (InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   @Test
