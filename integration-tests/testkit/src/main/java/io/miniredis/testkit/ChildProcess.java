@@ -167,7 +167,7 @@ public final class ChildProcess implements AutoCloseable {
     List<ProcessHandle> descendants = isAlive() ? process.descendants().toList() : List.of();
     process.destroyForcibly();
     descendants.forEach(ProcessHandle::destroyForcibly);
-    process.onExit().join();
+    awaitKilled();
     output.finish();
     errors.finish();
     try {
@@ -181,6 +181,21 @@ public final class ChildProcess implements AutoCloseable {
   @Override
   public void close() {
     kill();
+  }
+
+  /** {@link Process#onExit} would need a thread of the common pool, which a test may block. */
+  private void awaitKilled() {
+    boolean isInterrupted = false;
+    while (isAlive()) {
+      try {
+        process.waitFor();
+      } catch (InterruptedException e) {
+        isInterrupted = true;
+      }
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private boolean exitsWithin(long millis) {
