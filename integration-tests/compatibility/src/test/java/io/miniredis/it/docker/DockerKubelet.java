@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.miniredis.testkit.FreePorts;
 import io.miniredis.testkit.Launcher;
 import java.io.IOException;
 import java.net.URI;
@@ -101,9 +102,10 @@ final class DockerKubelet implements AutoCloseable {
       String host = spec.path("hostname").asText() + "." + spec.path("subdomain").asText();
       run.arguments("--network-alias", host, "--network-alias", host + ".default.svc");
     }
-    container
-        .path("ports")
-        .forEach(it -> run.arguments("-p", "127.0.0.1::" + it.get("containerPort")));
+    // Docker counts its own ports per address, so they would collide with those of Testcontainers.
+    for (JsonNode port : container.path("ports")) {
+      run.arguments("-p", "127.0.0.1:" + FreePorts.next() + ":" + port.get("containerPort"));
+    }
     environment(pod, container).forEach((key, value) -> run.arguments("--env", key + "=" + value));
     run.arguments(image);
     container.path("args").forEach(argument -> run.arguments(argument.asText()));
