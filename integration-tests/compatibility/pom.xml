@@ -175,6 +175,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <forkCount>2</forkCount>
+          <!-- In this order, both JVMs end at about the same time. -->
+          <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <mini-redis.jar>${project.basedir}/../../distribution/standalone/target/mini-redis.jar</mini-redis.jar>
             <mini-redis.root>${project.basedir}/../..</mini-redis.root>

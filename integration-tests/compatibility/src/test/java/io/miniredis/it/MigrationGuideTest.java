@@ -173,7 +173,7 @@ class MigrationGuideTest {
     Programs.require("redis-cli");
     String jar = MiniRedisProcess.jar().toString();
     String java =
-        MiniRedisProcess.java().stream()
+        MiniRedisProcess.quickJava().stream()
             .map(word -> word.equals(jar) ? Path.of(jar).toAbsolutePath().toString() : word)
             .collect(joining("' '", "'", "'"));
     String script =

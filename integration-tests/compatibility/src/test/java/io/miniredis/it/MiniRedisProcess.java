@@ -3,6 +3,7 @@ package io.miniredis.it;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.contentOf;
 
+import io.miniredis.testkit.Await;
 import io.miniredis.testkit.ChildProcess;
 import io.miniredis.testkit.Directories;
 import io.miniredis.testkit.FreePorts;
@@ -43,9 +44,9 @@ public final class MiniRedisProcess implements AutoCloseable {
   private final int port;
   private final Path directory;
 
-  private MiniRedisProcess(Launcher launcher, Path directory, String... arguments) {
+  private MiniRedisProcess(Launcher launcher, int port, Path directory, String... arguments) {
     this.directory = directory;
-    port = FreePorts.next();
+    this.port = port;
     this.launcher = launcher.arguments("--port", port, "--dir", directory, arguments);
     process = this.launcher.start();
   }
@@ -97,14 +98,16 @@ public final class MiniRedisProcess implements AutoCloseable {
     try {
       Launcher launcher =
           Launcher.of(WITH_DEFAULT_SIGINT, quickJava(flags), first).environment(environment);
-      return new MiniRedisProcess(launcher, Files.createTempDirectory("mini-redis-it"), arguments);
+      return new MiniRedisProcess(
+          launcher, FreePorts.next(), Files.createTempDirectory("mini-redis-it"), arguments);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   /**
-   * The classes of a start, which halve the time of further starts. Creates them once for a jar.
+   * The classes of a member's start, which halve the time of further starts, also of a single
+   * server. Creates them once for a jar.
    */
   private static synchronized Path classArchive() throws IOException {
     Path archive = jar().resolveSibling("tests-" + Runtime.version() + ".jsa");
@@ -114,10 +117,14 @@ public final class MiniRedisProcess implements AutoCloseable {
     Path directory = Files.createTempDirectory(jar().getParent(), "archive");
     Launcher launcher =
         Launcher.of(java("-XX:ArchiveClassesAtExit=" + directory.resolve("classes")));
+    int port = FreePorts.next();
     try (MiniRedisProcess server =
-            new MiniRedisProcess(launcher, directory, "--appendonly", "yes").answering();
-        TestClient client = new TestClient(server.port).timeout(PATIENCE)) {
+            new MiniRedisProcess(launcher, port, directory, "--cluster-nodes", "127.0.0.1:" + port)
+                .answering();
+        TestClient client = new TestClient(port).timeout(PATIENCE)) {
+      Await.patiently("the member leads", () -> client.send("SET", "key", "value").equals("+OK"));
       client.call("EVAL", "return redis.call('SET', 'key', 'value')", "0");
+      client.call("INFO", "everything");
       server.terminate();
       return Files.move(directory.resolve("classes"), archive, StandardCopyOption.ATOMIC_MOVE);
     }
@@ -131,14 +138,14 @@ public final class MiniRedisProcess implements AutoCloseable {
     }
   }
 
-  /** The command line before the server's own arguments, with further flags for the JVM. */
-  public static List<String> java(Object... flags) {
-    return Launcher.java("-Dio.netty.leakDetection.level=paranoid")
-        .arguments("-Dio.netty.leakDetection.targetRecords=0", flags, "-jar", jar())
-        .command();
+  private static List<String> java(Object... flags) {
+    return Launcher.java(flags, "-jar", jar()).command();
   }
 
-  /** As {@link #java}, with an archive of classes. The JVM ignores it if the flags do not fit. */
+  /**
+   * The command line before the server's own arguments, with further flags for the JVM. It names an
+   * archive of classes, which the JVM ignores if the flags do not fit.
+   */
   public static List<String> quickJava(Object... flags) {
     try {
       return java("-Xlog:cds*=off", "-XX:SharedArchiveFile=" + classArchive(), flags);

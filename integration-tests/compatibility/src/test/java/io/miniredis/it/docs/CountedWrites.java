@@ -17,7 +17,7 @@ final class CountedWrites implements AutoCloseable {
   /** One in each half of the slots. */
   private static final List<String> KEYS = List.of("{a}", "{b}");
 
-  private static final Duration PAUSE = Duration.ofMillis(5);
+  private static final Duration PAUSE = Duration.ofMillis(20);
 
   private final List<Integer> ports;
   private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();

@@ -74,7 +74,7 @@ class CorruptFilesTest {
   private String refusal(List<String> before, String... settings) throws Exception {
     final Map<String, String> files = content();
     Launcher.Result result =
-        Launcher.of(before, MiniRedisProcess.java(), "--port", FreePorts.next())
+        Launcher.of(before, MiniRedisProcess.quickJava(), "--port", FreePorts.next())
             .arguments("--loglevel", "warning", "--dir", directory, settings)
             .tryRun();
     String printed = result.output();
