@@ -72,6 +72,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>21</maven.compiler.testRelease>
     <jdk17.skip>true</jdk17.skip>
+    <jdk17.excluded>slow,external</jdk17.excluded>
     <slow-and-external.phase>integration-test</slow-and-external.phase>
     <!-- For the jars that bundle libraries: where the licences go, and the group that stays outside the jar. -->
     <licenses.directory>${project.build.outputDirectory}/META-INF/licenses</licenses.directory>
@@ -998,7 +999,7 @@
       </properties>
     </profile>
 
-    <!-- `-Djdk17=HOME` runs the tests of some modules again, on that JDK. CI does so. -->
+    <!-- `-Djdk17=HOME` runs the short tests of some modules again, on that JDK. CI does so. -->
     <profile>
       <id>jdk17</id>
       <activation>
@@ -1020,7 +1021,7 @@
                 <configuration>
                   <skip>${jdk17.skip}</skip>
                   <jvm>${jdk17}/bin/java</jvm>
-                  <excludedGroups>external</excludedGroups>
+                  <excludedGroups>${jdk17.excluded}</excludedGroups>
                   <reportsDirectory>${project.build.directory}/surefire-reports-jdk17</reportsDirectory>
                 </configuration>
               </execution>

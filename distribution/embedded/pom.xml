@@ -17,6 +17,8 @@
   <properties>
     <maven.compiler.testRelease>17</maven.compiler.testRelease>
     <jdk17.skip>false</jdk17.skip>
+    <!-- The slow tests start the published jar, which must work on JDK 17. -->
+    <jdk17.excluded>external</jdk17.excluded>
     <!-- The sources jar is made below, from the sources of the modules inside. -->
     <maven.source.skip>true</maven.source.skip>
     <japicmp.skip>false</japicmp.skip>
