@@ -1,7 +1,12 @@
 package io.miniredis.testkit;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -41,9 +46,7 @@ public final class NodeProject {
         Path.of(System.getProperty("mini-redis.root", "."), "integration-tests/compatibility");
     Path directory = module.resolve("target").resolve("node").resolve(source.getFileName());
     try {
-      Files.createDirectories(directory);
-      copy(source, directory);
-      install(directory, npm);
+      prepare(source, Files.createDirectories(directory), npm);
       return new NodeProject(directory, node);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -65,10 +68,24 @@ public final class NodeProject {
     return Launcher.of(node, script, arguments).directory(directory).separateErrors().start();
   }
 
+  /** The JVMs of a test run share the directory, so they prepare it one after the other. */
+  private static synchronized void prepare(Path source, Path directory, Path npm)
+      throws IOException {
+    try (FileChannel channel = FileChannel.open(directory.resolve("install.lock"), CREATE, WRITE);
+        FileLock unused = channel.lock()) {
+      copy(source, directory);
+      install(directory, npm);
+    }
+  }
+
+  /** Leaves equal files alone, since another JVM may be running them. */
   private static void copy(Path from, Path to) throws IOException {
     try (Stream<Path> files = Files.list(from)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
-        Files.copy(file, to.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+        Path copy = to.resolve(file.getFileName());
+        if (!Files.exists(copy) || Files.mismatch(file, copy) >= 0) {
+          Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
+        }
       }
     }
   }
