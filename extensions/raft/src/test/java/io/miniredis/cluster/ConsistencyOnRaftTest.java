@@ -61,6 +61,7 @@ class ConsistencyOnRaftTest {
       assertThat(keptFiles(i)).isEmpty();
     }
     send(0, "SET k right");
+    await(0, "CLUSTER VERIFY", "+OK"); // all members have applied it, not only a majority
   }
 
   private void aRepairThatCannotKeepTheDataChangesNothingAndTheAlarmSurvivesARestart()

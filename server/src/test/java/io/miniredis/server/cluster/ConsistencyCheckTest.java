@@ -29,7 +29,7 @@ class ConsistencyCheckTest {
     EmbeddedReplicationGroup group = groups.start();
     group.execute("SET", "k", "right");
     MiniRedis follower = group.node(2);
-    send(follower, "DEBUG SET-LOCAL k wrong");
+    changeLocally(follower, "k wrong");
 
     group.clock().advance(Duration.ofMinutes(5));
 
@@ -46,7 +46,7 @@ class ConsistencyCheckTest {
   void followersThatAgreeDoNotOverwriteTheLeaderNorItThem() {
     EmbeddedReplicationGroup group = groups.start();
     group.execute("SET", "k", "right");
-    group.replicas().forEach(follower -> send(follower, "DEBUG SET-LOCAL k replayed"));
+    group.replicas().forEach(follower -> changeLocally(follower, "k replayed"));
 
     assertThat(send(group.node(1), "CLUSTER VERIFY"))
         .startsWith("-ERR The members differ")
@@ -132,7 +132,7 @@ class ConsistencyCheckTest {
     cluster.execute("SET", "a", "right");
     cluster.execute("SET", "b", "right");
     MiniRedis replica = cluster.replicasOf(cluster.masterOf("a")).get(0);
-    assertThat(send(replica, "DEBUG SET-LOCAL a wrong")).isEqualTo("+OK");
+    changeLocally(replica, "a wrong");
 
     assertThat(send(cluster.masterOf("b"), "CLUSTER VERIFY")).isEqualTo("+OK");
     assertThat(send(replica, "CLUSTER VERIFY")).startsWith("-ERR The members differ");
@@ -142,6 +142,12 @@ class ConsistencyCheckTest {
     assertThat(send(replica, "GET a")).isEqualTo("right");
     assertThat(send(replica, "CLUSTER GETKEYSINSLOT 15495 9")).isEqualTo("[a]");
     assertThat(TestLogs.takeErrors()).isNotEmpty();
+  }
+
+  /** Changes the only key of a follower, which may apply a write after the leader's reply. */
+  private static void changeLocally(MiniRedis follower, String keyAndValue) {
+    Await.until("the follower has the key", () -> send(follower, "DBSIZE").equals(":1"));
+    assertThat(send(follower, "DEBUG SET-LOCAL " + keyAndValue)).isEqualTo("+OK");
   }
 
   private static void awaitMatch(List<MiniRedis> nodes) {
