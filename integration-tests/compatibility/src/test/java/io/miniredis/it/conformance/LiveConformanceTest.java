@@ -18,13 +18,13 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * Runs every case on a real Redis. Its replies and events must be the recorded ones, and our server
- * must give the same replies. With {@code -Dconformance.record=true} it writes the recordings
- * instead.
+ * Runs every case on a real Redis. Its replies and events must be the recorded ones, with which
+ * {@link ConformanceTest} compares our server's. With {@code -Dconformance.record=true} it writes
+ * the recordings instead.
  *
  * <p>The clock of Redis cannot be frozen, so a stall between two steps changes a TTL or ends a
  * pause early. A {@linkplain Case#isTimed timed} case that differs from its recording is therefore
- * repeated, on Redis only. Our server runs every case once.
+ * repeated.
  */
 @Tag("external")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -33,7 +33,6 @@ class LiveConformanceTest {
 
   private final Recordings recordings = new Recordings();
   private final List<AutoCloseable> opened = new ArrayList<>();
-  private CaseRunner ours;
   private CaseRunner redis;
   private NotificationListener events;
 
@@ -42,7 +41,6 @@ class LiveConformanceTest {
     redis = open(new CaseRunner(open(RealRedis.start())));
     // On a server of its own, since cases count the subscribers.
     events = open(new NotificationListener(open(RealRedis.start())));
-    ours = open(new CaseRunner(open(ServerPair.startOurs())));
   }
 
   private <T extends AutoCloseable> T open(T resource) {
@@ -58,7 +56,7 @@ class LiveConformanceTest {
   }
 
   @TestFactory
-  Stream<DynamicNode> redisRepliesAsRecordedAndAsWeDo() throws IOException {
+  Stream<DynamicNode> redisRepliesAsRecorded() throws IOException {
     Map<String, List<Case>> cases = CaseFiles.all();
     cases.replaceAll((file, all) -> all.stream().filter(Case::isCompared).toList());
     if (Boolean.getBoolean("conformance.record")) {
@@ -71,14 +69,7 @@ class LiveConformanceTest {
   }
 
   private DynamicNode test(Case test) {
-    return dynamicTest(
-        test.name(),
-        () -> {
-          Recording live = confirm(recordings.of(test), test);
-          for (int protocol : test.protocols()) {
-            Difference.assertNone(ours.differences(test, protocol, live.replies().get(protocol)));
-          }
-        });
+    return dynamicTest(test.name(), () -> confirm(recordings.of(test), test));
   }
 
   /** Keeps the recordings that still hold, so that times within their tolerance cause no diff. */
@@ -97,18 +88,17 @@ class LiveConformanceTest {
     recordings.write(file, all);
   }
 
-  /** Returns a run on Redis that agrees with the recording, or fails. */
-  private Recording confirm(Recording recorded, Case test) throws IOException {
+  /** Fails unless a run on Redis agrees with the recording. */
+  private void confirm(Recording recorded, Case test) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
-        Recording live = run(test);
-        Optional<String> difference = recorded.difference(test, live);
+        Optional<String> difference = recorded.difference(test, run(test));
         if (difference.isPresent()) {
           throw new AssertionError(
               "%s: the recording is stale; run %s%n%s"
                   .formatted(test.place(), Recordings.SCRIPT, difference.get()));
         }
-        return live;
+        return;
       } catch (AssertionError e) {
         if (!test.isTimed() || attempt == ATTEMPTS) {
           throw e;
