@@ -9,6 +9,10 @@ on:
         description: The seed of the random tests
         type: string
         default: '1'
+      complete:
+        description: Whether the longest tables run all their cases
+        type: boolean
+        default: false
 
 permissions:
   contents: read
@@ -35,9 +39,10 @@ jobs:
             ${{ matrix.java }}
       # .ci/run installs Redis 8.8 with it.
       - uses: mamba-org/setup-micromamba@v2
-      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JDK17_HOME=$JAVA_HOME_17_X64" .ci/run "-Dseed=$SEED"
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JDK17_HOME=$JAVA_HOME_17_X64" .ci/run ${COMPLETE:+--complete} "-Dseed=$SEED"
         env:
           SEED: ${{ inputs.seed || '1' }}
+          COMPLETE: ${{ inputs.complete && 'yes' || '' }}
 
   short:
     name: The README's test command, with Maven on JDK 17

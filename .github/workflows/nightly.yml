@@ -26,3 +26,4 @@ jobs:
     uses: ./.github/workflows/ci.yml
     with:
       seed: ${{ needs.seed.outputs.seed }}
+      complete: true

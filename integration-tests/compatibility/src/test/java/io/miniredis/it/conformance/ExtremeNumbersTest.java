@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.ThreadMXBean;
 import io.miniredis.testkit.Programs;
+import io.miniredis.testkit.Sample;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
@@ -132,7 +133,7 @@ class ExtremeNumbersTest {
   Stream<DynamicTest> extremesAreAnsweredAsTheRealServerDoes(TestReporter reporter) {
     long seed = Long.getLong("seed", 1);
     reporter.publishEntry("seed", Long.toString(seed));
-    return lines().map(line -> dynamicTest(line, () -> run(line, new Random(seed))));
+    return Sample.of(lines()).map(line -> dynamicTest(line, () -> run(line, new Random(seed))));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.miniredis.it.conformance;
 import static org.junit.jupiter.api.DynamicContainer.dynamicContainer;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.miniredis.testkit.Sample;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +65,7 @@ class LiveConformanceTest {
       return cases.keySet().stream()
           .map(file -> dynamicTest(file, () -> record(file, cases.get(file))));
     }
-    return cases.entrySet().stream()
+    return Sample.of(cases.entrySet().stream())
         .map(file -> dynamicContainer(file.getKey(), file.getValue().stream().map(this::test)));
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
+import io.miniredis.testkit.Sample;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -80,8 +81,7 @@ class ReplicationGroupConformanceTest {
 
   @TestFactory
   Stream<DynamicTest> repliesAreThoseOfOneServer() {
-    return cases()
-        .filter(test -> !EXCEPTIONS.containsKey(name(test)))
+    return Sample.of(cases().filter(test -> !EXCEPTIONS.containsKey(name(test))))
         .map(test -> dynamicTest(name(test), () -> check(test)));
   }
 

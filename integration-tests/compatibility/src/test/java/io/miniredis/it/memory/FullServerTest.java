@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.Sample;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -124,7 +125,7 @@ class FullServerTest {
       }
     }
     cases.sort(Comparator.comparing(arguments -> arguments.get()[2].toString()));
-    return cases;
+    return Sample.of(cases.stream()).toList();
   }
 
   private static List<Integer> sizes() {
