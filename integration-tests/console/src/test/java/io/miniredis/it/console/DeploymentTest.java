@@ -106,16 +106,22 @@ class DeploymentTest extends BrowserTestBase {
     signIn("clerk", "pw");
 
     browser.sees("2 keys", "apples");
-    assertThat(buttons())
-        .containsExactly("Pattern", "Recount", "Reload", "Download", "Pattern", "3");
+    seesOnlyTheButtons("Pattern", "Recount", "Reload", "Download", "Pattern", "3");
     open("queues?queue=cart:jobs");
     browser.sees("Ready 1", "Deliveries");
-    assertThat(buttons()).containsExactly("Pattern", "Group by error");
+    seesOnlyTheButtons("Pattern", "Group by error");
     open("overview");
     browser.sees("may not run INFO");
 
     browser.click("Sign out");
     browser.sees("Sign in to Mini-Redis");
+  }
+
+  /** A button appears once the server has said that the user may run its command. */
+  private void seesOnlyTheButtons(String... names) {
+    browser.until(
+        "the page has the buttons " + List.of(names), () -> buttons().containsAll(List.of(names)));
+    assertThat(buttons()).containsExactly(names);
   }
 
   private List<String> buttons() {
