@@ -188,7 +188,6 @@
       -Xep:UnusedNestedClass:ERROR -Xep:UnusedVariable:ERROR -Xep:VariableNameSameAsType:ERROR
       -Xep:WaitNotInLoop:ERROR
     </errorprone.flags>
-    <errorprone.test.flags>${errorprone.flags}</errorprone.test.flags>
     <nullaway.flags>
       -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.miniredis
       -XepOpt:NullAway:JSpecifyMode=true
@@ -802,7 +801,7 @@
                   <id>default-testCompile</id>
                   <configuration>
                     <compilerArgs combine.children="append">
-                      <arg>-Xplugin:ErrorProne ${errorprone.test.flags}</arg>
+                      <arg>-Xplugin:ErrorProne ${errorprone.flags}</arg>
                     </compilerArgs>
                   </configuration>
                 </execution>
