@@ -9,6 +9,7 @@ import io.miniredis.async.Async;
 import io.miniredis.async.CancelledError;
 import io.miniredis.async.Task;
 import io.miniredis.async.TimeoutError;
+import io.miniredis.testkit.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -43,7 +44,7 @@ class SubprocessTest {
   void theExitIsSeenWhileTheCommonPoolIsBlocked() {
     CountDownLatch end = new CountDownLatch(1);
     for (int i = 0; i < ForkJoinPool.getCommonPoolParallelism(); i++) {
-      ForkJoinPool.commonPool().execute(() -> block(end));
+      ForkJoinPool.commonPool().execute(() -> Await.latch(end));
     }
     try {
       Async.run(
@@ -54,14 +55,6 @@ class SubprocessTest {
           });
     } finally {
       end.countDown();
-    }
-  }
-
-  private static void block(CountDownLatch end) {
-    try {
-      end.await();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
     }
   }
 
