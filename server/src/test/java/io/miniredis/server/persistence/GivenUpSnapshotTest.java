@@ -3,6 +3,7 @@ package io.miniredis.server.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.engine.keyspace.SnapshotMemory;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
@@ -71,15 +72,20 @@ class GivenUpSnapshotTest {
     client.send("CONFIG SET rdb-key-save-delay 100000000");
   }
 
+  /** A wait may end by itself: the append-only file's buffer takes room until it is written. */
   private void overwriteUntilGivenUp() {
     awaitInfo("current_save_keys_total:" + KEYS);
-    for (int i = 0; !local.engine.snapshotLimiter().holdsWrites(); i++) {
+    SnapshotMemory snapshot = local.engine.snapshotLimiter().current();
+    for (int i = 0; !snapshot.isStopped(); i++) {
       assertThat(i).isLessThan(100 * KEYS);
-      client.send("SET " + i % KEYS + VALUE);
+      if (client.send("SET " + i % KEYS + VALUE).equals(LocalEngine.Client.HELD)) {
+        local.advance(Duration.ofSeconds(1));
+        local.engine.serverCron().tick();
+      }
     }
-    local.advance(Duration.ofSeconds(1));
-    local.engine.serverCron().tick();
-    assertThat(TestLogs.takeWarnings()).anyMatch(line -> line.contains("snapshot was aborted"));
+    Await.until(
+        "the warning",
+        () -> TestLogs.takeWarnings().stream().anyMatch(w -> w.contains("snapshot was aborted")));
   }
 
   private void awaitInfo(String line) {
