@@ -175,19 +175,32 @@ class RedissonQueuesTest {
     untilBlocked(1);
     deque.offerFirst("c");
     assertThat(soon(moved)).isEqualTo("c");
+  }
+
+  /**
+   * The subscriber has a client of its own. Redisson cancels a blocking command by reconnecting,
+   * and may then send it again on a connection that it has returned to its pool.
+   */
+  @Test
+  void aSubscriberReceivesEveryElement() throws Exception {
     LinkedBlockingQueue<String> received = new LinkedBlockingQueue<>();
-    int listener =
-        deque.subscribeOnLastElements(
-            element -> {
-              received.add(element);
-              return CompletableFuture.completedFuture(null);
-            });
-    untilBlocked(1);
-    deque.addAll(List.of("x", "y"));
-    assertThat(Set.of(RedissonFactory.next(received), RedissonFactory.next(received)))
-        .isEqualTo(Set.of("x", "y"));
-    untilBlocked(1);
-    deque.unsubscribe(listener);
+    RedissonClient subscriber = RedissonFactory.connect(server, protocol);
+    try {
+      subscriber
+          .<String>getBlockingDeque("deque")
+          .subscribeOnLastElements(
+              element -> {
+                received.add(element);
+                return CompletableFuture.completedFuture(null);
+              });
+      untilBlocked(1);
+      redisson.getDeque("deque").addAll(List.of("x", "y"));
+      assertThat(Set.of(RedissonFactory.next(received), RedissonFactory.next(received)))
+          .isEqualTo(Set.of("x", "y"));
+      untilBlocked(1);
+    } finally {
+      subscriber.shutdown();
+    }
     untilBlocked(0); // the next test counts blocked clients
   }
 
