@@ -188,7 +188,8 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
 
   /**
    * Whether the server runs: false while it is {@linkplain #takeDown down}, and after {@link
-   * #stop}, SHUTDOWN or a fatal failure.
+   * #stop}, SHUTDOWN or a fatal failure. After the last two, its ports and files may still be in
+   * use; {@link #stop} waits until they are free.
    */
   boolean isRunning();
 

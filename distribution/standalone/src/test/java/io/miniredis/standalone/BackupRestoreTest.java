@@ -117,6 +117,7 @@ class BackupRestoreTest {
 
     void awaitExit() {
       Await.patiently("the node exits", () -> !running.isRunning());
+      stop(); // waits until its ports and files are free
     }
   }
 
