@@ -121,6 +121,24 @@ class MembersOnRaftTest {
   }
 
   @Test
+  void aNewLeaderRemovesItselfAndRepliesWhileItsOtherClientsAreDisconnected() throws IOException {
+    for (NodeAddress node : List.of(a, b, c)) {
+      start(node, nodes(a, b, c));
+    }
+    awaitState(a, "ok", a, b, c);
+    NodeAddress next = line(a, b).contains("role=leader") ? c : b;
+
+    try (TestClient operator = new TestClient(next.port());
+        TestClient other = new TestClient(next.port())) {
+      assertThat(other.send("PING")).isEqualTo("+PONG");
+      assertThat(operator.pipeline("CLUSTER FAILOVER", "CLUSTER FORGET " + next.endpoint()))
+          .containsExactly("+OK", "+OK");
+      assertThat(other.read()).isEqualTo("closed");
+    }
+    awaitState(next, "removed", next);
+  }
+
+  @Test
   void aNodeWithoutThePasswordOfTheMembersIsNotAdded() throws IOException {
     start(a, nodes(a), "cluster-secret", "bus", "requirepass", "pw");
     try (TestClient client = new TestClient(a.port())) {

@@ -70,6 +70,7 @@ import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.ServerControl;
 import io.miniredis.server.engine.client.CommitBarrier;
 import io.miniredis.server.engine.client.PausedCommands;
+import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.host.InternalClient;
 import io.miniredis.server.engine.keyspace.LoadingState;
@@ -637,6 +638,11 @@ public final class ClusterNode implements ReplicationRole {
   /** Makes this replica the master, without an error for clients. */
   public void failover() {
     failover.takeOver();
+  }
+
+  /** Removes a member for a client, which gets its reply even if this node must hand over. */
+  public void forget(String name, Session client) {
+    formerLeader.spareDuring(client, () -> membership.forget(name));
   }
 
   /** Compares the data of all members; throws a {@link CommandError} unless they are equal. */

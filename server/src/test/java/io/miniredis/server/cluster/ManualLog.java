@@ -18,12 +18,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A log that commits and confirms only when its test says so. */
 final class ManualLog implements GroupLog {
   private final LinkedBlockingQueue<byte[]> proposed = new LinkedBlockingQueue<>();
   private final Queue<Consumer<Boolean>> questions = new LinkedBlockingQueue<>();
   private final List<byte[]> committed = new ArrayList<>();
+
+  /** The member to which the leader hands over, which never ends; null before. */
+  volatile @Nullable NodeAddress successor;
 
   byte[] nextProposal() {
     Await.until("an entry is proposed", () -> !proposed.isEmpty());
@@ -97,7 +101,8 @@ final class ManualLog implements GroupLog {
 
   @Override
   public CompletableFuture<Void> transferLeadership(NodeAddress member) {
-    throw new UnsupportedOperationException();
+    successor = member;
+    return new CompletableFuture<>();
   }
 
   @Override

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader and a replica, which gets the committed entries only when the test passes them on. */
 class ReadIndexTest {
@@ -97,6 +98,24 @@ class ReadIndexTest {
     reader.write("GET", "k");
     Await.until("it waits", () -> second.engine().pausedCommands().held() == 1);
     assertThat(answer(reader)).isEqualTo("new");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"no-leader", "catching-up"})
+  void forgettingANewLeaderWaitsUntilItsFollowerIsCurrent(String state) {
+    if (state.equals("no-leader")) {
+      replica.member.leaderLost();
+    }
+    TestClient operator = first.client();
+    assertThat(operator.send("CLUSTER", "MEMBERS")).contains("state=" + state);
+    long sent = leader.rpc.sent();
+
+    operator.write("CLUSTER", "FORGET", leader.self().endpoint());
+    Await.until("the leader has asked", () -> leader.rpc.sent() > sent + 2);
+    replica.member.follows(leader.self(), 1);
+
+    replicateUntil(() -> leaderLog.successor != null || operator.hasInput());
+    assertThat(leaderLog.successor).isEqualTo(replica.self());
   }
 
   @Test

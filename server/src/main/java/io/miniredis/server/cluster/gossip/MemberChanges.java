@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemberChanges {
   private static final long RESPONSE_MILLIS = 2000;
   private static final long RETRY_MILLIS = 50;
+  private static final long CATCH_UP_MILLIS = 5000;
   private static final long ELECTION_MILLIS = 10_000;
   private static final long COMMAND_MILLIS = 60_000;
   private static final long SPREAD_MILLIS = 2000;
@@ -232,41 +234,61 @@ public final class MemberChanges {
   }
 
   private Progress remove(NodeAddress node, List<NodeAddress> members) {
-    List<Row> rows = list.of(members);
+    List<Row> rows = awaitRemovable(node, members);
+    if (node.equals(view.self())) {
+      successor(rows).ifPresent(row -> failover.handOver(row.address()));
+      return Progress.NOT_LEADER;
+    }
+    // first, so that the node never takes itself for one that is yet to be added
+    heartbeats.announce(new ClusterMetadata(Map.of(), Set.of(node.id()), Map.of(), Map.of()));
+    member.changeMembers(rows.stream().map(Row::address).filter(it -> !it.equals(node)).toList());
+    return Progress.DONE;
+  }
+
+  /** After an election, the followers need a moment to learn of it and to catch up. */
+  private List<Row> awaitRemovable(NodeAddress node, List<NodeAddress> members) {
+    long start = System.nanoTime();
+    while (true) {
+      List<Row> rows = list.of(members);
+      String refusal = refusalToRemove(node, rows);
+      if (refusal == null) {
+        return rows;
+      }
+      if (rows.stream().noneMatch(Row::maySoonBeCurrent)
+          || member.serving() == null
+          || System.nanoTime() - start > MILLISECONDS.toNanos(CATCH_UP_MILLIS)) {
+        throw CommandError.of(refusal);
+      }
+      ClusterThreads.sleep(RETRY_MILLIS);
+    }
+  }
+
+  private @Nullable String refusalToRemove(NodeAddress node, List<Row> rows) {
     List<Row> others = rows.stream().filter(row -> !row.address().equals(node)).toList();
     boolean isLeader = node.equals(view.self());
     long usable = others.stream().filter(Row::isUsable).count();
     boolean helps = isLeader || rows.stream().filter(Row::isUsable).count() > usable;
     if (helps && 2 * usable <= others.size()) {
-      throw CommandError.of(
-          "ERR Removing "
-              + node.endpoint()
-              + " would cost the majority, since "
-              + describeUnusable(others)
-              + ". Repair or remove such members first");
+      return "ERR Removing "
+          + node.endpoint()
+          + " would cost the majority, since "
+          + describeUnusable(others)
+          + ". Repair or remove such members first";
     }
-    if (isLeader) {
-      failover.handOver(successor(others));
-      return Progress.NOT_LEADER;
+    if (isLeader && successor(rows).isEmpty()) {
+      return "ERR "
+          + node.endpoint()
+          + " is the leader, and no other member is current and may be promoted."
+          + " Send CLUSTER FAILOVER to its successor first";
     }
-    // first, so that the node never takes itself for one that is yet to be added
-    heartbeats.announce(new ClusterMetadata(Map.of(), Set.of(node.id()), Map.of(), Map.of()));
-    member.changeMembers(others.stream().map(Row::address).toList());
-    return Progress.DONE;
+    return null;
   }
 
-  private NodeAddress successor(List<Row> others) {
-    return others.stream()
+  private Optional<Row> successor(List<Row> rows) {
+    return rows.stream()
+        .filter(row -> !row.address().equals(view.self()))
         .filter(row -> row.isCurrent() && heartbeats.isPromotable(row.address()))
-        .min(Comparator.comparingLong(row -> Objects.requireNonNullElse(row.lag(), 0L)))
-        .orElseThrow(
-            () ->
-                CommandError.of(
-                    "ERR "
-                        + view.self().endpoint()
-                        + " is the leader, and no other member is current and may be promoted."
-                        + " Send CLUSTER FAILOVER to its successor first"))
-        .address();
+        .min(Comparator.comparingLong(row -> Objects.requireNonNullElse(row.lag(), 0L)));
   }
 
   private static String describeUnusable(List<Row> rows) {

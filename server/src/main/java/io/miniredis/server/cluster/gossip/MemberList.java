@@ -69,6 +69,11 @@ public final class MemberList {
       return state.equals(OK);
     }
 
+    /** Whether the member is in one of the states that all followers pass after an election. */
+    boolean maySoonBeCurrent() {
+      return state.equals(NO_LEADER) || state.equals(CATCHING_UP);
+    }
+
     /** For errors: {@code host:port is down}. */
     String describe() {
       return address.endpoint() + (state.equals(DOWN) ? " is " : " has the state ") + state;

@@ -2,6 +2,8 @@ package io.miniredis.server.cluster.group;
 
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.client.SessionRegistry;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Closes the connections of a node that has stopped leading. Most clients look for the leader only
@@ -13,6 +15,7 @@ import io.miniredis.server.engine.client.SessionRegistry;
  */
 public final class FormerLeader {
   private final SessionRegistry sessions;
+  private final Set<Session> spared = ConcurrentHashMap.newKeySet();
   private boolean hasClients;
 
   public FormerLeader(SessionRegistry sessions) {
@@ -22,7 +25,7 @@ public final class FormerLeader {
   public void stoppedLeading(boolean handedOver) {
     hasClients = true;
     if (!handedOver) {
-      sessions.all().forEach(Session::dismiss);
+      dismissClients();
     }
   }
 
@@ -30,7 +33,28 @@ public final class FormerLeader {
   public void electionEnded() {
     if (hasClients) {
       hasClients = false;
-      sessions.all().forEach(Session::dismiss);
+      dismissClients();
+    }
+  }
+
+  /**
+   * Runs a client's command that may cause a handover, and keeps its connection for the reply. This
+   * needs no lock.
+   */
+  public void spareDuring(Session session, Runnable command) {
+    spared.add(session);
+    try {
+      command.run();
+    } finally {
+      spared.remove(session);
+    }
+  }
+
+  private void dismissClients() {
+    for (Session session : sessions.all()) {
+      if (!spared.contains(session)) {
+        session.dismiss();
+      }
     }
   }
 }

@@ -5,6 +5,7 @@ import io.miniredis.server.cluster.slots.SlotAssignment;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.command.shared.ContainerErrors;
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.spec.AclCategory;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
@@ -158,7 +159,9 @@ final class ClusterChanges {
           .docs("3.0.0", "O(1)", "Removes a node from the table of nodes.");
 
   static void forget(Call call, ClusterNode node) {
-    change(call, node.membership()::forget, call.arg(2).toString());
+    String name = call.arg(2).toString();
+    Session client = call.session();
+    change(call, () -> node.forget(name, client));
   }
 
   static final CommandSpec CLUSTER_FAILOVER =
