@@ -154,24 +154,29 @@ class ExamplesTest {
 
   @Test
   void part13GetsPagesInTheOrderTheyCome() throws Exception {
-    assertThat(Output.of(new AsCompletedExample()))
-        .containsExactly(
-            "asked for the page of 300 ms",
-            "asked for the page of 100 ms",
-            "asked for the page of 200 ms",
-            "got the page of 100 ms",
-            "got the page of 200 ms",
-            "got the page of 300 ms");
+    Output.checkTimed(
+        lines ->
+            assertThat(lines)
+                .containsExactly(
+                    "asked for the page of 300 ms",
+                    "asked for the page of 100 ms",
+                    "asked for the page of 200 ms",
+                    "got the page of 100 ms",
+                    "got the page of 200 ms",
+                    "got the page of 300 ms"),
+        new AsCompletedExample());
   }
 
   @Test
   void part14KeepsTheLoopFreeWhileThreadsBlock() throws Exception {
-    List<String> lines = Output.of(new ThreadPoolExample());
-    assertThat(lines.subList(0, 3))
-        .containsExactly(
-            "the loop is free",
-            "the loop is free",
-            "[blocking call 1, blocking call 2, blocking call 3]");
+    Output.checkTimed(
+        lines ->
+            assertThat(lines)
+                .startsWith(
+                    "the loop is free",
+                    "the loop is free",
+                    "[blocking call 1, blocking call 2, blocking call 3]"),
+        new ThreadPoolExample());
   }
 
   @Test
@@ -213,9 +218,14 @@ class ExamplesTest {
 
   @Test
   void theEndlessOnesEndWhenTheirTimeIsOver() throws Exception {
-    assertThat(Output.of(new EndlessQueueExample(), "--for", "1"))
-        .contains("produced number 1", "consumed number 1", "consumed number 2")
-        .endsWith("the time is over");
+    Output.checkTimed(
+        lines ->
+            assertThat(lines)
+                .contains("produced number 1", "consumed number 1", "consumed number 2")
+                .endsWith("the time is over"),
+        new EndlessQueueExample(),
+        "--for",
+        "1");
   }
 
   @Test
