@@ -102,8 +102,11 @@ class BackupRestoreTest {
       return reply[0];
     }
 
+    /** After an election, {@link #send} may repeat a command that has taken effect. */
     void fill() {
-      CONTENTS.forEach(command -> assertThat(send(command)).as(command).doesNotStartWith("-"));
+      for (String command : CONTENTS) {
+        assertThat(send(command)).as(command).matches("[^-].*|.*already exists.*");
+      }
     }
 
     void assertIsFilled() {

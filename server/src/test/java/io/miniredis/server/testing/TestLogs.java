@@ -23,6 +23,7 @@ public final class TestLogs implements SLF4JServiceProvider {
   private static final ConcurrentLinkedQueue<String> WARNINGS = new ConcurrentLinkedQueue<>();
   private static final ConcurrentLinkedQueue<String> ERRORS = new ConcurrentLinkedQueue<>();
   private static final ConcurrentLinkedQueue<String> ALL = new ConcurrentLinkedQueue<>();
+  private static final String JRAFT = "com.alipay.sofa.jraft.";
   private static volatile boolean keepsAll;
 
   private final IMarkerFactory markers = new BasicMarkerFactory();
@@ -103,6 +104,9 @@ public final class TestLogs implements SLF4JServiceProvider {
               + (cause == null ? "" : " (" + cause + ")");
       if (keepsAll) {
         ALL.add(line);
+      }
+      if (name.startsWith(JRAFT)) {
+        return; // it reports unreachable members and its own shutdown as errors
       }
       if (level == Level.ERROR) {
         ERRORS.add(line);
