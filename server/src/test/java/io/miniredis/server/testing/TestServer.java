@@ -134,9 +134,17 @@ public final class TestServer implements BeforeEachCallback, AfterEachCallback, 
     return clock;
   }
 
-  /** Advances the clock only: expired keys exist until they are accessed. */
+  /**
+   * Advances the clock only. The periodic work still runs in real time, so it may remove an expired
+   * key at any moment: see {@link #activeExpiry}.
+   */
   public void advance(Duration time) {
     clock.advance(time);
+  }
+
+  /** Turns active expiry on or off. Without it, expired keys exist until they are accessed. */
+  public void activeExpiry(boolean on) {
+    engine().serverCron().activeExpiry().enable(on);
   }
 
   /** Runs the server's periodic work: removes expired keys, ends pauses. */

@@ -83,13 +83,13 @@ class InfoTest {
   @Test
   void onlyKeysThatNoCommandFindsCountAsActivelyExpired() {
     TestClient client = server.client();
-    client.send("DEBUG", "SET-ACTIVE-EXPIRE", "0");
+    server.activeExpiry(false);
     client.send("SET", "read", "v", "PX", "10");
     client.send("SET", "unread", "v", "PX", "10");
     client.send("HSETEX", "h", "PX", "10", "FIELDS", "2", "a", "1", "b", "2");
     server.advance(Duration.ofSeconds(1));
     client.send("GET", "read");
-    client.send("DEBUG", "SET-ACTIVE-EXPIRE", "1");
+    server.activeExpiry(true);
     server.tick();
     assertThat(info("stats"))
         .containsEntry("expired_keys", "2")

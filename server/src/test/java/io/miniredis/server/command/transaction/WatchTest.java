@@ -80,7 +80,8 @@ class WatchTest {
 
   @Test
   void aKeyThatHadExpiredBeforeDoesNotChangeByGoing() {
-    client.pipeline("DEBUG SET-ACTIVE-EXPIRE 0", "SET k v PX 100");
+    server.activeExpiry(false);
+    client.send("SET", "k", "v", "PX", "100");
     server.advance(Duration.ofMillis(100));
     client.send("WATCH", "k");
     other.send("EXISTS", "k");

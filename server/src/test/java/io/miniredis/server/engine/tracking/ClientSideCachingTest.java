@@ -62,7 +62,7 @@ class ClientSideCachingTest {
 
   @Test
   void lazyExpiryInvalidatesKeysOfBroadcastClients() {
-    writer.send("DEBUG", "SET-ACTIVE-EXPIRE", "0");
+    server.activeExpiry(false);
     writer.send("SET", "k", "v", "PX", "50");
     reader.send("CLIENT", "TRACKING", "ON", "BCAST", "NOLOOP");
     server.advance(Duration.ofMillis(60));

@@ -144,11 +144,13 @@ class KeyspaceNotificationsTest {
   @Test
   void aKeyExpiresWhenItIsLookedForOrWhenItsTimeComes() {
     want("Kxm");
+    server.activeExpiry(false);
     run("SET a v PX 10", "SET b v PX 10", "HSET h f v", "HPEXPIRE h 10 FIELDS 1 f");
     server.advance(Duration.ofMillis(20));
     assertThat(client.send("GET", "a")).isEqualTo("nil");
     assertThat(heard()).containsExactly("__keyspace@0__:a expired", "__keyspace@0__:a keymiss");
     want("Kxh");
+    server.activeExpiry(true);
     server.tick();
     assertThat(heard())
         .containsExactlyInAnyOrder("__keyspace@0__:b expired", "__keyspace@0__:h hexpired");
