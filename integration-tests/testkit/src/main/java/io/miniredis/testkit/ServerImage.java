@@ -37,19 +37,26 @@ public final class ServerImage {
     return NAME;
   }
 
-  /** Skips the test without a Docker engine. */
+  /**
+   * Skips the test without a Docker engine. Waits for the browser's tests: see {@link HostNetwork}.
+   */
   public static void requireEngine() {
     TestRequirements.that(
         Launcher.of(Programs.require("docker"), "info").tryRun().status() == 0,
         "no Docker engine answers: start one to test the image");
+    HostNetwork.claimForChanges();
   }
 
   private static void buildIn(Path root) throws IOException {
-    Path lockFile = Files.createDirectories(root.resolve("target")).resolve("image.lock");
-    try (FileChannel channel = FileChannel.open(lockFile, CREATE, WRITE);
+    try (FileChannel channel = FileChannel.open(lockFile("image"), CREATE, WRITE);
         FileLock unused = channel.lock()) {
       Launcher.of("docker", "build", "--tag", NAME, root).timeout(Duration.ofHours(1)).run();
     }
+  }
+
+  /** A file that all JVMs of a build can lock. */
+  static Path lockFile(String name) throws IOException {
+    return Files.createDirectories(root().resolve("target")).resolve(name + ".lock");
   }
 
   private static Path root() {

@@ -3,6 +3,7 @@ package io.miniredis.it.console;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.miniredis.testkit.HostNetwork;
 import io.miniredis.testkit.Programs;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,6 +50,7 @@ final class Browser {
   private final ChromeDriver driver;
 
   private Browser() {
+    HostNetwork.keepStable();
     LoggingPreferences logs = new LoggingPreferences();
     logs.enable(LogType.BROWSER, Level.SEVERE);
     ChromeOptions options =
