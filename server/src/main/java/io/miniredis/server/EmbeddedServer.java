@@ -125,14 +125,19 @@ final class EmbeddedServer implements MiniRedis {
       embeddedCommands.seed();
       parts.replication().prepare();
       startMonitoring();
+      ServerState initial;
       if (isMember) {
+        ServerState configured = ServerState.initial(engine);
         join(builder, cluster);
+        initial = configured.withPortsOf(engine);
       } else {
         open(builder);
+        initial = ServerState.initial(engine);
       }
       serverReset =
           new ServerReset(
               engine,
+              initial,
               clockAdvancer,
               network::awaitQuiescence,
               embeddedCommands,

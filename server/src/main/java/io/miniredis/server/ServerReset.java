@@ -30,6 +30,7 @@ final class ServerReset {
    */
   ServerReset(
       Engine engine,
+      ServerState initial,
       ClockAdvancer time,
       Runnable awaitQuiescence,
       EmbeddedCommands commands,
@@ -46,7 +47,7 @@ final class ServerReset {
     this.awaitQuiescence = awaitQuiescence;
     this.commands = commands;
     engineReset = new EngineReset(engine);
-    initial = ServerState.initial(engine);
+    this.initial = initial;
   }
 
   /** Returns to the state after the server's start. */

@@ -34,7 +34,7 @@ record ServerState(
     Set<EndlessWait> listeners,
     @Nullable DatasetImage data) {
 
-  /** The settings and users of a server that has just started. */
+  /** The settings and users of a server that is starting. */
   static ServerState initial(Engine engine) {
     return new ServerState(
         engine.identity().runId(),
@@ -43,6 +43,16 @@ record ServerState(
         List.of(),
         Set.of(),
         null);
+  }
+
+  /**
+   * This initial state of a member, with the ports that it has taken since. It leaves out the
+   * settings and users that the member has learned from its group meanwhile.
+   */
+  ServerState withPortsOf(Engine engine) {
+    Config current = engine.config().copy();
+    current.restore(settings, Settings::isShared);
+    return new ServerState(runId, current, users, scripts, listeners, data);
   }
 
   /** Captures the current state. Not for an event loop. */

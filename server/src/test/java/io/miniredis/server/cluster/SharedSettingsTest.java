@@ -36,6 +36,24 @@ class SharedSettingsTest {
   }
 
   @Test
+  void aResetUndoesWhatRestartedNodesHaveLearnedWhileTheyStarted() {
+    EmbeddedReplicationGroup group = nodes.start();
+    group.execute("CONFIG", "SET", "maxmemory-policy", "allkeys-lru");
+    group.execute("ACL", "SETUSER", "later");
+    for (MiniRedis node : group.nodes()) {
+      node.takeDown();
+      node.bringUp();
+    }
+
+    group.reset();
+
+    for (MiniRedis node : group.nodes()) {
+      assertThat(get(node, "maxmemory-policy")).isEqualTo("noeviction");
+      assertThat(nodes.client(node).send("ACL", "USERS")).isEqualTo("[default]");
+    }
+  }
+
+  @Test
   void settingsOfAMachineStayThere() {
     EmbeddedReplicationGroup group = nodes.start();
     group.execute("CONFIG", "SET", "maxclients", "77", "timeout", "500");
