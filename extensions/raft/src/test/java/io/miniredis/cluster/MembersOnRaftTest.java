@@ -139,6 +139,21 @@ class MembersOnRaftTest {
   }
 
   @Test
+  void aRemovedNodeConfirmsOnlyItsOwnRemovalSinceItsViewMayBeOld() throws IOException {
+    for (NodeAddress node : List.of(a, b, c)) {
+      start(node, nodes(a, b, c));
+    }
+    awaitState(a, "ok", a, b, c);
+    assertThat(send(a, "CLUSTER FORGET " + c.endpoint())).isEqualTo("+OK");
+    assertThat(send(b, "CLUSTER FORGET " + b.endpoint())).isEqualTo("+OK");
+    awaitState(b, "removed", b);
+
+    assertThat(send(b, "CLUSTER FORGET " + b.endpoint())).isEqualTo("+OK");
+    assertThat(send(b, "CLUSTER FORGET " + c.endpoint())).contains("This node was removed");
+    assertThat(send(a, "CLUSTER FORGET " + c.endpoint())).isEqualTo("+OK");
+  }
+
+  @Test
   void aNodeWithoutThePasswordOfTheMembersIsNotAdded() throws IOException {
     start(a, nodes(a), "cluster-secret", "bus", "requirepass", "pw");
     try (TestClient client = new TestClient(a.port())) {

@@ -146,6 +146,10 @@ public final class ClusterMembership {
     LOG.info("Met {}", other.address.endpoint());
   }
 
+  private boolean isForgotten(String id) {
+    return view.metadata().forgotten().contains(id);
+  }
+
   private void requireMember() {
     String reason = exclusion.reason();
     if (reason != null) {
@@ -257,13 +261,16 @@ public final class ClusterMembership {
    */
   public void forget(String name) {
     String id = idOf(name);
+    if (id.equals(view.self().id()) && exclusion.reason() != null && isForgotten(id)) {
+      return;
+    }
+    requireMember(); // a removed node does not learn at once that another was added again
     Topology topology = view.topology();
     GroupInfo group = topology.groupOfNode(id);
-    if (group == null || (id.equals(view.self().id()) && exclusion.reason() != null)) {
-      if (view.metadata().forgotten().contains(id)) {
+    if (group == null) {
+      if (isForgotten(id)) {
         return;
       }
-      requireMember();
       throw CommandError.of(
           "ERR Unknown node "
               + name
@@ -271,7 +278,6 @@ public final class ClusterMembership {
                   ? ""
                   : ": give an addr or an id of CLUSTER MEMBERS"));
     }
-    requireMember();
     boolean leadsOtherGroup = group.leader().id().equals(id) && !group.equals(topology.own());
     if (leadsOtherGroup
         && (group.slots().isEmpty() || group.members().stream().allMatch(topology::hasFailed))) {

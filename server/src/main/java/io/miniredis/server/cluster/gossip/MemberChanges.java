@@ -169,7 +169,8 @@ public final class MemberChanges {
     return CommandError.of(
         "CLUSTERDOWN Changing the members needs a leader, and none has answered: "
             + describeUnusable(list.of(group.members()))
-            + ". Start a majority of the members; if their disks are lost, see docs/guides/members.md");
+            + ". The change may still take effect. Start the members that are down and repeat the"
+            + " command; if their disks are lost, see docs/guides/members.md");
   }
 
   // ---- on the leader
