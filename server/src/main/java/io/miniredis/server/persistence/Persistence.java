@@ -442,7 +442,8 @@ public final class Persistence {
     return aof != null && aof.isOn();
   }
 
-  private boolean hasWholeAppendOnlyFile() {
+  /** Whether the append-only file has all data, and is not about to be turned off. */
+  public boolean hasWholeAppendOnlyFile() {
     AppendOnlyFile aof = appendOnly;
     return aof != null && aof.isOn() && aof.isWanted() && !aof.lacksFirstBase();
   }

@@ -43,6 +43,19 @@ class PersistenceJobsTest {
   }
 
   @Test
+  void jobsAreNotCalledDurableWhileTheEndOfTheAppendOnlyFileWaitsForASnapshot() throws Exception {
+    persistence.start();
+    client.send("Q.PUT q job");
+    assertThat(client.send("Q.INFO q")).contains("crash-loses since-fsync");
+    disk.stickFor("mini-redis-save");
+    client.send("BGSAVE");
+
+    assertThat(client.send("CONFIG SET appendonly no")).isEqualTo("+OK");
+
+    assertThat(client.send("Q.INFO q")).contains("crash-loses since-snapshot");
+  }
+
+  @Test
   void saveWaitsForARewrite() throws Exception {
     persistence.start();
     client.send("SET a 1");

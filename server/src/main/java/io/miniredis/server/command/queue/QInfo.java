@@ -58,7 +58,7 @@ final class QInfo implements Command {
     if (node != null) {
       return node.hasLogOnDisk() ? "nothing" : "everything";
     }
-    if (persistence.isAppending() && !persistence.isWritingFirstAppendOnlyFile()) {
+    if (persistence.hasWholeAppendOnlyFile()) {
       boolean syncs =
           config.get(Settings.APPENDFSYNC) == AppendFsync.ALWAYS
               && !config.get(Settings.NO_APPENDFSYNC_ON_REWRITE);
