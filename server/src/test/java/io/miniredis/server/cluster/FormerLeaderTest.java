@@ -9,6 +9,7 @@ import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -25,20 +26,32 @@ class FormerLeaderTest {
       assertThat(client.send("SET", "a", "1")).isEqualTo("+OK");
       GroupMember member = requireNonNull(server.parts().cluster().node()).member;
 
-      member.exclusively(
-          () -> {
-            client.write("SET", "a", "2");
-            Await.until("the command waits for its shard", FormerLeaderTest::aCommandWaits);
-            member.follows(new NodeAddress("127.0.0.1", 1, 0), 2);
-          });
+      while (!deposesWhileACommandWaits(member, client)) {
+        assertThat(client.read()).isEqualTo("+OK");
+      }
 
       assertThat(client.read()).isEqualTo("closed");
     }
   }
 
-  private static boolean aCommandWaits() {
+  /** Returns false if a timer of the event loop has reached the locked shards first. */
+  private static boolean deposesWhileACommandWaits(GroupMember member, TestClient client) {
+    AtomicBoolean deposed = new AtomicBoolean();
+    member.exclusively(
+        () -> {
+          client.write("SET", "a", "2");
+          Await.until("the loop waits", () -> waitsForAShard(".FastThreadLocalRunnable"));
+          if (waitsForAShard(".CommandDispatcher")) {
+            member.follows(new NodeAddress("127.0.0.1", 1, 0), 2);
+            deposed.set(true);
+          }
+        });
+    return deposed.get();
+  }
+
+  private static boolean waitsForAShard(String caller) {
     return Thread.getAllStackTraces().values().stream()
-        .anyMatch(stack -> calls(stack, ".CommandDispatcher") && calls(stack, ".Shard"));
+        .anyMatch(stack -> calls(stack, caller) && calls(stack, ".Shard"));
   }
 
   private static boolean calls(StackTraceElement[] stack, String className) {
