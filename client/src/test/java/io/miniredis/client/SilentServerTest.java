@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SilentServerTest {
   private static final Duration LONG = Duration.ofMinutes(1);
 
-  private final TestServer server = new TestServer();
+  private final TestServer server = TestServer.withJournal();
   private final TcpProxy leader = new TcpProxy(server.port());
   private final TcpProxy balancer = new TcpProxy(leader.port());
   private final MiniRedisQueues queues = MiniRedisQueues.connect(balancer.uri() + "?timeout=10m");
@@ -83,12 +83,11 @@ class SilentServerTest {
 
   @Test
   void aWaitIsRenewedOnItsConnectionAlsoIfTheTestClockStandsStill() {
-    Fault gets = server.faults().on("Q.GET").delay(Duration.ZERO);
     try (Worker worker = Worker.builder(queue, job -> {}).start()) {
       server.awaitWaiting(1);
-      Fault identified = server.faults().on("CLIENT ID").delay(Duration.ZERO);
-      Await.until("a second Q.GET", () -> gets.hits() == 2);
-      assertThat(identified.hits()).isZero();
+      int identified = server.journal().entries("CLIENT ID").size();
+      Await.until("a second Q.GET", () -> server.journal().entries("Q.GET").size() == 2);
+      server.journal().assertCount(identified, "CLIENT ID");
       assertThat(worker.fetchFailure()).isEmpty();
     }
   }

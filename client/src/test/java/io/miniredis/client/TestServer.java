@@ -2,6 +2,7 @@ package io.miniredis.client;
 
 import static org.assertj.core.api.Assertions.fail;
 
+import io.miniredis.server.Journal;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.faults.Faults;
 import io.miniredis.testkit.Await;
@@ -36,6 +37,11 @@ final class TestServer implements AutoCloseable {
             .config("save", "")
             .config("appendonly", "yes")
             .config("appendfsync", "always"));
+  }
+
+  /** Creates a server that records its commands. */
+  static TestServer withJournal() {
+    return new TestServer(new ManualTime(1_700_000_000_000L), MiniRedis.builder().journal());
   }
 
   private TestServer(ManualTime clock, MiniRedis.Builder builder) {
@@ -75,6 +81,10 @@ final class TestServer implements AutoCloseable {
 
   Faults faults() {
     return server.faults();
+  }
+
+  Journal journal() {
+    return server.journal();
   }
 
   void empty() {

@@ -93,6 +93,8 @@ record ConsoleEngine(Engine engine, NetworkServer network, ConsoleNodes nodes)
   @Override
   public @Nullable List<RecordedCommand> journal() {
     CommandJournal journal = engine.journal().journal();
-    return journal == null ? null : journal.contents().commands();
+    return journal == null
+        ? null
+        : journal.contents().commands().stream().filter(command -> !command.handshake()).toList();
   }
 }

@@ -19,14 +19,19 @@ import io.miniredis.server.engine.clock.AdjustableClock;
 import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.engine.host.ClockAdvancer;
 import io.miniredis.server.engine.journal.CommandJournal;
+import io.miniredis.server.engine.spec.AclCategory;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.faults.FaultCheck;
 import io.miniredis.server.net.PortReservation;
+import io.miniredis.server.net.faults.FaultTracker;
 import io.miniredis.server.settings.ConfigException;
 import io.miniredis.server.value.bytes.HashSlot;
 import io.miniredis.server.value.bytes.Slice;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -72,6 +77,7 @@ public final class EmbeddedCluster implements AutoCloseable {
   final int size; // the number of nodes
   final AdjustableClock time;
   final @Nullable CommandJournal journal;
+  final FaultTracker faultTracker = new FaultTracker();
   final ClockAdvancer clockAdvancer;
   private volatile @Nullable ServerSnapshot baseline;
   private volatile boolean closed;
@@ -246,18 +252,32 @@ public final class EmbeddedCluster implements AutoCloseable {
   /**
    * Runs a command on the master of its keys, or on the first master if it has none: see {@link
    * MiniRedis#execute(String...)}.
+   *
+   * @throws IllegalArgumentException also for a command on all keys, such as KEYS or FLUSHALL, if
+   *     there are several masters: run it on each of {@link #masters}
    */
   public Reply execute(String... words) {
-    return onMaster(master -> master.execute(words));
+    return execute(Arrays.stream(words).map(word -> word.getBytes(UTF_8)).toArray(byte[][]::new));
   }
 
   /** Runs a command with binary arguments: see {@link #execute(String...)}. */
   public Reply execute(byte[]... words) {
+    requireOpen();
+    CommandSpec spec = EmbeddedCommands.specOf(engine(node(0)), List.of(words));
+    if (options.masters > 1 && spec != null && coversAllKeys(spec)) {
+      throw new IllegalArgumentException(
+          spec.name() + " would see the keys of one master only: run it on each of masters()");
+    }
     return onMaster(master -> master.execute(words));
   }
 
+  private static boolean coversAllKeys(CommandSpec spec) {
+    return spec.categories().contains(AclCategory.KEYSPACE)
+        && !spec.hasKeys()
+        && spec.tips().stream().anyMatch(tip -> tip.startsWith("request_policy:"));
+  }
+
   private Reply onMaster(Function<MiniRedis, Reply> command) {
-    requireOpen();
     MiniRedis first =
         masters().stream()
             .findFirst()
@@ -283,6 +303,11 @@ public final class EmbeddedCluster implements AutoCloseable {
    */
   public Journal journal() {
     return Journal.of(journal, engine(node(0)).commands());
+  }
+
+  /** Opens a check that the faults of all nodes fire: see {@link MiniRedis#checkFaults}. */
+  public FaultCheck checkFaults() {
+    return faultTracker.openCheck();
   }
 
   /** Describes the keys of each master and the last commands: see {@link MiniRedis#report}. */

@@ -1,7 +1,9 @@
 package io.miniredis.server;
 
+import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.host.InternalClient;
+import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.persistence.DataImport;
 import io.miniredis.server.persistence.Persistence;
 import java.io.IOException;
@@ -66,6 +68,13 @@ final class EmbeddedCommands {
 
   /** Runs a command in a database. The reply is empty if the command ended the server. */
   Reply execute(int database, List<byte[]> words) {
+    CommandSpec spec = specOf(engine, words);
+    if (spec != null && spec.isPerConnection()) {
+      throw new IllegalArgumentException(
+          spec.name()
+              + " applies to a connection, and execute() keeps none between calls. Use a Redis"
+              + " client, or for another database execute(1, \"GET\", \"key\")");
+    }
     InternalClient client = InternalClient.thatCanWait(engine);
     client.database(database);
     byte[] reply = await(() -> attempt(client, words));
@@ -78,6 +87,17 @@ final class EmbeddedCommands {
     }
     awaitDurability();
     return Reply.read(reply);
+  }
+
+  /** The command or subcommand that the words call; null if there is none. */
+  static @Nullable CommandSpec specOf(Engine engine, List<byte[]> words) {
+    CommandTable table = engine.commands();
+    CommandTable.Row row = null;
+    for (int i = 0; i < words.size() && table != null; i++) {
+      row = table.find(words.get(i), 0, words.get(i).length);
+      table = row == null ? null : row.subcommands();
+    }
+    return row == null ? null : row.spec();
   }
 
   /** Waits for the append-only file, as the reply to a client does. */

@@ -1,8 +1,11 @@
 package io.miniredis.server;
 
+import io.miniredis.server.faults.FaultCheck;
 import io.miniredis.server.faults.Faults;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -12,11 +15,13 @@ import javax.net.ssl.TrustManagerFactory;
  */
 final class EmbeddedNode implements MiniRedis {
   private final EmbeddedCluster cluster;
+  private final Set<String> runIds = ConcurrentHashMap.newKeySet(); // of all its servers
   private volatile EmbeddedServer server;
 
   EmbeddedNode(EmbeddedCluster cluster, EmbeddedServer server) {
     this.cluster = cluster;
     this.server = server;
+    runIds.add(server.engine().identity().runId());
   }
 
   EmbeddedServer server() {
@@ -24,6 +29,7 @@ final class EmbeddedNode implements MiniRedis {
   }
 
   void replaceServer(EmbeddedServer successor) {
+    runIds.add(successor.engine().identity().runId());
     server = successor;
   }
 
@@ -130,8 +136,13 @@ final class EmbeddedNode implements MiniRedis {
   }
 
   @Override
+  public FaultCheck checkFaults() {
+    return server.checkFaults();
+  }
+
+  @Override
   public Journal journal() {
-    return server.journal();
+    return cluster.journal().node(runIds::contains);
   }
 
   @Override

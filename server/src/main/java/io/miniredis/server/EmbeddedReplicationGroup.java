@@ -4,6 +4,7 @@ import io.miniredis.server.NodeOptions.Ports;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.faults.FaultCheck;
 import io.miniredis.server.settings.ConfigException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
@@ -173,6 +174,11 @@ public final class EmbeddedReplicationGroup implements AutoCloseable {
    */
   public Journal journal() {
     return shard.journal();
+  }
+
+  /** Opens a check that the faults of all nodes fire: see {@link MiniRedis#checkFaults}. */
+  public FaultCheck checkFaults() {
+    return shard.checkFaults();
   }
 
   /** Describes the keys and the last commands: see {@link MiniRedis#report}. */

@@ -19,8 +19,10 @@ import io.miniredis.server.engine.clock.CorrectedClock;
 import io.miniredis.server.engine.host.ClockAdvancer;
 import io.miniredis.server.engine.journal.CommandJournal;
 import io.miniredis.server.engine.memory.HeapLimits;
+import io.miniredis.server.faults.FaultCheck;
 import io.miniredis.server.faults.Faults;
 import io.miniredis.server.net.NetworkServer;
+import io.miniredis.server.net.faults.FaultTracker;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.replication.MasterLink;
@@ -50,6 +52,7 @@ final class EmbeddedServer implements MiniRedis {
   private final Persistence persistence;
   private final ShutdownSequence shutdownSequence;
   private final ServerClock clock;
+  private final FaultTracker faultTracker;
   private final ServerReset serverReset;
   private final EmbeddedCommands embeddedCommands;
   private final Runnable onShutdown;
@@ -96,6 +99,7 @@ final class EmbeddedServer implements MiniRedis {
     if (journal != null) {
       engine.journal().recordInto(journal);
     }
+    faultTracker = cluster == null ? new FaultTracker() : cluster.faultTracker;
     parts = ServerParts.around(engine, Disk.real());
     persistence = parts.persistence();
     lag =
@@ -437,13 +441,18 @@ final class EmbeddedServer implements MiniRedis {
 
   @Override
   public Faults faults() {
-    return network.faults();
+    return network.faults().faults(faultTracker, shutdownSequence::hasEnded);
+  }
+
+  @Override
+  public FaultCheck checkFaults() {
+    return faultTracker.openCheck();
   }
 
   @Override
   public Journal journal() {
     Journal all = Journal.of(engine.journal().journal(), engine.commands());
-    return engine.cluster() == null ? all : all.node(engine.identity().runId());
+    return engine.cluster() == null ? all : all.node(engine.identity().runId()::equals);
   }
 
   @Override
@@ -518,9 +527,10 @@ final class EmbeddedServer implements MiniRedis {
       }
     }
 
+    /** No check covers the faults of TEST.FAULT, so nothing keeps them once they are deleted. */
     @Override
     public Faults faults() {
-      return network.faults();
+      return network.faults().faults(new FaultTracker(), shutdownSequence::hasEnded);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.journal.CommandJournal;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A <i>pattern</i> is the beginning of a command: its name, and any number of its first
  * arguments, with blanks between them. Each word is a glob pattern as KEYS takes it. Names, and
  * words of capital letters alone such as {@code NX}, match in any case. All methods throw {@link
- * IllegalArgumentException} for a pattern whose name is no command.
+ * IllegalArgumentException} for a pattern that could never match: its first word names no command,
+ * it has more arguments than that takes, or it spells out a password.
+ *
+ * <p>The <i>handshake</i> with which a client sets up a connection (HELLO, AUTH, SELECT, CLIENT
+ * SETNAME, SETINFO and the like) is visible only to a pattern that begins with the name of such a
+ * command. A command of it that fails is an ordinary entry, unless clients ignore its reply.
  *
  * <p>The journal also has refused and blocked commands, and those of transactions and scripts. It
  * lacks those of {@link MiniRedis#execute}. A command is there before its client has the reply.
@@ -40,9 +46,15 @@ public final class Journal {
   private final CommandTable commands;
   private final String scope; // for messages
   private final Predicate<JournalEntry> filter;
+  private final List<String> clientPatterns;
 
   private Journal(
-      CommandJournal journal, CommandTable commands, String scope, Predicate<JournalEntry> filter) {
+      CommandJournal journal,
+      CommandTable commands,
+      String scope,
+      Predicate<JournalEntry> filter,
+      List<String> clientPatterns) {
+    this.clientPatterns = clientPatterns;
     this.journal = journal;
     this.commands = commands;
     this.scope = scope;
@@ -54,19 +66,26 @@ public final class Journal {
       throw new IllegalStateException(
           "the journal is off: call journal() on the builder, or set journal-max-len");
     }
-    return new Journal(journal, commands, "", entry -> true);
+    return new Journal(journal, commands, "", entry -> true, List.of());
   }
 
   /** Returns the view of one node of a cluster. */
-  Journal node(String runId) {
-    return only(" on this node", entry -> entry.recorded().runId().equals(runId));
+  Journal node(Predicate<String> runIds) {
+    return only(" on this node", entry -> runIds.test(entry.recorded().runId()));
   }
 
   /** Returns a view of the commands of clients whose name (CLIENT SETNAME) matches a glob. */
   public Journal client(String namePattern) {
-    return only(
-        " from client " + namePattern,
-        entry -> CommandPattern.matches(namePattern, entry.clientName().getBytes(UTF_8), false));
+    return new Journal(
+        journal,
+        commands,
+        scope + " from client " + namePattern,
+        filter.and(entry -> isClient(namePattern, entry.clientName())),
+        Stream.concat(clientPatterns.stream(), Stream.of(namePattern)).toList());
+  }
+
+  private static boolean isClient(String pattern, String name) {
+    return CommandPattern.matches(pattern, name.getBytes(UTF_8), false);
   }
 
   /**
@@ -77,21 +96,27 @@ public final class Journal {
   }
 
   private Journal only(String words, Predicate<JournalEntry> condition) {
-    return new Journal(journal, commands, scope + words, filter.and(condition));
+    return new Journal(journal, commands, scope + words, filter.and(condition), clientPatterns);
   }
 
-  /** The commands, the oldest first. */
+  /** The commands, the oldest first, without handshakes. */
   public List<JournalEntry> entries() {
-    return entries(journal.contents());
+    return withoutHandshakes(entries(journal.contents()));
   }
 
   /** The commands that match a pattern, the oldest first. */
   public List<JournalEntry> entries(String pattern) {
-    return entries().stream().filter(new CommandPattern(pattern, commands)).toList();
+    return entries(journal.contents()).stream()
+        .filter(new CommandPattern(pattern, commands))
+        .toList();
   }
 
   private List<JournalEntry> entries(CommandJournal.Contents contents) {
     return contents.commands().stream().map(JournalEntry::new).filter(filter).toList();
+  }
+
+  private static List<JournalEntry> withoutHandshakes(List<JournalEntry> entries) {
+    return entries.stream().filter(entry -> !entry.recorded().handshake()).toList();
   }
 
   /** The number of old commands that the journal has dropped to stay within its bounds. */
@@ -107,7 +132,8 @@ public final class Journal {
   /**
    * Asserts that no command matches a pattern.
    *
-   * @throws AssertionError also if the journal has {@linkplain #dropped dropped} commands
+   * @throws AssertionError also if the journal has {@linkplain #dropped dropped} commands, or if no
+   *     client has ever had the name of this {@linkplain #client view}
    */
   public void assertNever(String pattern) {
     assertCount(0, pattern);
@@ -134,6 +160,7 @@ public final class Journal {
     if (contents.dropped() > 0) {
       throw new AssertionError(claim + ", but cannot count it." + incompleteness(contents));
     }
+    requireKnownClients(claim);
     if (found.size() < expected) {
       List<JournalEntry> similar = all.stream().filter(wanted::matchesName).toList();
       throw new AssertionError(
@@ -142,8 +169,23 @@ public final class Journal {
                   ? ", but did not find it"
                   : ", but found it " + times(found.size()))
               + (similar.isEmpty()
-                  ? ". The last commands:" + lines(all)
+                  ? ". The last commands:" + lines(withoutHandshakes(all))
                   : ". Commands of that name:" + lines(similar)));
+    }
+  }
+
+  /** The view of a misspelled name is empty, so "never" would always hold. */
+  private void requireKnownClients(String claim) {
+    Set<String> names = journal.clientNames();
+    for (String pattern : clientPatterns) {
+      if (names != null
+          && !isClient(pattern, "")
+          && names.stream().noneMatch(name -> isClient(pattern, name))) {
+        throw new AssertionError(
+            claim
+                + ", but no client has had such a name. The names so far (CLIENT SETNAME): "
+                + names.stream().sorted().limit(MAX_SHOWN_COMMANDS).toList());
+      }
     }
   }
 
@@ -176,7 +218,7 @@ public final class Journal {
               found == 0 ? "" : " after '" + texts.get(found - 1) + "'",
               incompleteness(contents),
               similar.isEmpty()
-                  ? "The last commands:" + lines(all)
+                  ? "The last commands:" + lines(withoutHandshakes(all))
                   : "Commands of these names:" + lines(similar)));
     }
   }

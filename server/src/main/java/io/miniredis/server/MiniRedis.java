@@ -5,6 +5,7 @@ import io.miniredis.server.config.ConfigDirective;
 import io.miniredis.server.config.ConfigFile;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.memory.HeapLimits;
+import io.miniredis.server.faults.FaultCheck;
 import io.miniredis.server.faults.Faults;
 import io.miniredis.server.net.NettyWarmup;
 import io.miniredis.server.settings.ConfigException;
@@ -201,14 +202,14 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
 
   /**
    * Runs a command without a client, to prepare or inspect data in a test. The command has all
-   * permissions and meets no faults. Each call starts in database 0, without a transaction or
-   * subscription of an earlier one.
+   * permissions and meets no faults. It runs in database 0; {@link #execute(int, String...)} names
+   * another one.
    *
    * @param words the command and its arguments
    * @return the reply; nil if there is none, as of SHUTDOWN, which has ended the server then
    * @throws CommandException with the server's error, also for a command that would block
-   * @throws IllegalArgumentException if the command has several replies, as SUBSCRIBE with two
-   *     channels does
+   * @throws IllegalArgumentException if the command is about the state of a connection, which ends
+   *     with this call: SELECT, MULTI, WATCH, SUBSCRIBE, AUTH, CLIENT SETNAME and the like
    * @throws IllegalStateException if the server is not running
    */
   default Reply execute(String... words) {
@@ -238,6 +239,12 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
 
   /** The faults to inject into this server. */
   Faults faults();
+
+  /**
+   * Opens a check that fails when it is closed if a fault has never fired. The JUnit and Spring
+   * integrations do this for each test. The check of a node covers all nodes.
+   */
+  FaultCheck checkFaults();
 
   /**
    * The commands that clients have sent since the start or the last reset.

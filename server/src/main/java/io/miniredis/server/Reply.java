@@ -111,20 +111,11 @@ public final class Reply {
   /**
    * Parses the whole reply to a command.
    *
-   * @param bytes RESP2, except for the map that HELLO 3 replies; empty for nil
+   * @param bytes RESP2; empty for nil
    * @throws CommandException if the reply is or contains an error
-   * @throws IllegalArgumentException if there is more than one reply
    */
   static Reply read(byte[] bytes) {
-    if (bytes.length == 0) {
-      return new Reply(null);
-    }
-    Reader reader = new Reader(bytes);
-    Reply reply = reader.next();
-    if (reader.at < bytes.length) {
-      throw new IllegalArgumentException("a command with several replies needs a client");
-    }
-    return reply;
+    return bytes.length == 0 ? new Reply(null) : new Reader(bytes).next();
   }
 
   private static final class Reader {
@@ -144,7 +135,6 @@ public final class Reply {
             case ':' -> Long.valueOf(line);
             case '$' -> line.equals("-1") ? null : bulk(Integer.parseInt(line));
             case '*' -> line.equals("-1") ? null : elements(Integer.parseInt(line));
-            case '%' -> elements(2 * Integer.parseInt(line));
             default -> throw new CommandException(line);
           });
     }

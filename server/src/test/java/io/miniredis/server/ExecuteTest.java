@@ -74,13 +74,38 @@ class ExecuteTest {
   }
 
   @Test
-  void everyReplyCanBeRead() {
+  void aCommandAboutTheConnectionIsRefused() {
     try (MiniRedis redis = MiniRedis.start()) {
-      assertThat(redis.execute("CLIENT", "REPLY", "OFF").isNil()).isTrue();
-      assertThat(redis.execute("HELLO", "3").list().get(1).text()).isEqualTo("redis");
-      assertThatThrownBy(() -> redis.execute("SUBSCRIBE", "a", "b"))
-          .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("needs a client");
+      for (String line :
+          """
+          select 1, MULTI, EXEC, WATCH k, SUBSCRIBE a, PSUBSCRIBE a b, MONITOR, AUTH u p, HELLO 3, \
+          RESET, QUIT, READONLY, ASKING, client setname n, CLIENT REPLY OFF, CLIENT TRACKING ON, \
+          CLIENT NO-TOUCH ON, CLIENT ID, SCRIPT DEBUG YES, HIMPORT PREPARE s f, PSYNC ? -1"""
+              .split(", ", -1)) {
+        assertThatThrownBy(() -> redis.execute(line.split(" ")), line)
+            .isInstanceOf(IllegalArgumentException.class)
+            .hasMessageContaining("execute(1, ");
+      }
+      assertThat(redis.execute("CLIENT", "LIST").text()).isEmpty();
+    }
+  }
+
+  @Test
+  void aClusterRefusesACommandOnAllKeysThatOneMasterWouldAnswer() {
+    try (EmbeddedCluster cluster = MiniRedis.cluster(2).start()) {
+      for (String line : "KEYS *,DBSIZE,SCAN 0,RANDOMKEY,FLUSHALL,FLUSHDB".split(",", -1)) {
+        assertThatThrownBy(() -> cluster.execute(line.split(" ")), line)
+            .isInstanceOf(IllegalArgumentException.class)
+            .hasMessageContaining("each of masters()");
+      }
+      assertThat(cluster.execute("DEL", "a").number()).isZero();
+      assertThat(cluster.execute("PING").text()).isEqualTo("PONG");
+    }
+  }
+
+  @Test
+  void aListIsNoText() {
+    try (MiniRedis redis = MiniRedis.start()) {
       assertThatThrownBy(() -> redis.execute("LRANGE", "none", "0", "-1").text())
           .isInstanceOf(IllegalStateException.class);
     }

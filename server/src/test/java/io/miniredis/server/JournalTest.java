@@ -53,13 +53,13 @@ class JournalTest {
 
   @Test
   void hasClientArgumentsAndReply() {
-    shop.pipeline("SELECT 2", "hset h f v", "config get maxmemory", "GET h", "HGET h none");
+    shop.pipeline("PING", "SELECT 2", "hset h f v", "config get maxmemory", "GET h", "HGET h none");
     shop.resp3().send("HGETALL", "h");
     shop.send("ECHO", "a \"b\"\n\u00ff\u00c3\u00a4");
     server.execute("PING");
 
     assertThat(lines())
-        .hasSize(8)
+        .hasSize(9)
         .containsSubsequence(
             "[shop] SELECT 2 -> OK",
             "[shop, db 2] hset h f v -> 1",
@@ -237,9 +237,87 @@ class JournalTest {
             Expected the order 'KEYS', 'SET', but found no 'SET' after 'KEYS'. Commands of these names:
               [shop] set k v nx -> OK
               [other] KEYS * -> ["k"]""");
-    for (String typo : List.of("KEYZ", "CONFIG SETT", "")) {
-      assertThatIllegalArgumentException().isThrownBy(() -> journal.assertNever(typo));
+  }
+
+  @Test
+  void aPatternThatCouldNeverMatchIsRefused() {
+    shop.pipeline("SET session:a 1", "AUTH anna secret");
+    Journal journal = server.journal();
+
+    for (String pattern :
+        List.of(
+            "KEYZ",
+            "CONFIG SETT",
+            "",
+            "session:*",
+            "CONFIG x*",
+            "GET a b",
+            "GE? a b",
+            "AUTH anna secret")) {
+      assertThatIllegalArgumentException()
+          .as(pattern)
+          .isThrownBy(() -> journal.assertNever(pattern));
     }
+    for (String pattern :
+        List.of("* other:*", "h*", "CONFIG S*", "CONF* SET x", "Q.*", "GET a?b")) {
+      journal.assertNever(pattern);
+    }
+    journal.assertCount(1, "AUTH * *");
+  }
+
+  @Test
+  void aViewOfAClientThatNeverExistedProvesNothing() {
+    server.reset();
+
+    server.journal().client("shop").assertNever("*");
+    assertThatThrownBy(() -> server.journal().client("shpo").assertNever("KEYS"))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageEndingWith(
+            "no client has had such a name. The names so far (CLIENT SETNAME): [shop]");
+  }
+
+  @Test
+  void aHandshakeIsVisibleOnlyByName() {
+    shop.pipeline(
+        "HELLO 2",
+        "SELECT 2",
+        "CLIENT SETINFO LIB-NAME x",
+        "CLIENT MAINT_NOTIFICATIONS ON",
+        "GET k",
+        "SELECT 0");
+
+    assertThat(lines())
+        .containsExactly("[shop, db 2] GET k -> (nil)", "[shop, db 2] SELECT 0 -> OK");
+    assertThat(server.report()).doesNotContain("HELLO", "CLIENT");
+    server.journal().assertCount(2, "*");
+    server.journal().assertOrder("HELLO", "SELECT 2", "CLIENT SETINFO", "GET");
+  }
+
+  @Test
+  void aHandshakeThatFailsIsAnOrdinaryEntry() {
+    server.faults().on("CLIENT SETINFO").error("ERR injected");
+    server.faults().on("SELECT").cutBefore();
+    for (String line :
+        List.of("AUTH anna wrong", "HELLO 4", "CLIENT SETINFO LIB-NAME x", "SELECT 1")) {
+      shop.send(line.split(" "));
+    }
+
+    assertThat(server.journal().entries())
+        .map(JournalEntry::command)
+        .containsExactly("AUTH", "HELLO", "CLIENT SETINFO", "SELECT");
+  }
+
+  @Test
+  void theViewOfANodeOutlivesItsOutage() {
+    EmbeddedReplicationGroup group = MiniRedis.replicationGroup(3).journal().start();
+    opened.add(group);
+    MiniRedis node = group.leader();
+    Journal journal = node.journal();
+    node.takeDown();
+    node.bringUp();
+    client(node, "late").send("PING");
+
+    journal.assertCount(1, "PING");
   }
 
   @Test

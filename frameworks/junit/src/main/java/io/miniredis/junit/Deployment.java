@@ -4,6 +4,7 @@ import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.ServerSnapshot;
+import io.miniredis.server.faults.FaultCheck;
 import java.net.URI;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +31,8 @@ sealed interface Deployment {
 
   /** The keys and the last commands, with a heading. */
   String report();
+
+  FaultCheck checkFaults();
 
   /** Whether a test has stopped it for good. */
   boolean hasEnded();
@@ -98,6 +101,11 @@ sealed interface Deployment {
     }
 
     @Override
+    public FaultCheck checkFaults() {
+      return instance.checkFaults();
+    }
+
+    @Override
     public boolean hasEnded() {
       return !instance.isRunning() && !instance.isDown();
     }
@@ -159,6 +167,11 @@ sealed interface Deployment {
     }
 
     @Override
+    public FaultCheck checkFaults() {
+      return instance.checkFaults();
+    }
+
+    @Override
     public boolean hasEnded() {
       return !instance.isRunning() && instance.nodes().stream().noneMatch(MiniRedis::isDown);
     }
@@ -217,6 +230,11 @@ sealed interface Deployment {
     @Override
     public String report() {
       return "the replication group after the failure\n" + instance.report();
+    }
+
+    @Override
+    public FaultCheck checkFaults() {
+      return instance.checkFaults();
     }
 
     @Override

@@ -21,9 +21,11 @@ final class FailureReport extends Exception {
 
   /** Adds a report to the failure of a test, unless the test has passed or has one already. */
   static void attach(ExtensionContext context, Object server, Supplier<String> text) {
-    Throwable failure = context.getExecutionException().orElse(null);
-    if (failure != null
-        && !(failure instanceof TestAbortedException)
+    context.getExecutionException().ifPresent(failure -> attach(failure, server, text));
+  }
+
+  static void attach(Throwable failure, Object server, Supplier<String> text) {
+    if (!(failure instanceof TestAbortedException)
         && Arrays.stream(failure.getSuppressed())
             .noneMatch(
                 other -> other instanceof FailureReport report && server.equals(report.server))) {

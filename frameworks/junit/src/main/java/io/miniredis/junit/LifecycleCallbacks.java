@@ -70,7 +70,11 @@ abstract class LifecycleCallbacks
   @Override
   public void afterEach(ExtensionContext context) {
     reportFailure(context);
-    providers(context).forEach(provider -> provider.endTest(context));
+    try {
+      FaultChecks.of(context).verify(context);
+    } finally {
+      providers(context).forEach(provider -> provider.endTest(context));
+    }
   }
 
   private void reportFailure(ExtensionContext context) {

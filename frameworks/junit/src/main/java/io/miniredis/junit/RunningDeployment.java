@@ -66,11 +66,13 @@ final class RunningDeployment {
   }
 
   /**
-   * Resets the deployment for a test, if configured, and unless the test has begun already.
+   * Resets the deployment for a test, if configured, and opens its check of faults, unless the test
+   * has begun already.
    *
    * @throws IllegalStateException if another test is using it
    */
   void beginTest(ExtensionContext context) {
+    FaultChecks.of(context).open(deployment);
     if (baselines == null) {
       return;
     }

@@ -56,6 +56,7 @@ class ApiBorderTest {
             "settings.ConfigException",
             "faults.Faults",
             "faults.Fault",
+            "faults.FaultCheck",
             "faults.FaultScope",
             "faults.ConnectScope");
   }

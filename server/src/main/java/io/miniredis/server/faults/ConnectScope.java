@@ -18,10 +18,13 @@ public interface ConnectScope {
   /**
    * Applies the fault at random, reproducibly for the same seed.
    *
-   * @param chance from 0 to 1
+   * @param chance above 0, and at most 1
    * @throws IllegalArgumentException if it is outside
    */
   ConnectScope probability(double chance, long seed);
+
+  /** Allows the fault never to fire, which otherwise {@linkplain FaultCheck fails its test}. */
+  ConnectScope optional();
 
   /**
    * Resets new connections at once. The port stays open: a client can connect, and its first

@@ -5,7 +5,10 @@ package io.miniredis.server.faults;
  * {@linkplain Faults#clear cleared}.
  */
 public interface Fault extends AutoCloseable {
-  /** The number of times that the fault has occurred. */
+  /**
+   * The number of times that the fault has fired. Once a test has read it, a {@link FaultCheck}
+   * accepts any number.
+   */
   long hits();
 
   /** Whether it was closed explicitly; a fault that has reached its number of times was not. */

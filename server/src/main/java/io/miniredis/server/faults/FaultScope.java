@@ -8,6 +8,11 @@ import java.time.Duration;
  *
  * <p>If several faults match a command, delays add up, and of the others only the first one
  * applies.
+ *
+ * <p>A method throws {@link IllegalArgumentException} if the fault could then never fire, as with
+ * {@code on("PING").key("k")} or {@code on("GET").readOnly()}, and for a second user, number of
+ * times, number to skip or probability. An effect throws {@link IllegalStateException} if the
+ * server has stopped.
  */
 public interface FaultScope {
   // ---- conditions
@@ -44,14 +49,21 @@ public interface FaultScope {
   /**
    * Applies the fault at random, reproducibly for the same seed.
    *
-   * @param chance from 0 to 1
+   * @param chance above 0, and at most 1
    * @throws IllegalArgumentException if it is outside
    */
   FaultScope probability(double chance, long seed);
 
+  /** Allows the fault never to fire, which otherwise {@linkplain FaultCheck fails its test}. */
+  FaultScope optional();
+
   // ---- effects
 
-  /** Delays a command by the server's clock. Later commands of the client wait too. */
+  /**
+   * Delays a command by the server's clock. Later commands of the client wait too.
+   *
+   * @throws IllegalArgumentException if the time is not positive
+   */
   Fault delay(Duration time);
 
   /**

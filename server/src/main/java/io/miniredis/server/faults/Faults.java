@@ -22,6 +22,8 @@ import java.util.List;
  * and the faults of a reply when it gets one. Messages of subscriptions are not replies, but keep
  * their order with them.
  *
+ * <p>A fault that never fires {@linkplain FaultCheck fails its test}.
+ *
  * <p>Thread-safe. Without a fault there is no overhead. The interfaces of this package are not for
  * implementing: a later release may add methods.
  */
@@ -31,7 +33,7 @@ public interface Faults {
    *
    * @param commands names in any case: {@code "GET"}, {@code "CONFIG GET"}, or {@code "CONFIG"} for
    *     all of its subcommands
-   * @throws IllegalArgumentException if there is no command of that name
+   * @throws IllegalArgumentException if there is no command of that name, or it is a TEST.* command
    */
   FaultScope on(String... commands);
 
@@ -44,10 +46,18 @@ public interface Faults {
   /** Selects new connections of clients. */
   ConnectScope onConnect();
 
-  /** Closes all current connections; returns their number. */
+  /**
+   * Closes all current connections; returns their number.
+   *
+   * @throws IllegalStateException if there is none
+   */
   int cutConnections();
 
-  /** Closes the connections of clients whose name matches a glob pattern; returns their number. */
+  /**
+   * Closes the connections of clients whose name matches a glob pattern; returns their number.
+   *
+   * @throws IllegalStateException if there is none
+   */
   int cutConnections(String clientPattern);
 
   /** The active faults, in the order in which they were set. */

@@ -7,7 +7,6 @@ import io.miniredis.server.config.type.Transport;
 import io.miniredis.server.console.ConsoleConnection;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.memory.HeapLease;
-import io.miniredis.server.faults.Faults;
 import io.miniredis.server.metrics.ProcessStats;
 import io.miniredis.server.net.faults.FaultInjector;
 import io.miniredis.server.net.tls.CertificateCommonName;
@@ -231,8 +230,8 @@ public final class NetworkServer implements AutoCloseable {
   }
 
   /** The faults that tests inject. */
-  public Faults faults() {
-    return faults.faults();
+  public FaultInjector faults() {
+    return faults;
   }
 
   /** The thread of the first event loop; the caller's until that has started. */

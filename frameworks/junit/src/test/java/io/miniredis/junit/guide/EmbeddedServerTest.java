@@ -1,12 +1,14 @@
 package io.miniredis.junit.guide;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.sync.RedisCommands;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.ServerSnapshot;
 import io.miniredis.server.faults.Fault;
+import io.miniredis.server.faults.FaultCheck;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -90,6 +92,18 @@ class EmbeddedServerTest {
       try (Fault lost = server.faults().on("INCR").key("visits:*").once().cutAfter()) {
         assertThat(redis.incr("visits:home")).isEqualTo(2); // Lettuce has sent INCR again
         assertThat(lost.hits()).isEqualTo(1);
+      }
+    }
+  }
+
+  @Test
+  void aCheckPassesIfTheFaultHasFired() {
+    try (MiniRedis server = MiniRedis.start();
+        RedisClient client = RedisClient.create(server.uri())) {
+      var redis = client.connect().sync();
+      try (FaultCheck check = server.checkFaults()) {
+        server.faults().on("GET").once().error("ERR broken");
+        assertThatThrownBy(() -> redis.get("cart:7")).hasMessage("ERR broken");
       }
     }
   }

@@ -22,7 +22,6 @@ class JournalGuideTest {
   void theSecondCallComesFromTheCache(MiniRedis server) {
     try (RedisClient client = RedisClient.create(server.uri() + "?clientName=shop")) {
       Prices prices = new Prices(client.connect().sync());
-      server.journal().clear();
 
       prices.of("apples");
       prices.of("apples");

@@ -63,7 +63,7 @@ import tools.jackson.databind.json.JsonMapper;
 class QueueListenerTest {
   private final ManualTime clock =
       new ManualTime(Instant.parse("2030-01-01T00:00:00Z").toEpochMilli());
-  private final MiniRedis server = MiniRedis.builder().port(0).clock(clock).start();
+  private final MiniRedis server = MiniRedis.builder().port(0).journal().clock(clock).start();
   private final ApplicationContextRunner application =
       new ApplicationContextRunner()
           .withConfiguration(AutoConfigurations.of(QueueAutoConfiguration.class))
@@ -499,9 +499,10 @@ class QueueListenerTest {
                   .run(newer -> assertThat(newer).hasNotFailed());
               server.execute("Q.ALTER", "reports", "BACKOFF", "7");
 
-              Fault declarations = server.faults().on("Q.CREATE").delay(Duration.ZERO);
+              server.journal().clear();
               server.faults().cutConnections();
-              Await.until("two declarations", () -> declarations.hits() >= 2);
+              Await.until(
+                  "two declarations", () -> server.journal().entries("Q.CREATE").size() >= 2);
 
               QueueAdmin<String> queue = admin(old, "reports");
               assertThat(queue.info().options().maxDeliveries()).isEqualTo(5);

@@ -11,6 +11,7 @@ final class ClusterClientMode {
   static final CommandSpec ASKING =
       ClusterCommands.ofClient("ASKING")
           .fast()
+          .perConnection()
           .docs("3.0.0", "O(1)", "Allows the next command to use a slot that is being imported.");
 
   static void asking(Call call) {
@@ -22,6 +23,7 @@ final class ClusterClientMode {
       ClusterCommands.ofClient("READONLY")
           .fast()
           .anytime()
+          .handshake()
           .docs("3.0.0", "O(1)", "Allows reads from a replica.");
 
   static void readonly(Call call) {
@@ -33,6 +35,7 @@ final class ClusterClientMode {
       ClusterCommands.ofClient("READWRITE")
           .fast()
           .anytime()
+          .perConnection()
           .docs("3.0.0", "O(1)", "Ends READONLY.");
 
   static void readwrite(Call call) {

@@ -40,6 +40,7 @@ final class Auth implements Command {
               CommandFlag.ALLOW_BUSY, CommandFlag.FAST, CommandFlag.NO_AUTH, CommandFlag.NOSCRIPT)
           .anytime()
           .secrets((index, args) -> index > 0)
+          .handshake()
           .docs("1.0.0", "O(1)", "Authenticates the connection.");
 
   @Override

@@ -42,6 +42,7 @@ final class ClientSubcommands {
   static final CommandSpec CLIENT_GETNAME =
       CommandSpec.connection("CLIENT GETNAME", 2, "")
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.STALE)
+          .perConnection()
           .docs("2.6.9", "O(1)", "Returns the name of the connection.");
 
   /** Replies with the name that CLIENT SETNAME or HELLO gave the connection, or nil. */
@@ -58,6 +59,7 @@ final class ClientSubcommands {
       CommandSpec.connection("CLIENT SETNAME", 3, "connection-name")
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.STALE)
           .tips("request_policy:all_nodes", "response_policy:all_succeeded")
+          .handshake()
           .docs("2.6.9", "O(1)", "Sets the name of the connection.");
 
   /** Sets the name of the connection for CLIENT LIST and logs; an empty name removes it. */
@@ -70,6 +72,7 @@ final class ClientSubcommands {
       CommandSpec.connection("CLIENT SETINFO", 4, "<LIB-NAME libname | LIB-VER libver>")
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.STALE)
           .tips("request_policy:all_nodes", "response_policy:all_succeeded")
+          .handshake()
           .docs("7.2.0", "O(1)", "Sets the name or version of the client library.");
 
   /**
@@ -92,6 +95,7 @@ final class ClientSubcommands {
   static final CommandSpec CLIENT_ID =
       CommandSpec.connection("CLIENT ID", 2, "")
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.STALE)
+          .perConnection()
           .docs("5.0.0", "O(1)", "Returns the id of the connection.");
 
   /** Replies with the id of the connection. Ids increase and are never reused. */
@@ -103,6 +107,7 @@ final class ClientSubcommands {
       CommandSpec.connection("CLIENT INFO", 2, "")
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.STALE)
           .tips("nondeterministic_output")
+          .perConnection()
           .docs("6.2.0", "O(1)", "Describes the connection.");
 
   /** Replies with the connection's line of CLIENT LIST. */
@@ -115,6 +120,7 @@ final class ClientSubcommands {
   static final CommandSpec CLIENT_GETREDIR =
       CommandSpec.connection("CLIENT GETREDIR", 2, "")
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.STALE)
+          .perConnection()
           .docs(
               "6.0.0",
               "O(1)",
@@ -135,6 +141,7 @@ final class ClientSubcommands {
   static final CommandSpec CLIENT_NO_EVICT =
       CommandSpec.connection("CLIENT NO-EVICT", 3, "<ON | OFF>")
           .admin()
+          .perConnection()
           .docs("7.0.0", "O(1)", "Exempts the connection from client eviction.");
 
   /**
@@ -148,6 +155,7 @@ final class ClientSubcommands {
   static final CommandSpec CLIENT_NO_TOUCH =
       CommandSpec.connection("CLIENT NO-TOUCH", 3, "<ON | OFF>")
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.STALE)
+          .perConnection()
           .docs(
               "7.2.0",
               "O(1)",
@@ -200,6 +208,7 @@ final class ClientSubcommands {
   static final CommandSpec CLIENT_REPLY =
       CommandSpec.connection("CLIENT REPLY", 3, "<ON | OFF | SKIP>")
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.STALE)
+          .perConnection()
           .docs("3.2.0", "O(1)", "Switches the replies to the connection on or off.");
 
   /**
@@ -288,6 +297,7 @@ final class ClientSubcommands {
       CommandSpec.connection("CLIENT CAPA", -3, "capability [capability ...]")
           .flags(
               CommandFlag.ALLOW_BUSY, CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.STALE)
+          .handshake()
           .docs("8.0.0", "O(1)", "Declares capabilities of this client.");
 
   /** Accepts any capability, as Valkey does. Its only one, {@code redirect}, concerns replicas. */

@@ -38,6 +38,7 @@ final class ClientTrackingSubcommands {
   static final CommandSpec CLIENT_CACHING =
       CommandSpec.connection("CLIENT CACHING", 3, "<YES | NO>")
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.STALE)
+          .perConnection()
           .docs(
               "6.0.0",
               "O(1)",
@@ -75,6 +76,7 @@ final class ClientTrackingSubcommands {
               "<ON | OFF> [REDIRECT client-id] [PREFIX prefix [PREFIX prefix ...]] [BCAST] [OPTIN]"
                   + " [OPTOUT] [NOLOOP]")
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.STALE)
+          .perConnection()
           .docs(
               "6.0.0",
               "O(1); some options cost more with many prefixes",
@@ -103,6 +105,7 @@ final class ClientTrackingSubcommands {
   static final CommandSpec CLIENT_TRACKINGINFO =
       CommandSpec.connection("CLIENT TRACKINGINFO", 2, "")
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.STALE)
+          .perConnection()
           .docs("6.2.0", "O(1)", "Returns the state of client-side caching for the connection.");
 
   /** Replies with the state of client-side caching: flags, redirection and prefixes. */

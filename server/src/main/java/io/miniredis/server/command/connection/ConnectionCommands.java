@@ -141,6 +141,7 @@ public final class ConnectionCommands {
           .allowedToListeners()
           .deprecated("7.2.0", "closing the connection")
           .neverQueued()
+          .perConnection()
           .docs("1.0.0", "O(1)", "Closes the connection.");
 
   /** Replies OK and closes the connection; later commands of the client are not executed. */
@@ -156,6 +157,7 @@ public final class ConnectionCommands {
           .anytime()
           .allowedToListeners()
           .neverQueued()
+          .perConnection()
           .docs("6.2.0", "O(1)", "Resets the connection to the state of a new one.");
 
   /**
@@ -175,6 +177,7 @@ public final class ConnectionCommands {
   static final CommandSpec SELECT =
       CommandSpec.connection("SELECT", 2, "index")
           .flags(CommandFlag.FAST, CommandFlag.LOADING, CommandFlag.STALE)
+          .handshake()
           .docs("1.0.0", "O(1)", "Selects the database of the connection.");
 
   /** Selects the database of this client. */

@@ -51,6 +51,7 @@ final class Hello implements Command {
               CommandFlag.ALLOW_BUSY, CommandFlag.FAST, CommandFlag.NO_AUTH, CommandFlag.NOSCRIPT)
           .anytime()
           .secrets(Hello::isSecret)
+          .handshake()
           .docs(
               "6.0.0",
               "O(1)",

@@ -34,6 +34,7 @@ final class HashImport {
   static final CommandSpec HIMPORT_PREPARE =
       CommandSpec.hash("HIMPORT PREPARE", -4, "fieldset-name field [field ...]")
           .denyOom()
+          .perConnection()
           .docs("8.10.0", "O(N*log(N)) for N fields", "Names a list of fields for HIMPORT SET.");
 
   /** Declares a fieldset, in place of one with the same name, and replies OK. */
@@ -99,6 +100,7 @@ final class HashImport {
 
   static final CommandSpec HIMPORT_DISCARD =
       CommandSpec.hash("HIMPORT DISCARD", 3, "fieldset-name")
+          .perConnection()
           .docs("8.10.0", "O(1)", "Removes a fieldset of the connection.");
 
   /** Removes a fieldset; replies 1, or 0 if there is none of this name. */
@@ -108,6 +110,7 @@ final class HashImport {
 
   static final CommandSpec HIMPORT_DISCARDALL =
       CommandSpec.hash("HIMPORT DISCARDALL", 2, "")
+          .perConnection()
           .docs("8.10.0", "O(N) for N fieldsets", "Removes all fieldsets of the connection.");
 
   /** Removes all fieldsets, and replies with their number. */

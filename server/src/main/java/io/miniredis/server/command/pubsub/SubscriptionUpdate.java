@@ -30,6 +30,7 @@ final class SubscriptionUpdate {
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.PUBSUB, CommandFlag.STALE)
           .allowedToListeners()
           .channels(CommandSpec.Channels.ALL)
+          .perConnection()
           .docs("2.0.0", "O(N) for N channels", "Subscribes to channels.");
 
   static void subscribe(Call call) {
@@ -42,6 +43,7 @@ final class SubscriptionUpdate {
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.PUBSUB, CommandFlag.STALE)
           .allowedToListeners()
           .channels(CommandSpec.Channels.PATTERNS)
+          .perConnection()
           .docs("2.0.0", "O(N) for N patterns", "Subscribes to channels that match patterns.");
 
   static void psubscribe(Call call) {
@@ -55,6 +57,7 @@ final class SubscriptionUpdate {
           .keys(notKey(1).range(-1, 1, 0))
           .allowedToListeners()
           .channels(CommandSpec.Channels.ALL)
+          .perConnection()
           .docs("7.0.0", "O(N) for N shard channels", "Subscribes to shard channels.");
 
   static void ssubscribe(Call call) {
@@ -65,6 +68,7 @@ final class SubscriptionUpdate {
       CommandSpec.pubsub("UNSUBSCRIBE", -1, "[channel [channel ...]]")
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.PUBSUB, CommandFlag.STALE)
           .allowedToListeners()
+          .perConnection()
           .docs("2.0.0", "O(N) for N channels", "Unsubscribes from channels.");
 
   static void unsubscribe(Call call) {
@@ -75,6 +79,7 @@ final class SubscriptionUpdate {
       CommandSpec.pubsub("PUNSUBSCRIBE", -1, "[pattern [pattern ...]]")
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.PUBSUB, CommandFlag.STALE)
           .allowedToListeners()
+          .perConnection()
           .docs("2.0.0", "O(N) for N patterns", "Unsubscribes from patterns.");
 
   static void punsubscribe(Call call) {
@@ -86,6 +91,7 @@ final class SubscriptionUpdate {
           .flags(CommandFlag.LOADING, CommandFlag.NOSCRIPT, CommandFlag.PUBSUB, CommandFlag.STALE)
           .keys(notKey(1).range(-1, 1, 0))
           .allowedToListeners()
+          .perConnection()
           .docs("7.0.0", "O(N) for N shard channels", "Unsubscribes from shard channels.");
 
   static void sunsubscribe(Call call) {

@@ -21,6 +21,7 @@ final class ScriptSubcommands {
   static final CommandSpec SCRIPT_DEBUG =
       CommandSpec.scripting("SCRIPT DEBUG", 3, "<YES | SYNC | NO>")
           .flags(CommandFlag.NOSCRIPT)
+          .perConnection()
           .docs("3.2.0", "O(1)", "Sets the debug mode of scripts.");
 
   /** Replies OK to NO. There is no debugger: YES and SYNC are errors. */

@@ -18,6 +18,7 @@ final class Monitor implements Command {
   static final CommandSpec MONITOR =
       CommandSpec.server("MONITOR", 1, "")
           .admin()
+          .perConnection()
           .docs("1.0.0", "O(1)", "Streams all commands that the server executes.");
 
   @Override

@@ -35,6 +35,7 @@ final class ReplConf implements Command {
               CommandFlag.LOADING,
               CommandFlag.NOSCRIPT,
               CommandFlag.STALE)
+          .perConnection()
           .docs("3.0.0", "O(1)", "Configures the replication to a replica.");
 
   @Override

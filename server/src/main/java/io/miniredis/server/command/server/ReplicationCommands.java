@@ -150,6 +150,7 @@ final class ReplicationCommands {
 
   private static final CommandSpec PSYNC =
       synchronization("PSYNC", -3, "replicationid offset [FAILOVER]")
+          .perConnection()
           .docs("2.8.0", "O(N) for N keys", "Begins the replication to a replica.");
 
   /**
@@ -171,6 +172,7 @@ final class ReplicationCommands {
 
   private static final CommandSpec SYNC =
       synchronization("SYNC", 1, "")
+          .perConnection()
           .docs("1.0.0", "O(N) for N keys", "Begins the replication to an old replica.");
 
   /** Makes the client a replica, which gets a snapshot and then the stream. */

@@ -54,6 +54,7 @@ public final class TransactionCommands {
           .flags(CommandFlag.ALLOW_BUSY, CommandFlag.FAST, CommandFlag.NOSCRIPT)
           .anytime()
           .neverQueued()
+          .perConnection()
           .docs(
               "2.0.0",
               "O(N) where N is the number of queued commands",
@@ -75,6 +76,7 @@ public final class TransactionCommands {
           .publishes()
           .locks(CommandSpec.Locks.TRANSACTION)
           .neverQueued()
+          .perConnection()
           .docs(
               "1.2.0", "Depends on the queued commands", "Executes the commands of a transaction.");
 
@@ -139,6 +141,7 @@ public final class TransactionCommands {
           .flags(CommandFlag.ALLOW_BUSY, CommandFlag.FAST, CommandFlag.NOSCRIPT)
           .anytime()
           .neverQueued()
+          .perConnection()
           .docs("1.2.0", "O(1)", "Begins a transaction.");
 
   /**
@@ -158,6 +161,7 @@ public final class TransactionCommands {
       CommandSpec.transactions("UNWATCH", 1, "")
           .flags(CommandFlag.ALLOW_BUSY, CommandFlag.FAST, CommandFlag.NOSCRIPT)
           .anytime()
+          .perConnection()
           .docs("2.2.0", "O(N) where N is the number of watched keys", "Unwatches all keys.");
 
   /** Unwatches all keys. */
@@ -172,6 +176,7 @@ public final class TransactionCommands {
           .anytime()
           .keys(KeySpec.readOnly(1).range(-1, 1, 0))
           .neverQueued()
+          .perConnection()
           .docs(
               "2.2.0",
               "O(1) for each key",

@@ -4,7 +4,9 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,11 +32,15 @@ public final class CommandJournal {
     }
   }
 
+  private static final int MAX_NAME_CHARS = 64 * 1024;
+
   private final int maxCommands;
   private final long maxBytes;
   private final Deque<Slot> slots = new ArrayDeque<>();
   private long bytes;
   private long dropped;
+  private final Set<String> clientNames = new HashSet<>();
+  private long nameChars;
 
   private CommandJournal(int maxCommands, long maxBytes) {
     this.maxCommands = maxCommands;
@@ -57,10 +63,10 @@ public final class CommandJournal {
   }
 
   /** Sets the reply of a command, unless the command has left the journal. */
-  synchronized void answer(Slot slot, String reply) {
+  synchronized void answer(Slot slot, @Nullable String reply, boolean failed) {
     if (slot.kept) {
       long before = slot.command.heapBytes();
-      slot.command = slot.command.withReply(reply);
+      slot.command = slot.command.withReply(reply, failed);
       grow(slot.command.heapBytes() - before);
     }
   }
@@ -73,6 +79,17 @@ public final class CommandJournal {
       bytes -= oldest.command.heapBytes();
       dropped++;
     }
+  }
+
+  synchronized void addClientName(String name) {
+    if (nameChars <= MAX_NAME_CHARS && clientNames.add(name)) {
+      nameChars += name.length();
+    }
+  }
+
+  /** The names that clients have ever had, also before {@link #clear}; null if too many to keep. */
+  public synchronized @Nullable Set<String> clientNames() {
+    return nameChars > MAX_NAME_CHARS ? null : Set.copyOf(clientNames);
   }
 
   public synchronized Contents contents() {

@@ -26,18 +26,23 @@ import org.jspecify.annotations.Nullable;
  * at once, when a blocked or held command ends, or when EXEC runs a queued one. The server's own
  * commands, and the acknowledgements of replicas, are not recorded. Without a journal, each method
  * returns at once.
+ *
+ * <p>The handshake of a connection is marked: the commands that set it up before its first other
+ * command, unless they fail, and the probes that client libraries send regardless of the reply.
  */
 public final class JournalRecorder {
   static final String QUEUED = "QUEUED";
 
   /** A recorded command that lacks its reply. */
   private record Pending(
-      CommandJournal.Slot slot, @Nullable CommandSpec spec, boolean hadSecrets) {}
+      CommandJournal.Slot slot, @Nullable CommandSpec spec, boolean hadSecrets, boolean isProbe) {}
 
   /** The pending commands of a client. */
   private static final class ClientState {
     volatile @Nullable Pending current; // another thread may serve a blocked client
     final Queue<Pending> queued = new ArrayDeque<>();
+    String name = "";
+    boolean isPastHandshake;
     boolean failedByFault; // the current command has its reply
     boolean queuedHadSecrets; // so the reply of EXEC has them too
   }
@@ -99,7 +104,30 @@ public final class JournalRecorder {
     if (!session.isInTransaction()) {
       client.queued.clear();
     }
-    client.current = add(session, queueing ? Origin.TRANSACTION : Origin.CLIENT, args);
+    boolean isProbe = !queueing && isProbe(args);
+    client.isPastHandshake |= !isProbe && (spec == null || !spec.isHandshake());
+    client.current =
+        add(
+            session,
+            queueing ? Origin.TRANSACTION : Origin.CLIENT,
+            args,
+            isProbe || !client.isPastHandshake);
+  }
+
+  /** By name, since Redis itself lacks some of these, and so do older versions. */
+  private static boolean isProbe(Arguments args) {
+    return args.argc() > 1
+        && args.argIs(0, "CLIENT")
+        && (args.argIs(1, "SETINFO") || args.argIs(1, "MAINT_NOTIFICATIONS"));
+  }
+
+  /** Records a command that a fault keeps from the server. */
+  public void lostByFault(Session session, Arguments args) {
+    if (records(session)) {
+      arrived(session, args);
+      Pending command = requireNonNull(requireNonNull(clients.get(session)).current);
+      requireNonNull(journal).answer(command.slot, null, true);
+    }
   }
 
   /** Records a command that a fault answers in place of the server. */
@@ -107,7 +135,7 @@ public final class JournalRecorder {
     if (records(session)) {
       arrived(session, args);
       ClientState client = requireNonNull(clients.get(session));
-      answer(requireNonNull(client.current), ReplySummary.ERROR + error);
+      answer(requireNonNull(client.current), ReplySummary.ERROR + error, true);
       client.failedByFault = true;
     }
   }
@@ -138,10 +166,14 @@ public final class JournalRecorder {
       return;
     }
     if (!client.failedByFault && !reply.isEmpty()) {
-      answer(command, client.queuedHadSecrets ? JournalSecrets.REDACTED : reply);
+      answer(command, client.queuedHadSecrets ? RecordedCommand.REDACTED : reply);
     }
     if (session.isInTransaction() && reply.equals(QUEUED)) {
       client.queued.add(command);
+    }
+    if (!session.name().equals(client.name)) {
+      client.name = session.name();
+      requireNonNull(journal).addClientName(client.name);
     }
     client.failedByFault = false;
     client.queuedHadSecrets = false;
@@ -160,14 +192,14 @@ public final class JournalRecorder {
   /** Records a command of a script; the writer contains only its reply. */
   public void ranByScript(Session session, Arguments args, ReplyWriter reply) {
     if (records(session)) {
-      answer(add(session, Origin.SCRIPT, args), summary(reply, 0));
+      answer(add(session, Origin.SCRIPT, args, false), summary(reply, 0));
     }
   }
 
   /** Records a command that a script may not run. */
   public void refusedToScript(Session session, Arguments args, String error) {
     if (records(session) && args.argc() > 0) {
-      answer(add(session, Origin.SCRIPT, args), ReplySummary.ERROR + error);
+      answer(add(session, Origin.SCRIPT, args, false), ReplySummary.ERROR + error);
     }
   }
 
@@ -178,21 +210,27 @@ public final class JournalRecorder {
     }
   }
 
-  private Pending add(Session session, Origin origin, Arguments args) {
+  private Pending add(Session session, Origin origin, Arguments args, boolean handshake) {
     CommandSpec spec = specs.apply(args);
     IntPredicate secret = secrets.ofArguments(args);
     int nameWords = spec != null && spec.isSubcommand() ? 2 : 1;
-    RecordedCommand command = RecordedCommand.of(runId, session, origin, args, nameWords, secret);
+    RecordedCommand command =
+        RecordedCommand.of(runId, session, origin, args, nameWords, handshake, secret);
     return new Pending(
         requireNonNull(journal).add(command),
         spec,
-        IntStream.range(0, args.argc()).anyMatch(secret));
+        IntStream.range(0, args.argc()).anyMatch(secret),
+        isProbe(args));
   }
 
   /** Returns whether the reply had to be masked. */
   private boolean answer(Pending command, String reply) {
+    return answer(command, reply, !command.isProbe && reply.startsWith(ReplySummary.ERROR));
+  }
+
+  private boolean answer(Pending command, String reply, boolean failed) {
     String masked = JournalSecrets.masked(command.spec, command.hadSecrets, reply);
-    requireNonNull(journal).answer(command.slot, masked);
+    requireNonNull(journal).answer(command.slot, masked, failed);
     return !masked.equals(reply);
   }
 

@@ -1,5 +1,7 @@
 package io.miniredis.server.engine.journal;
 
+import static io.miniredis.server.engine.journal.RecordedCommand.REDACTED;
+
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.spec.Arguments;
@@ -15,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * refused commands and replies too, so it masks more than MONITOR does.
  */
 final class JournalSecrets {
-  static final String REDACTED = "(redacted)";
-
   private static final String COMMAND_AS_ARGUMENTS = "command [arg ";
 
   private final Function<Arguments, @Nullable CommandSpec> specs;

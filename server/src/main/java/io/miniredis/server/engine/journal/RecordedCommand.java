@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param runId of the server that got it
  * @param words the name and the arguments, one byte per character; masked and shortened
  * @param nameWords 2 for a subcommand, else 1
+ * @param handshake whether it has set up the connection, and nothing went wrong
  * @param reply as {@link ReplySummary} writes it; null if there is none yet
  */
 public record RecordedCommand(
@@ -25,6 +26,7 @@ public record RecordedCommand(
     Origin origin,
     List<String> words,
     int nameWords,
+    boolean handshake,
     @Nullable String reply) {
 
   /** The way in which a command has reached the server. */
@@ -33,6 +35,9 @@ public record RecordedCommand(
     TRANSACTION,
     SCRIPT
   }
+
+  /** Stands for a password. */
+  public static final String REDACTED = "(redacted)";
 
   private static final int MAX_WORD_BYTES = 4096;
   private static final int MAX_BYTES = 64 * 1024;
@@ -46,6 +51,7 @@ public record RecordedCommand(
       Origin origin,
       Arguments args,
       int nameWords,
+      boolean handshake,
       IntPredicate secret) {
     List<String> words = new ArrayList<>();
     long bytes = 0;
@@ -54,7 +60,7 @@ public record RecordedCommand(
         words.add("... (" + (args.argc() - i) + " more arguments)");
         break;
       }
-      words.add(secret.test(i) ? JournalSecrets.REDACTED : shortened(args.arg(i)));
+      words.add(secret.test(i) ? REDACTED : shortened(args.arg(i)));
       bytes += OVERHEAD_PER_WORD + words.get(i).length();
     }
     return new RecordedCommand(
@@ -65,6 +71,7 @@ public record RecordedCommand(
         origin,
         List.copyOf(words),
         nameWords,
+        handshake,
         null);
   }
 
@@ -74,9 +81,17 @@ public record RecordedCommand(
     return kept == word.length() ? text : text + "... (" + (word.length() - kept) + " more bytes)";
   }
 
-  RecordedCommand withReply(String text) {
+  RecordedCommand withReply(@Nullable String text, boolean failed) {
     return new RecordedCommand(
-        runId, clientId, clientName, database, origin, words, nameWords, text);
+        runId,
+        clientId,
+        clientName,
+        database,
+        origin,
+        words,
+        nameWords,
+        handshake && !failed,
+        text);
   }
 
   long heapBytes() {

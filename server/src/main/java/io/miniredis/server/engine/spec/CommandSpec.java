@@ -78,6 +78,8 @@ public final class CommandSpec {
   private final Secrets secrets;
   private final boolean secretReply;
   private final boolean exemptFromFaults;
+  private final boolean perConnection;
+  private final boolean handshake;
 
   /** Whether its lookups of keys count as hits and misses. */
   public final boolean countsLookups;
@@ -166,6 +168,8 @@ public final class CommandSpec {
     secrets = b.secrets;
     secretReply = b.secretReply;
     exemptFromFaults = b.exemptFromFaults;
+    perConnection = b.perConnection;
+    handshake = b.handshake;
     remembersKeys =
         readOnly
             && !b.flags.contains(CommandFlag.PUBSUB)
@@ -411,6 +415,16 @@ public final class CommandSpec {
     return exemptFromFaults;
   }
 
+  /** Whether it only sets or reads the state of its own connection. */
+  public boolean isPerConnection() {
+    return perConnection;
+  }
+
+  /** Whether client libraries send it to set up a connection. */
+  public boolean isHandshake() {
+    return handshake;
+  }
+
   private static int soleIndex(KeySpec key) {
     boolean sole = key.isFixed() && key.isKey() && key.lastKey() == 0 && key.index() > 0;
     return sole ? key.index() : 0;
@@ -478,6 +492,8 @@ public final class CommandSpec {
     private boolean runsScripts;
     private boolean secretReply;
     private boolean exemptFromFaults;
+    private boolean perConnection;
+    private boolean handshake;
     private Secrets secrets = (index, args) -> false;
 
     private Builder(CommandGroup group, String name, int arity, String usage) {
@@ -674,6 +690,18 @@ public final class CommandSpec {
     public Builder secretReply() {
       secretReply = true;
       return this;
+    }
+
+    /** Only sets or reads the state of its own connection, so it is pointless without one. */
+    public Builder perConnection() {
+      perConnection = true;
+      return this;
+    }
+
+    /** Client libraries send it to set up a connection. Implies {@link #perConnection}. */
+    public Builder handshake() {
+      handshake = true;
+      return perConnection();
     }
 
     /** Meets no injected fault, so that a test can always end one. */

@@ -32,6 +32,11 @@ final class ConnectFaultScope implements ConnectScope {
   }
 
   @Override
+  public ConnectScope optional() {
+    return new ConnectFaultScope(scope.optional());
+  }
+
+  @Override
   public Fault refuse() {
     return scope.set(new FaultAction.Reset());
   }

@@ -194,7 +194,7 @@ final class FaultHandler extends ChannelDuplexHandler {
     if (rule.action() instanceof Lose lose) {
       left = lose.bytes();
       if (!lose.executed()) {
-        engine.journal().arrived(session, command.call());
+        engine.journal().lostByFault(session, command.call());
         bytes.release();
         end(rule);
         return;

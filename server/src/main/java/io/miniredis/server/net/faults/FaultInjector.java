@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,9 +39,13 @@ public final class FaultInjector {
     this.channels = channels;
   }
 
-  /** The interface for tests. */
-  public Faults faults() {
-    return new ServerFaults(engine.commands(), engine.sessionRegistry(), this);
+  /**
+   * The interface for tests.
+   *
+   * @param hasEnded whether the server has stopped for good
+   */
+  public Faults faults(FaultTracker tracker, BooleanSupplier hasEnded) {
+    return new ServerFaults(engine, this, tracker, hasEnded);
   }
 
   /** Resets a new connection if a fault says so; returns whether it did. */
@@ -59,8 +64,8 @@ public final class FaultInjector {
   }
 
   /** Sets a fault. It applies to all commands sent after this method returns. */
-  Fault set(CommandFaultScope scope, FaultAction action) {
-    FaultRule rule = new FaultRule(this, scope, action);
+  Fault set(CommandFaultScope scope, FaultAction action, FaultTracker.Expectation firing) {
+    FaultRule rule = new FaultRule(this, scope, action, firing);
     if (scope.chance != CommandFaultScope.ALWAYS) {
       LOG.info("fault set: {}", rule); // with its seed, to reproduce a failed test
     }
@@ -72,7 +77,7 @@ public final class FaultInjector {
   }
 
   void close(Collection<FaultRule> some) {
-    some.forEach(rule -> rule.closed = true);
+    some.forEach(FaultRule::markClosed);
     rules.removeAll(some);
     update();
   }

@@ -11,9 +11,15 @@ final class FaultRule implements Fault {
   private final FaultAction action;
   private final AtomicLong seen = new AtomicLong();
   private final AtomicLong hits = new AtomicLong();
-  volatile boolean closed;
+  private final FaultTracker.Expectation firing;
+  private volatile boolean closed;
 
-  FaultRule(FaultInjector injector, CommandFaultScope scope, FaultAction action) {
+  FaultRule(
+      FaultInjector injector,
+      CommandFaultScope scope,
+      FaultAction action,
+      FaultTracker.Expectation firing) {
+    this.firing = firing;
     this.injector = injector;
     this.scope = scope;
     this.action = action;
@@ -37,11 +43,17 @@ final class FaultRule implements Fault {
     if (!scope.chance.test(seen.getAndIncrement())) {
       return false;
     }
+    firing.settle();
     long before = hits.getAndUpdate(n -> Math.min(n + 1, scope.times));
     if (before + 1 == scope.times) {
       injector.update();
     }
     return before < scope.times;
+  }
+
+  void markClosed() {
+    closed = true;
+    firing.abandon();
   }
 
   /** Whether it has reached its number of times. */
@@ -51,6 +63,7 @@ final class FaultRule implements Fault {
 
   @Override
   public long hits() {
+    firing.settle(); // the test checks the number itself
     return hits.get();
   }
 
@@ -66,6 +79,6 @@ final class FaultRule implements Fault {
 
   @Override
   public String toString() {
-    return scope + ", " + action + ", hits " + hits();
+    return scope + ", " + action + ", hits " + hits.get();
   }
 }

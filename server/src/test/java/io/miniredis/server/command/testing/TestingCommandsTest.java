@@ -89,7 +89,7 @@ class TestingCommandsTest {
     "INCR CLIENT other CUTBEFORE, :1, 1",
     "INCR USER other CUTBEFORE, :1, 1",
     "INCR CUTBEFORE AFTER 1, :1, 1",
-    "INCR PROBABILITY 0 SEED 5 CUTBEFORE, :1, 1",
+    "INCR PROBABILITY 0.000001 SEED 5 CUTBEFORE, :1, 1",
     "* KEY n* USER default PROBABILITY 1 TIMES 1 CUTBEFORE, closed, nil"
   })
   void aFaultMeetsTheNextCommand(String fault, String reply, String value) {
