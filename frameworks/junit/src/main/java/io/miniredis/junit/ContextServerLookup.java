@@ -6,6 +6,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.test.context.BootstrapUtils;
+import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestContextManager;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
@@ -59,6 +61,24 @@ final class ContextServerLookup {
             testClass -> new TestContextManager(testClass).getTestContext(),
             TestContext.class)
         .hasApplicationContext();
+  }
+
+  /**
+   * Returns a text that is equal for classes that may share a cached context, or a parent of one.
+   * It loads no context. Without an answer it is empty, so that such classes run one at a time.
+   */
+  static String cacheKey(Class<?> testClass) {
+    try {
+      MergedContextConfiguration root =
+          BootstrapUtils.resolveTestContextBootstrapper(testClass)
+              .buildMergedContextConfiguration();
+      while (root.getParent() != null) {
+        root = root.getParent();
+      }
+      return " in context " + root.hashCode();
+    } catch (RuntimeException | LinkageError e) {
+      return ""; // Spring 5 hides this API. An invalid configuration fails its own class later
+    }
   }
 
   /** Loads the context of this test, and returns an object that stands for it. */

@@ -27,7 +27,7 @@ final class ServerLocksProvider implements ResourceLocksProvider {
       if (descriptor.scope() == Scope.CLASS && descriptor.resets()) {
         String server =
             AnnotationDescriptor.hasSpringContext(testClass)
-                ? descriptor.annotation().toString()
+                ? descriptor.annotation() + ContextServerLookup.cacheKey(testClass)
                 : descriptor.owner().getName();
         locks.add(exclusive("io.miniredis.server of " + server));
       }
