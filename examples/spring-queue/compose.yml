@@ -14,7 +14,7 @@ services:
       context: ../..
       dockerfile: examples/spring-queue/Dockerfile
     environment:
-      MINIREDIS_ENABLED: "false"   # no embedded server
+      MINIREDIS_ENABLED: "false"   # no warning about the embedded server in the jar
       SPRING_DATA_REDIS_HOST: server
     ports:
       - "127.0.0.1:8080:8080"

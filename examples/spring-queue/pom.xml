@@ -36,7 +36,7 @@
       <groupId>io.miniredis</groupId>
       <artifactId>mini-redis-queue-spring-boot-starter</artifactId>
     </dependency>
-    <!-- The embedded server, so that one command starts everything. Production leaves it out. -->
+    <!-- The embedded server, which `run` turns on with mini-redis.enabled=true. Production leaves it out. -->
     <dependency>
       <groupId>io.miniredis</groupId>
       <artifactId>mini-redis-spring-boot</artifactId>

@@ -2,6 +2,7 @@ package io.miniredis.examples.mail;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.ChildProcess;
 import io.miniredis.testkit.FreePorts;
 import io.miniredis.testkit.Launcher;
@@ -19,22 +20,46 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Starts the packaged jar, and sends it the requests of the README. */
+/** Starts the packaged jar beside a decoy Redis, and sends it the requests of the README. */
 @Tag("slow")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class MailApplicationTest {
   private final HttpClient http = HttpClient.newHttpClient();
   private final List<ChildProcess> programs = new ArrayList<>();
 
+  private final MiniRedis decoy = MiniRedis.builder().journal().start();
+
   @AfterEach
   void stop() {
     programs.forEach(ChildProcess::close);
+    decoy.close();
+  }
+
+  @Test
+  void withoutThePropertyTheJobsGoToTheConfiguredRedis() throws Exception {
+    URI application =
+        start(Map.of("SPRING_PROFILES_ACTIVE", "prod", "SPRING_DATA_REDIS_URL", decoy.uri()));
+
+    assertThat(outcome(application, post(application, "you@example.com"))).startsWith("200");
+    decoy.journal().assertCount(1, "Q.PUT emails");
+    assertThat(programs.get(0).output())
+        .containsOnlyOnce("test scope, or set mini-redis.enabled=true")
+        .doesNotContain("Mini-Redis listens");
   }
 
   @Test
   void aRequestBecomesAJobOnAnEmbeddedServerOrOnAnotherOne() throws Exception {
     String serverPort = String.valueOf(FreePorts.next());
-    URI embedded = start(Map.of("MINIREDIS_PORT", serverPort));
+    URI embedded =
+        start(
+            Map.of(
+                "MINIREDIS_ENABLED",
+                "true",
+                "MINIREDIS_PORT",
+                serverPort,
+                "SPRING_DATA_REDIS_URL",
+                decoy.uri()));
+    assertThat(Files.readString(Path.of("run"))).contains("--mini-redis.enabled=true");
 
     String sent = post(embedded, "you@example.com");
     assertThat(outcome(embedded, sent)).isEqualTo("200 sent to you@example.com");
@@ -43,6 +68,7 @@ class MailApplicationTest {
     assertThat(get(embedded, "/actuator/health")).startsWith("200").contains("\"queues\"");
     assertThat(get(embedded, "/actuator/metrics/miniredis.worker.jobs")).startsWith("200");
     assertThat(get(embedded, "/actuator/metrics/miniredis.queue.dead")).contains("\"value\":1.0");
+    assertThat(decoy.execute("INFO", "stats").text()).contains("total_connections_received:0\r\n");
 
     Map<String, String> asInCompose =
         Map.of(

@@ -61,10 +61,16 @@ final class ContextServer {
     MiniRedis started = builder.start();
     LOG.info(
         "Mini-Redis listens on {}:{} until this Spring context is closed, in place of the Redis of"
-            + " spring.data.redis.*; mini-redis.enabled=false turns that off",
+            + " spring.data.redis.*; mini-redis.enabled=false turns that off. Its data is {}",
         started.host(),
-        started.port());
+        started.port(),
+        properties.dataLocation());
     return started;
+  }
+
+  /** The server; null if it has not started. */
+  synchronized @Nullable MiniRedis started() {
+    return server;
   }
 
   synchronized void takeBaseline() {

@@ -8,6 +8,9 @@ import org.springframework.context.ConfigurableApplicationContext;
  * properties {@code spring.data.redis.*} and Spring Boot's connection details then name that
  * server; {@code mini-redis.enabled=false} turns this off.
  *
+ * <p>It does so only while a test framework is running in this JVM, or with {@code
+ * mini-redis.enabled=true}. Otherwise it logs a warning, and leaves the context as it is.
+ *
  * <p>The contexts of Spring's test annotations and of {@code SpringApplication} get it by
  * themselves. Pass it to a context that is built by hand, for which Spring has no hook:
  *

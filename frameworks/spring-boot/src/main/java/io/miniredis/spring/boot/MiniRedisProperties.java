@@ -2,7 +2,10 @@ package io.miniredis.spring.boot;
 
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.settings.ConfigException;
+import java.io.IOException;
 import java.lang.reflect.RecordComponent;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -19,6 +22,7 @@ import org.springframework.util.ClassUtils;
  * The properties {@code mini-redis.*}: the options of the server's builder. An empty text means the
  * default.
  *
+ * @param dir a directory in which the data outlives the process; it is created if necessary
  * @param config any settings of redis.conf, by their names
  * @param load locations of initial data, for example {@code classpath:seed.redis}
  */
@@ -30,6 +34,7 @@ record MiniRedisProperties(
     @Nullable Long seed,
     int journal,
     @DefaultValue("") String heapLimit,
+    @DefaultValue("") String dir,
     boolean console,
     boolean tls,
     @Nullable Integer tlsPort,
@@ -50,7 +55,7 @@ record MiniRedisProperties(
     }
     refuse(given(environment), "needs Spring Boot. Define a MiniRedis bean instead");
     return new MiniRedisProperties(
-        null, "", "", false, null, 0, "", false, false, null, Map.of(), List.of());
+        null, "", "", false, null, 0, "", "", false, false, null, Map.of(), List.of());
   }
 
   /** Returns a builder with all options but {@link #load}. */
@@ -62,7 +67,11 @@ record MiniRedisProperties(
     refuseBoth("seed", seed != null, "random-seed");
     refuseBoth("journal", journal != 0, "journal-max-len");
     refuseBoth("tls-port", tlsPort != null, "tls-port");
+    refuseBoth("dir", !dir.isEmpty(), "dir");
     MiniRedis.Builder builder = MiniRedis.builder().port(0);
+    if (!dir.isEmpty()) {
+      set("dir", () -> keepData(builder));
+    }
     config.forEach(
         (name, value) ->
             set(
@@ -89,13 +98,38 @@ record MiniRedisProperties(
     if (!heapLimit.isEmpty()) {
       set("heap-limit", () -> builder.heapLimit(heapLimit));
     }
-    if (console) {
+    if (console && !config.containsKey("console-port")) {
       builder.console();
     }
     if (tlsPort != null) {
       builder.tlsPort(tlsPort);
     }
     return tls ? builder.tls() : builder;
+  }
+
+  /** With an append-only file, since an IDE may kill the process. */
+  private void keepData(MiniRedis.Builder builder) {
+    if (!load.isEmpty()) {
+      throw new IllegalArgumentException(
+          "a server with a data directory loads its own files. Remove " + PREFIX + ".load");
+    }
+    try {
+      Files.createDirectories(Path.of(dir));
+    } catch (IOException e) {
+      throw new IllegalArgumentException("cannot create the directory " + dir + ": " + e, e);
+    }
+    builder.config("dir", dir);
+    if (!config.containsKey("appendonly")) {
+      builder.config("appendonly", "yes");
+    }
+  }
+
+  /** For the log. */
+  String dataLocation() {
+    String directory = config.getOrDefault("dir", dir);
+    return directory.isEmpty()
+        ? "temporary; " + PREFIX + ".dir keeps it"
+        : "in " + Path.of(directory).toAbsolutePath();
   }
 
   private void refuseBoth(String option, boolean isSet, String setting) {

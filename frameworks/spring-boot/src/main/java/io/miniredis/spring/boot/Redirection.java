@@ -3,8 +3,12 @@ package io.miniredis.spring.boot;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.spring.RedisPropertySource;
 import io.miniredis.spring.ServerAddress;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -15,7 +19,8 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Leads one context to the test's server, instead of the Redis that the application names.
+ * Leads one context to an embedded server, instead of the Redis that the application names: under a
+ * test, or if {@code mini-redis.enabled=true} requests it. Every hook passes through this decision.
  *
  * <p>It depends on no auto-configuration, and acts twice. Before the configuration classes are
  * read, it hides the application's address from conditions and registrars. After that all bean
@@ -29,11 +34,16 @@ final class Redirection implements BeanDefinitionRegistryPostProcessor {
   /** A context may pass several hooks. The first one registers this bean. */
   static final String MARKER = "miniRedisOfContext";
 
+  private static final Logger LOG = LoggerFactory.getLogger(Redirection.class);
   private static final String SERVER = "miniRedis";
+
+  /** An application may have several contexts. */
+  private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
 
   private final ConfigurableEnvironment environment;
   private final ContextServer own;
   private final AddressProperties properties;
+  private final boolean isUnderTest = TestFrameworks.isAnyRunning();
   private boolean isFirst;
 
   Redirection(ConfigurableEnvironment environment) {
@@ -67,6 +77,13 @@ final class Redirection implements BeanDefinitionRegistryPostProcessor {
     }
     if (!isEnabled()) {
       properties.restore();
+      if (request() == null && !isBootstrap() && !HAS_WARNED.getAndSet(true)) {
+        LOG.warn(
+            "mini-redis-spring-boot is on the class path, but no test is running, so this"
+                + " application uses the Redis that it is configured with. Give that dependency"
+                + " test scope, or set mini-redis.enabled=true to run on an embedded server."
+                + " mini-redis.enabled=false silences this warning");
+      }
       return;
     }
     DefaultListableBeanFactory beans = (DefaultListableBeanFactory) factory;
@@ -98,7 +115,12 @@ final class Redirection implements BeanDefinitionRegistryPostProcessor {
     RootBeanDefinition server = new RootBeanDefinition(MiniRedis.class, own::start);
     server.setDestroyMethodName(""); // it outlives all other beans
     register(beans, SERVER, server);
-    beans.registerSingleton("miniRedisBaseline", new StartBaseline(own, beans));
+    if (isUnderTest) {
+      beans.registerSingleton("miniRedisBaseline", new StartBaseline(own, beans));
+    }
+    if (request() != null) {
+      own.start(); // also for a client that knows the fixed port, and reads no property
+    }
     return own::start;
   }
 
@@ -110,7 +132,12 @@ final class Redirection implements BeanDefinitionRegistryPostProcessor {
   }
 
   private boolean isEnabled() {
-    return environment.getProperty("mini-redis.enabled", Boolean.class, true) && !isBootstrap();
+    return Objects.requireNonNullElse(request(), isUnderTest) && !isBootstrap();
+  }
+
+  /** The value of the property; null if it is not set. */
+  private @Nullable Boolean request() {
+    return environment.getProperty("mini-redis.enabled", Boolean.class);
   }
 
   /** Spring Cloud's parent context, which does not see the application's properties. */
@@ -122,6 +149,21 @@ final class Redirection implements BeanDefinitionRegistryPostProcessor {
   /** Whether an annotation of mini-redis-junit has started a server, a cluster or a group. */
   private boolean hasAnnotation() {
     return environment.getPropertySources().contains(RedisPropertySource.NAME);
+  }
+
+  /** The nearest server of a context, if it has started; this starts none. */
+  static @Nullable MiniRedis startedServer(@Nullable BeanFactory factory) {
+    if (!(factory instanceof ConfigurableListableBeanFactory beans)) {
+      return null;
+    }
+    for (String name : serverNames(beans)) {
+      if (beans.getSingleton(name) instanceof MiniRedis server) {
+        return server;
+      }
+    }
+    MiniRedis own =
+        beans.getSingleton(MARKER) instanceof ContextServer server ? server.started() : null;
+    return own != null ? own : startedServer(beans.getParentBeanFactory());
   }
 
   private static String[] serverNames(ConfigurableListableBeanFactory beans) {
