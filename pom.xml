@@ -53,6 +53,8 @@
     <module>frameworks/spring</module>
     <module>frameworks/junit</module>
     <module>frameworks/spring-boot</module>
+    <module>frameworks/quarkus</module>
+    <module>frameworks/micronaut</module>
     <module>client</module>
     <module>frameworks/queue-spring-boot-starter</module>
     <module>async</module>
@@ -135,12 +137,16 @@
     <redisson.version>4.7.0</redisson.version>
     <!-- The newer one of those that Lettuce and Redisson are built with. -->
     <reactor.version>3.8.5</reactor.version>
+    <!-- What the modules for Quarkus and Micronaut are compiled against. -->
+    <quarkus.version>3.33.2</quarkus.version>
+    <smallrye-config.version>3.16.0</smallrye-config.version>
+    <microprofile-config.version>3.1</microprofile-config.version>
+    <micronaut.version>4.10.15</micronaut.version>
+    <jakarta-inject.version>2.0.1</jakarta-inject.version>
     <!-- For the examples of the guides. -->
     <junit4.version>4.13.2</junit4.version>
     <kotlin.version>2.4.21</kotlin.version>
     <testng.version>7.12.0</testng.version>
-    <quarkus.version>3.33.2</quarkus.version>
-    <micronaut-test.version>4.10.2</micronaut-test.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <jedis-mock.version>1.1.17</jedis-mock.version>
     <selenium.version>4.53.0</selenium.version>
@@ -338,6 +344,16 @@
       <dependency>
         <groupId>io.miniredis</groupId>
         <artifactId>mini-redis-spring-boot</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.miniredis</groupId>
+        <artifactId>mini-redis-quarkus</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.miniredis</groupId>
+        <artifactId>mini-redis-micronaut</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -1066,6 +1082,8 @@
                 <include>io/miniredis/server/faults/*.java</include>
                 <include>io/miniredis/server/settings/*.java</include>
                 <include>io/miniredis/junit/*.java</include>
+                <include>io/miniredis/quarkus/*.java</include>
+                <include>io/miniredis/micronaut/*.java</include>
                 <include>io/miniredis/spring/boot/*.java</include>
                 <include>io/miniredis/spring/queue/*.java</include>
                 <include>io/miniredis/client/*.java</include>
@@ -1211,6 +1229,8 @@
                 <includes>
                   <include>io.miniredis.client</include>
                   <include>io.miniredis.junit</include>
+                  <include>io.miniredis.micronaut</include>
+                  <include>io.miniredis.quarkus</include>
                   <include>io.miniredis.server</include>
                   <include>io.miniredis.server.faults</include>
                   <include>io.miniredis.server.settings</include>

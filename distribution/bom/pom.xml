@@ -17,7 +17,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- Choose among these: a server in a JUnit test, in a Spring Boot test, or in any program. -->
+      <!-- Choose among these: a server in a JUnit test, in a Spring Boot, Quarkus or Micronaut test, or in any program. -->
       <dependency>
         <groupId>io.miniredis</groupId>
         <artifactId>mini-redis-junit</artifactId>
@@ -26,6 +26,16 @@
       <dependency>
         <groupId>io.miniredis</groupId>
         <artifactId>mini-redis-spring-boot</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.miniredis</groupId>
+        <artifactId>mini-redis-quarkus</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.miniredis</groupId>
+        <artifactId>mini-redis-micronaut</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -92,6 +92,28 @@
     </dependency>
     <dependency>
       <groupId>io.miniredis</groupId>
+      <artifactId>mini-redis-quarkus</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.miniredis</groupId>
+      <artifactId>mini-redis-micronaut</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.miniredis</groupId>
       <artifactId>mini-redis-queue-spring-boot-starter</artifactId>
       <scope>test</scope>
       <exclusions>

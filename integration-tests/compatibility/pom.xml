@@ -147,10 +147,36 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The same for TutorialsTest. -->
+    <!-- The same for TutorialsTest and ApplicationsTest. -->
     <dependency>
       <groupId>io.miniredis</groupId>
       <artifactId>mini-redis-junit</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.miniredis</groupId>
+      <artifactId>mini-redis-quarkus</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.miniredis</groupId>
+      <artifactId>mini-redis-micronaut</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

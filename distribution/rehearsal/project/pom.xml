@@ -47,6 +47,14 @@
     </dependency>
     <dependency>
       <groupId>io.miniredis</groupId>
+      <artifactId>mini-redis-quarkus</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.miniredis</groupId>
+      <artifactId>mini-redis-micronaut</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.miniredis</groupId>
       <artifactId>mini-redis-client</artifactId>
     </dependency>
     <dependency>

@@ -4,6 +4,7 @@ import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
 import java.lang.annotation.Annotation;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -25,13 +26,10 @@ import org.junit.platform.commons.support.ModifierSupport;
  */
 record AnnotationDescriptor(Class<?> owner, Annotation annotation) {
   private static final String SPRING = "org.springframework.test.context.junit.jupiter.";
-  private static final List<Class<? extends Annotation>> KINDS =
-      List.of(MiniRedisTest.class, MiniRedisCluster.class, MiniRedisReplicationGroup.class);
 
   /** Returns the annotations of a class, its enclosing ones aside. */
   static List<AnnotationDescriptor> declaredBy(Class<?> testClass) {
-    return KINDS.stream()
-        .flatMap(kind -> AnnotationSupport.findAnnotation(testClass, kind).stream())
+    return ServerAnnotations.of(testClass).stream()
         .map(annotation -> new AnnotationDescriptor(testClass, annotation))
         .toList();
   }
@@ -64,17 +62,23 @@ record AnnotationDescriptor(Class<?> owner, Annotation annotation) {
 
   /** Whether tests of the class have a Spring context. The server then belongs to the context. */
   static boolean hasSpringContext(Class<?> testClass) {
+    return extensionsOf(testClass).contains(SPRING + "SpringExtension");
+  }
+
+  /** The names of the extensions that annotations register for a class, and of their supertypes. */
+  static List<String> extensionsOf(Class<?> testClass) {
+    List<String> names = new ArrayList<>();
     for (Class<?> c = testClass; c != null; c = enclosingClass(c)) {
       for (ExtendWith extensions :
           AnnotationSupport.findRepeatableAnnotations(c, ExtendWith.class)) {
         for (Class<?> extension : extensions.value()) {
-          if (extension.getName().equals(SPRING + "SpringExtension")) {
-            return true;
+          for (Class<?> type = extension; type != null; type = type.getSuperclass()) {
+            names.add(type.getName());
           }
         }
       }
     }
-    return false;
+    return names;
   }
 
   private static @Nullable Class<?> enclosingClass(Class<?> c) {
@@ -145,7 +149,7 @@ record AnnotationDescriptor(Class<?> owner, Annotation annotation) {
     }
   }
 
-  private ExtensionConfigurationException invalid(String problem) {
+  ExtensionConfigurationException invalid(String problem) {
     return new ExtensionConfigurationException(name() + " of " + owner.getName() + ": " + problem);
   }
 

@@ -62,6 +62,11 @@ final class Baselines {
     }
   }
 
+  /** Takes the first baseline now, unless there is one. */
+  synchronized void takeFirst() {
+    first();
+  }
+
   /** Takes the first baseline again, now that a Spring context has started on the server. */
   synchronized void retake() {
     first = deployment.get().snapshot();

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.ConditionEvaluationResult;
+import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -14,7 +16,7 @@ import org.junit.jupiter.api.extension.ParameterContext;
  * An extension in a field, with its deployment. Several classes may use it, also concurrently. The
  * first user starts it; it stops after the last one, or at the end of the test run.
  */
-abstract class FieldExtension extends LifecycleCallbacks {
+abstract class FieldExtension extends LifecycleCallbacks implements ExecutionCondition {
   private static final Namespace NAMESPACE = Namespace.create(FieldExtension.class);
 
   private final OfField provider;
@@ -55,8 +57,16 @@ abstract class FieldExtension extends LifecycleCallbacks {
     return provider.current().deployment();
   }
 
+  /** Fails before a framework starts its application, which might write to a real Redis. */
+  @Override
+  public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
+    context.getTestClass().ifPresent(ApplicationFramework::refuseFieldExtension);
+    return ConditionEvaluationResult.enabled(null);
+  }
+
   @Override
   List<Provider> providers(ExtensionContext context) {
+    ApplicationFramework.refuseFieldExtension(context.getRequiredTestClass());
     return List.of(provider);
   }
 

@@ -1,6 +1,5 @@
 package io.miniredis.junit;
 
-import java.lang.annotation.Annotation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.test.context.ContextConfigurationAttributes;
@@ -18,23 +17,10 @@ final class MiniRedisContextCustomizerFactory implements ContextCustomizerFactor
       Class<?> testClass, List<ContextConfigurationAttributes> attributes) {
     if (!ClassUtils.isPresent(
         "org.junit.jupiter.api.extension.Extension", getClass().getClassLoader())) {
-      refuseAnnotations(testClass);
+      ServerAnnotations.refuse(testClass, "With JUnit 4 or TestNG, use mini-redis-spring-boot");
       return null; // JUnit 4 or TestNG, with this artifact for the servers of a whole run
     }
     AnnotationDescriptor descriptor = AnnotationDescriptor.ofSpringContext(testClass);
     return descriptor == null ? null : new MiniRedisContextCustomizer(descriptor);
-  }
-
-  private static void refuseAnnotations(Class<?> testClass) {
-    for (Annotation annotation : testClass.getAnnotations()) {
-      if (annotation.annotationType().getPackageName().equals(Scope.class.getPackageName())) {
-        throw new IllegalStateException(
-            "@"
-                + annotation.annotationType().getSimpleName()
-                + " of "
-                + testClass.getName()
-                + " needs JUnit Jupiter. With JUnit 4 or TestNG, use mini-redis-spring-boot");
-      }
-    }
   }
 }

@@ -27,6 +27,13 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * <p>In a test with a Spring context the server belongs to the context: it starts before the first
  * bean, is a bean itself, and stops with the context. Tests that share a cached context share the
  * server. A test that stops it needs {@code @DirtiesContext}.
+ *
+ * <p>On a {@code @QuarkusTest} or a {@code @MicronautTest}, it is the server of the application.
+ * That takes {@code mini-redis-quarkus} or {@code mini-redis-micronaut}; without it, the test fails
+ * before the application starts.
+ *
+ * <p>Only JUnit Jupiter runs this annotation. On a class of another engine, such as a Kotest spec,
+ * it fails the test run.
  */
 @Target({ElementType.TYPE, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

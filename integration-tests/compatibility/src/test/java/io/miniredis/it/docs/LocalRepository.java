@@ -15,7 +15,13 @@ import java.util.stream.Stream;
  */
 final class LocalRepository {
   private static final List<String> MODULES =
-      List.of("distribution/embedded", "frameworks/spring", "frameworks/junit", "client");
+      List.of(
+          "distribution/embedded",
+          "frameworks/spring",
+          "frameworks/junit",
+          "frameworks/quarkus",
+          "frameworks/micronaut",
+          "client");
 
   private LocalRepository() {}
 
