@@ -177,6 +177,7 @@ final class Connector implements AutoCloseable {
       return client
           .connectAsync(ByteArrayCodec.INSTANCE, address)
           .toCompletableFuture()
+          .exceptionallyCompose(problem -> CompletableFuture.failedFuture(withoutPassword(problem)))
           .thenApply(
               connection -> {
                 open.put(connection, Node.of(address));
@@ -189,6 +190,17 @@ final class Connector implements AutoCloseable {
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /** A server on which AUTH is renamed quotes the password in its error. */
+  private static Throwable withoutPassword(Throwable problem) {
+    String error = String.valueOf(rootOf(problem).getMessage());
+    int arguments = error.indexOf(", with args beginning with");
+    return arguments < 0
+        ? problem
+        : new RedisConnectionException(
+            "the handshake failed",
+            new RedisCommandExecutionException(error.substring(0, arguments)));
   }
 
   /** Makes the next connection to a node prefer another of its addresses. */

@@ -59,10 +59,22 @@ public final class MiniRedisQueues implements AutoCloseable {
    *     rediss://} for TLS. Its parameter {@code timeout} is the time limit for replies, by default
    *     one minute. Commas separate several nodes: {@code redis://a:6379,b:6379,c:6379}. Sentinels
    *     are named as in {@code redis-sentinel://password@a:26379,b:26379/0#mymaster}
+   * @throws IllegalArgumentException if the URI is invalid
    * @throws QueueConnectionException if connecting fails
    */
   public static MiniRedisQueues connect(String uri) {
     return connect(Seeds.parse(uri));
+  }
+
+  /**
+   * Parses a URI as {@link #connect(String)} does, for the methods that take a list of nodes.
+   *
+   * @return one URI for each node, or one for all Sentinels
+   * @throws IllegalArgumentException if the URI is invalid; unlike that of {@link
+   *     RedisURI#create(String)}, it does not contain the password
+   */
+  public static List<RedisURI> parseUri(String uri) {
+    return Seeds.parse(uri);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.miniredis.spring.queue;
 
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.SslOptions;
+import io.miniredis.client.MiniRedisQueues;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -99,9 +100,10 @@ final class RedisAddress {
   }
 
   private List<RedisURI.Builder> fromProperties() {
+    List<RedisURI> url = text("url").map(MiniRedisQueues::parseUri).orElse(List.of());
     RedisURI server =
-        text("url")
-            .map(RedisURI::create)
+        url.stream()
+            .findFirst()
             .orElseGet(
                 () ->
                     login(
@@ -127,7 +129,8 @@ final class RedisAddress {
       return servers(nodes("cluster.nodes"), server, 0);
     }
     List<RedisURI> group = nodes("masterreplica.nodes");
-    return servers(group.isEmpty() ? List.of(server) : group, server, server.getDatabase());
+    List<RedisURI> given = url.isEmpty() ? List.of(server) : url;
+    return servers(group.isEmpty() ? given : group, server, server.getDatabase());
   }
 
   private List<RedisURI.Builder> fromDetails(BeanWrapper bean) {
@@ -192,7 +195,7 @@ final class RedisAddress {
         .bind("spring.data.redis." + name, Bindable.listOf(String.class))
         .orElseGet(List::of)
         .stream()
-        .map(node -> RedisURI.create("redis://" + node.strip()))
+        .flatMap(node -> MiniRedisQueues.parseUri("redis://" + node.strip()).stream())
         .toList();
   }
 
