@@ -11,6 +11,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +34,7 @@ final class Listeners {
   private final Queue<PortReservation> reservations = new ConcurrentLinkedQueue<>();
   private volatile int port;
   private volatile int tlsPort;
+  private final AtomicInteger exposure = new AtomicInteger(); // 1: in protected mode, 2: without
 
   Listeners(
       Config config,
@@ -78,6 +80,24 @@ final class Listeners {
     config.onChange(Settings.PORT, this::movePort);
     config.onChange(Settings.TLS_PORT, this::moveTlsPort);
     config.onChange(Settings.BIND, this::bind);
+  }
+
+  /** Warns once each time that the server becomes reachable without authentication. */
+  void warnIfOpen(boolean needsPassword) {
+    boolean isOpen =
+        !needsPassword
+            && (plain.isBeyondLoopback()
+                || (secure.isBeyondLoopback()
+                    && !config.get(Settings.TLS_AUTH_CLIENTS).equals("yes")));
+    int state = !isOpen ? 0 : config.isOn(Settings.PROTECTED_MODE) ? 1 : 2;
+    if (exposure.getAndSet(state) >= state) {
+      return;
+    }
+    LOG.warn(
+        "WARNING: Redis does not require authentication. Redis will accept connections from any {}."
+            + " Set requirepass or disable the default user, or bind to 127.0.0.1 only: see"
+            + " docs/guides/security.md",
+        state == 1 ? "local client" : "IP address on the configured network interface");
   }
 
   private int listenFirst(TcpListener listener, int wanted) throws IOException {

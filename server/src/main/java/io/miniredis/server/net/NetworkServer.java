@@ -187,6 +187,7 @@ public final class NetworkServer implements AutoCloseable {
       engine.serverCron().tick();
       cronSlices.start();
       tls.reloadIfDue(engine.clock().nanos());
+      listeners.warnIfOpen(engine.users().needPassword());
     } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
       LOG.error("A periodic server task failed", e);
     } finally {
@@ -255,6 +256,7 @@ public final class NetworkServer implements AutoCloseable {
   public void listen(boolean freePort, boolean freeTlsPort) throws IOException {
     try {
       listeners.open(freePort, freeTlsPort);
+      listeners.warnIfOpen(engine.users().needPassword());
     } finally {
       NettyThreadLocals.remove();
     }

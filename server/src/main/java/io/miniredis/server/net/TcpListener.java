@@ -39,6 +39,7 @@ final class TcpListener {
   private final ServerBootstrap bootstrap;
   private final Map<InetSocketAddress, Channel> sockets = new LinkedHashMap<>();
   private List<String> names = List.of();
+  private volatile boolean beyondLoopback;
 
   TcpListener(ServerBootstrap bootstrap) {
     this.bootstrap = bootstrap;
@@ -72,6 +73,7 @@ final class TcpListener {
       try {
         int bound = open(names, port);
         this.names = names;
+        beyondLoopback = hasSocketBeyondLoopback();
         return bound;
       } catch (IOException e) {
         close(sockets.keySet().stream().filter(address -> !before.contains(address)).toList());
@@ -81,6 +83,20 @@ final class TcpListener {
         }
       }
     }
+  }
+
+  private boolean hasSocketBeyondLoopback() {
+    for (InetSocketAddress address : sockets.keySet()) {
+      if (!address.getAddress().isLoopbackAddress()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether other machines can connect. Thread-safe. */
+  boolean isBeyondLoopback() {
+    return beyondLoopback;
   }
 
   /** The names of its addresses, as in {@code bind}. */

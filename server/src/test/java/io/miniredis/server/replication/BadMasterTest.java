@@ -79,6 +79,11 @@ class BadMasterTest extends ReplicationTestBase {
             "1"),
         new Case(
             synced + TestClient.encode("LPUSH", "k", "a"), "", "LPUSH fails here: 'WRONGTYPE", "1"),
+        new Case(
+            synced + TestClient.encode("ACL", "SETUSER", "mallory", "on", "nopass", "+@all"),
+            "",
+            "a master may not run the administrative command 'acl|setuser'",
+            "1"),
         new Case(synced + "*1\r\n$999999999\r\n", block, "not enough memory for its command", "1"),
         new Case(
             synced + half,
@@ -107,6 +112,17 @@ class BadMasterTest extends ReplicationTestBase {
 
     assertThat(TestLogs.takeWarnings()).singleElement().asString().contains("Timeout receiving");
     assertThat(run(replica, "GET k")).isEqualTo("old");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"local", "yes"})
+  void aMasterCannotChangeAProtectedSetting(String policy) throws IOException {
+    String bytes = FULL + bulk(RDB) + TestClient.encode("CONFIG", "SET", "dbfilename", "planted");
+    MiniRedis replica =
+        replicaWithOldData(fakeMaster(bytes, "").port(), "enable-protected-configs " + policy);
+
+    assertThat(awaitWarnings().get(0)).contains("may not run the administrative command");
+    assertThat(run(replica, "CONFIG GET dbfilename")).contains("dump.rdb");
   }
 
   /** Redis 8 propagates the commands of search so, such as _FT.DICTADD. */

@@ -15,6 +15,7 @@ import io.miniredis.server.engine.client.NoConnection;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.keyspace.Prefetcher;
 import io.miniredis.server.engine.keyspace.Shards;
+import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
@@ -41,6 +42,7 @@ public final class CommandReplay {
   private final long[] nextKeys = new long[Prefetcher.MAX];
   private final long[] noElements = new long[Prefetcher.MAX];
   private Predicate<String> skipsFailure = error -> false;
+  private boolean followsMaster;
   private int transactionWrites; // since MULTI; negative outside a transaction
 
   public CommandReplay(Engine engine) {
@@ -82,12 +84,14 @@ public final class CommandReplay {
   }
 
   /**
-   * Takes the commands as a master's: they count in the statistics, and may lack memory here.
+   * Takes the commands as a master's: they count in the statistics, and may lack memory here. A
+   * master supplies data, so it may not administer this server, as with CONFIG SET or ACL.
    *
    * @param skipsFailure gets the error of a command, and tells whether {@link #runAll} goes on
    */
   public void followMaster(Predicate<String> skipsFailure) {
     this.skipsFailure = skipsFailure;
+    followsMaster = true;
     engine.countCommandsOf(dispatcher);
     limitMemory(true);
   }
@@ -178,6 +182,11 @@ public final class CommandReplay {
     }
     if (!row.spec().acceptsCount(argc)) {
       return "wrong number of arguments for '" + row.spec().fullName() + "'";
+    }
+    if (followsMaster && row.spec().is(CommandFlag.ADMIN) && !row.spec().is(CommandFlag.WRITE)) {
+      return "NOPERM a master may not run the administrative command '"
+          + row.spec().fullName()
+          + "'";
     }
     reply.clear();
     try {
