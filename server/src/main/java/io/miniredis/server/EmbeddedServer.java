@@ -135,6 +135,7 @@ final class EmbeddedServer implements MiniRedis {
         join(builder, cluster);
         initial = configured.withPortsOf(engine);
       } else {
+        InitialUsers.warnIfRequirepassIsOverridden(config, engine.users());
         open(builder);
         initial = ServerState.initial(engine);
       }

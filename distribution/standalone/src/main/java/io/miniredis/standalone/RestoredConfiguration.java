@@ -10,17 +10,18 @@ import io.miniredis.server.command.Commands;
 import io.miniredis.server.config.AtomicFileWriter;
 import io.miniredis.server.config.CommandLine;
 import io.miniredis.server.config.Config;
+import io.miniredis.server.config.ConfigFile;
 import io.miniredis.server.config.EnvironmentSettings;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.SurrogateEscape;
+import io.miniredis.server.config.type.TextFile;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.persistence.backup.PendingRestore;
 import io.miniredis.server.persistence.backup.StoredBackup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -142,19 +143,19 @@ final class RestoredConfiguration {
   void write(String suffix, Consumer<String> out) throws IOException {
     for (Path file : changedFiles()) {
       Path copy = Path.of(file + "." + suffix);
-      Files.copy(file, copy, StandardCopyOption.COPY_ATTRIBUTES);
+      AtomicFileWriter.replaceOwnerOnly(copy, Files.readAllBytes(file));
       out.accept("Kept a copy of " + file + " as " + copy);
     }
     Path aclFile = aclFile();
     if (aclFile != null && (usersDiffer || !Files.exists(aclFile))) {
-      AtomicFileWriter.replace(
+      AtomicFileWriter.replaceOwnerOnly(
           aclFile, (String.join("\n", users.values()) + "\n").getBytes(ISO_8859_1));
     }
     Path file = config.file();
     if (!settings.isEmpty() && file != null) {
       String added = lines(settings).collect(Collectors.joining("\n", "\n# Restored\n", "\n"));
-      AtomicFileWriter.replace(
-          file, SurrogateEscape.encode(SurrogateEscape.decode(Files.readAllBytes(file)) + added));
+      ConfigFile.write(
+          file, SurrogateEscape.encode(SurrogateEscape.decode(TextFile.read(file)) + added));
     }
   }
 }

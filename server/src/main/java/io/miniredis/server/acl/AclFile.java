@@ -71,7 +71,7 @@ public final class AclFile {
       lines.append(user.toLine()).append('\n');
     }
     try {
-      AtomicFileWriter.replace(file, lines.toString().getBytes(ISO_8859_1));
+      AtomicFileWriter.replaceOwnerOnly(file, lines.toString().getBytes(ISO_8859_1));
     } catch (IOException e) {
       throw FileErrors.at(file, e);
     }

@@ -163,7 +163,7 @@ final class AclSelectorParser {
     }
   }
 
-  /** Rejects patterns with blanks: the ACL file could not represent them. */
+  /** Rejects patterns and first arguments with blanks: the ACL file could not represent them. */
   private static String checkPattern(String pattern) throws AclRuleException {
     if (pattern.chars().anyMatch(c -> c == 0 || c == ' ' || (c >= '\t' && c <= '\r'))) {
       throw new AclRuleException(SYNTAX_ERROR);
@@ -222,8 +222,8 @@ final class AclSelectorParser {
     if (container) {
       throw new AclRuleException(FIRST_OF_SUBCOMMAND);
     }
-    String word = name.substring(bar + 1);
-    if (word.isEmpty()) {
+    String word = checkPattern(name.substring(bar + 1));
+    if (word.isBlank() || !word.equals(word.strip())) {
       throw new AclRuleException(SYNTAX_ERROR);
     }
     if (!commands.get(id)) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConfigDirective;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.ArgumentSplitter;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.settings.ConfigException;
@@ -14,6 +15,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /** Creates the initial users, from the ACL file or the configuration. */
 public final class InitialUsers {
@@ -93,9 +97,32 @@ public final class InitialUsers {
     List<String> lines = new ArrayList<>();
     for (User user : users.all()) {
       if (!users.isAsConfigured(user)) {
-        lines.add(SurrogateEscape.decode(user.toLine().getBytes(ISO_8859_1)));
+        lines.add(configLine(user));
       }
     }
     return lines;
+  }
+
+  /** Quotes are ordinary characters in an ACL file, but not in a configuration file. */
+  private static String configLine(User user) {
+    return Stream.of(SurrogateEscape.decode(user.toLine().getBytes(ISO_8859_1)).split(" "))
+        .map(
+            word ->
+                word.contains("'") || word.contains("\"") ? ArgumentSplitter.quoted(word) : word)
+        .collect(Collectors.joining(" "));
+  }
+
+  /** A definition of the default user wins, so a changed password might revoke nothing. */
+  public static void warnIfRequirepassIsOverridden(Config config, Users users) {
+    String password = config.get(Settings.REQUIREPASS);
+    UserPermissions permissions = users.defaultUser().userPermissions();
+    if (!password.isEmpty()
+        && permissions.on()
+        && !permissions.passwords().contains(PasswordHash.hash(SurrogateEscape.encode(password)))) {
+      LoggerFactory.getLogger(InitialUsers.class)
+          .warn(
+              "requirepass has no effect: the line 'user default' in the configuration or in the"
+                  + " aclfile sets other passwords, or none. Change the password in that line");
+    }
   }
 }

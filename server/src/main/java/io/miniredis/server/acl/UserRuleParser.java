@@ -139,6 +139,9 @@ final class UserRuleParser {
     AclSelectorParser selector = new AclSelectorParser(catalog, keepsUnknown, fresh());
     String inside = rule.substring(1, rule.length() - 1).strip();
     for (String each : inside.isEmpty() ? new String[0] : inside.split("\\s+")) {
+      if (each.endsWith(")")) { // in a file, this word would end the selector
+        throw new AclRuleException(AclSelectorParser.SYNTAX_ERROR);
+      }
       selector.apply(each);
     }
     others.add(selector.toSelector());

@@ -194,6 +194,9 @@ public final class Users {
   }
 
   private static void checkName(String name) throws AclRuleException {
+    if (name.isEmpty()) {
+      throw new AclRuleException("Usernames can't be empty"); // no file could name that user
+    }
     for (char c : name.toCharArray()) {
       if (c == 0 || c == ' ' || (c >= '\t' && c <= '\r')) {
         throw new AclRuleException("Usernames can't contain spaces or null characters");

@@ -64,6 +64,7 @@ public final class Config {
   private volatile List<ConfigDirective> users = List.of();
   private volatile @Nullable Supplier<List<String>> userLines;
   private volatile List<String> warnings = List.of();
+  private volatile Map<Setting<?>, ConfigDirective> secretsFromFiles = Map.of();
 
   /** All settings at their defaults, without a file. */
   public Config() {
@@ -165,12 +166,13 @@ public final class Config {
     loader.requireSupported();
     values = loader.values();
     renamedCommands = joined(renamedCommands, loader.renamed());
+    secretsFromFiles = joined(secretsFromFiles, loader.secretsFromFiles());
     users = Stream.concat(users.stream(), loader.users().stream()).toList();
     warnings = loader.warnings();
   }
 
-  private static Map<String, String> joined(Map<String, String> a, Map<String, String> b) {
-    Map<String, String> both = new LinkedHashMap<>(a);
+  private static <K, V> Map<K, V> joined(Map<K, V> a, Map<K, V> b) {
+    Map<K, V> both = new LinkedHashMap<>(a);
     both.putAll(b);
     return Collections.unmodifiableMap(both);
   }
@@ -237,7 +239,8 @@ public final class Config {
       byte[] old = Files.exists(file) ? TextFile.read(file) : new byte[0];
       Supplier<List<String>> lines = userLines;
       List<String> now = lines == null ? null : lines.get();
-      AtomicFileWriter.replace(file, ConfigRewriter.rewrite(file, old, values, now, withDefaults));
+      ConfigFile.write(
+          file, ConfigRewriter.rewrite(file, old, values, now, secretsFromFiles, withDefaults));
     } catch (IOException e) {
       throw new ConfigException("ERR Rewriting config file: " + FileErrors.reason(e));
     } catch (ConfigException e) {
@@ -301,6 +304,7 @@ public final class Config {
     copy.renamedCommands = renamedCommands;
     copy.users = users;
     copy.warnings = warnings;
+    copy.secretsFromFiles = secretsFromFiles;
     return copy;
   }
 

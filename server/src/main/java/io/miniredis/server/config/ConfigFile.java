@@ -56,6 +56,34 @@ public final class ConfigFile {
     return reader.directives;
   }
 
+  /**
+   * Replaces a configuration file atomically. One with secrets gets mode 0600.
+   *
+   * @throws ConfigException if a server could not load the new contents; the file is unchanged
+   */
+  public static void write(Path file, byte[] contents) throws IOException {
+    ConfigFile reader = new ConfigFile();
+    reader.readLines(file.toString(), contents, 0);
+    reader.directives.forEach(new ConfigLoader(SettingValues.defaults())::apply);
+    if (lines(contents).stream().anyMatch(ConfigFile::hasSecret)) {
+      AtomicFileWriter.replaceOwnerOnly(file, contents);
+    } else {
+      AtomicFileWriter.replace(file, contents);
+    }
+  }
+
+  private static boolean hasSecret(byte[] line) {
+    List<String> words = isComment(line) ? null : ArgumentSplitter.split(line);
+    if (words == null || words.size() < 2 || words.get(words.size() - 1).isEmpty()) {
+      return false;
+    }
+    String name = words.get(0);
+    Setting<?> setting = Settings.find(name);
+    return setting == null
+        ? name.equalsIgnoreCase("user") || name.equalsIgnoreCase("rename-command")
+        : setting.secret();
+  }
+
   /** Returns the directives of an {@code include} on the command line. */
   static List<ConfigDirective> included(ConfigDirective include) {
     ConfigFile reader = new ConfigFile();

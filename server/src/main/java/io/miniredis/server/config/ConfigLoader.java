@@ -35,6 +35,18 @@ final class ConfigLoader {
     return renamed;
   }
 
+  /** The secrets whose last directive is a {@code _FILE} variable, with that directive. */
+  Map<Setting<?>, ConfigDirective> secretsFromFiles() {
+    Map<Setting<?>, ConfigDirective> secrets = new LinkedHashMap<>();
+    given.forEach(
+        (setting, directive) -> {
+          if (EnvironmentSettings.isSecretFromFile(setting, directive)) {
+            secrets.put(setting, directive);
+          }
+        });
+    return secrets;
+  }
+
   /** One warning for each setting without effect. */
   List<String> warnings() {
     List<String> lines = new ArrayList<>(warnings);

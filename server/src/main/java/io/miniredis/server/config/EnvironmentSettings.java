@@ -1,5 +1,6 @@
 package io.miniredis.server.config;
 
+import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.ArgumentSplitter;
 import io.miniredis.server.config.type.FileErrors;
@@ -41,7 +42,8 @@ public final class EnvironmentSettings {
   /**
    * Returns the directives from the environment, sorted by variable name.
    *
-   * @throws ConfigException if a {@code _FILE} cannot be read
+   * @throws ConfigException if a {@code _FILE} cannot be read, or lacks the secret that guards a
+   *     port
    */
   public static List<ConfigDirective> of(Map<String, String> environment) {
     return directives(environment, PREFIX);
@@ -81,8 +83,18 @@ public final class EnvironmentSettings {
     }
     if (name.endsWith(FILE)) {
       String named = setting(name.substring(0, name.length() - FILE.length()));
-      if (Settings.find(named) != null) {
-        return new ConfigDirective(variable, named, List.of(content(variable, value)));
+      Setting<?> target = Settings.find(named);
+      if (target != null) {
+        String content = content(variable, value);
+        if (content.isBlank() && opensWhenEmpty(target)) {
+          throw new ConfigException(
+              variable
+                  + ": "
+                  + value
+                  + " is empty. Write the secret into it, or unset the variable to run without "
+                  + target);
+        }
+        return new ConfigDirective(variable, named, List.of(content));
       }
     }
     List<String> words = ArgumentSplitter.split(SurrogateEscape.encode(value));
@@ -90,6 +102,17 @@ public final class EnvironmentSettings {
       throw new ConfigException(variable + ": unbalanced quotes");
     }
     return new ConfigDirective(variable, setting, words);
+  }
+
+  private static boolean opensWhenEmpty(Setting<?> setting) {
+    return setting == Settings.REQUIREPASS
+        || setting == Settings.CLUSTER_SECRET
+        || setting == Settings.SENTINEL_PASSWORD;
+  }
+
+  /** Whether a directive of this setting has its secret from a {@code _FILE} variable. */
+  static boolean isSecretFromFile(Setting<?> setting, ConfigDirective directive) {
+    return setting.secret() && directive.where().endsWith(FILE);
   }
 
   private static String setting(String name) {

@@ -8,14 +8,17 @@ import io.miniredis.server.MiniRedis;
 import io.miniredis.server.config.CommandLine;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.settings.ConfigException;
+import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -191,5 +194,53 @@ class InitialUsersTest {
     TestClient client = new TestClient("127.0.0.1", server.port());
     assertThat(client.send("AUTH", user, "any")).isEqualTo("+OK");
     return client;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void everyUserThatIsAcceptedIsLoadedAgain(boolean hasAclFile) throws IOException {
+    Path aclFile = Files.writeString(directory.resolve("users.acl"), "");
+    Path file = Files.writeString(directory.resolve("redis.conf"), "");
+    String[] args = {file.toString(), "--aclfile", hasAclFile ? aclFile.toString() : ""};
+    List<String> users;
+    try (MiniRedis server = start(Map.of(), args);
+        TestClient client = new TestClient("127.0.0.1", server.port())) {
+      int number = 0;
+      for (String odd :
+          List.of("", "'", "\"", "\\", "\\'", "#", "(", ")", " ", "\n", "\0", "\u001c", "\u00e9")) {
+        client.send("ACL", "SETUSER", odd, "on");
+        for (String rule :
+            List.of(
+                "~a?",
+                "~?a",
+                "&?",
+                ">?",
+                "+select|?",
+                "+select|?a",
+                "(~a? +get)",
+                "(+select|a?)")) {
+          client.send("ACL", "SETUSER", "u" + number++, rule.replace("?", odd));
+        }
+      }
+      users = server.execute("ACL", "LIST").texts();
+      assertThat(users).hasSizeGreaterThan(80);
+      assertThat(hasAclFile ? client.send("ACL", "SAVE") : client.send("CONFIG", "REWRITE"))
+          .isEqualTo("+OK");
+    }
+    try (MiniRedis server = start(Map.of(), args)) {
+      assertThat(server.execute("ACL", "LIST").texts()).isEqualTo(users);
+    }
+    if (!OS.WINDOWS.isCurrentOs()) {
+      assertThat(Files.getPosixFilePermissions(hasAclFile ? aclFile : file))
+          .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
+  }
+
+  @Test
+  void aPasswordThatALineOverridesCausesAWarning() {
+    start(Map.of(), "--requirepass", "new", "--user", "default", "on", ">old").close();
+
+    assertThat(TestLogs.takeWarnings())
+        .anyMatch(line -> line.contains("requirepass has no effect"));
   }
 }

@@ -2,17 +2,21 @@ package io.miniredis.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.miniredis.server.config.Config.Pair;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.settings.ConfigException;
+import io.miniredis.server.testing.TestLogs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** CONFIG REWRITE updates the file to the current values, and changes nothing else. */
 class ConfigRewriterTest {
@@ -168,9 +174,68 @@ class ConfigRewriterTest {
   @Test
   void anInvalidLineIsCorrected() throws IOException {
     Config config = started("port 1\n");
-    Files.writeString(file, "port x\nfoo bar\n");
+    Files.writeString(file, "port x\n");
+    rewritten(config, "port 1");
+  }
+
+  @Test
+  void aFileThatWouldNotLoadIsNotWritten() throws IOException {
+    Config config = started("port 1\n");
+    Files.writeString(file, "port 2\nfoo bar\n");
+    assertThatExceptionOfType(ConfigException.class)
+        .isThrownBy(config::rewrite)
+        .withMessage("ERR Rewriting config file: " + file + ":2: unknown setting 'foo'");
+    assertThat(Files.readString(file)).isEqualTo("port 2\nfoo bar\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"", " ", "o'brien", "a\"b", "a b", "a\nport 1", "#a", "a\\", "\0", "\udcff"})
+  void everyValueThatASettingAcceptsIsLoadedAgain(String value) throws IOException {
+    Config config = started("");
+    for (Setting<?> setting : Settings.all()) {
+      var unused =
+          catchThrowableOfType(ConfigException.class, () -> set(config, setting.name(), value));
+    }
     config.rewrite();
-    assertThat(Files.readString(file)).isEqualTo("port 1\nfoo bar\n");
+    Config restarted = restarted();
+    for (Setting<?> setting : Settings.all()) {
+      assertThat(restarted.text(setting)).as(setting.name()).isEqualTo(config.text(setting));
+    }
+  }
+
+  @Test
+  void noSecretOfAFileVariableIsCopied() throws IOException {
+    Path secret = Files.writeString(dir.resolve("secret"), "s3cret\n");
+    Map<String, String> environment = new HashMap<>();
+    Settings.all().stream()
+        .filter(Setting::secret)
+        .map(setting -> setting.name().toUpperCase(Locale.ROOT).replace('-', '_'))
+        .forEach(name -> environment.put("MINI_REDIS_" + name + "_FILE", secret.toString()));
+    Files.writeString(file, "port 1\n");
+    Config config =
+        CommandLine.parse(List.of(file.toString()))
+            .configure(InputStream.nullInputStream(), environment);
+
+    config.rewrite(true);
+    assertThat(Files.readString(file)).doesNotContain("s3cret");
+
+    set(config, "cluster-secret", "s3cret, the next");
+    config.rewrite();
+    assertThat(Files.readString(file)).doesNotContain("s3cret");
+    assertThat(TestLogs.takeWarnings())
+        .anyMatch(line -> line.contains("does not save the new cluster-secret"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"requirepass pw", "primaryauth pw", "cluster-secret pw", "user a >pw"})
+  @DisabledOnOs(OS.WINDOWS)
+  void aFileWithASecretIsForItsOwnerOnly(String line) throws IOException {
+    Config config = started(line + "\n");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    config.rewrite();
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+        .isEqualTo("rw-------");
   }
 
   @Test

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EnvironmentSettingsTest {
   @TempDir Path directory;
@@ -157,5 +159,17 @@ class EnvironmentSettingsTest {
                 "MINI_REDIS_REPLICA_PORT", "tcp://10.0.0.13:6379"));
 
     assertThat(config.get(Settings.METRICS_PORT)).isEqualTo(0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "\n", " \r\n\n"})
+  void anEmptyFileDoesNotOpenTheServer(String content) throws IOException {
+    String file = Files.writeString(directory.resolve("secret"), content).toString();
+    for (String name : List.of("REQUIREPASS", "CLUSTER_SECRET", "SENTINEL_PASSWORD")) {
+      String variable = "MINI_REDIS_" + name + "_FILE";
+      assertThatThrownBy(() -> config(Map.of(variable, file)))
+          .hasMessageStartingWith(variable + ": " + file + " is empty.");
+    }
+    config(Map.of("MINI_REDIS_CLUSTER_PREVIOUS_SECRET_FILE", file)); // empty between rotations
   }
 }

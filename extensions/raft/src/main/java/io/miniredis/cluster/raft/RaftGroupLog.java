@@ -89,7 +89,7 @@ public final class RaftGroupLog implements GroupLog {
     this.divergedFile = directory.resolve("diverged");
     this.logDirectory = directory.resolve("log");
     this.snapshotDirectory = directory.resolve("snapshots");
-    this.disk = new WatchedDisk(disk, logDirectory, System::nanoTime);
+    this.disk = new WatchedDisk(disk.ownerOnly(), logDirectory, System::nanoTime);
     this.probe = new DiskProbe(this.disk, directory, workers);
   }
 

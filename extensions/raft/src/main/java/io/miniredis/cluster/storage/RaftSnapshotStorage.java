@@ -15,6 +15,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.disk.OwnerOnly;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -234,6 +235,9 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
       try (FileOutputStream out = new FileOutputStream(file.toFile(), /* append= */ true)) {
         out.write(trailer);
         out.getChannel().force(true);
+      }
+      for (String name : disk.list(temporary)) { // the library creates files, but in mode 0644
+        OwnerOnly.restrict(temporary.resolve(name), "rw-------");
       }
       disk.forceDirectory(temporary);
     }

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -153,6 +155,24 @@ class RaftGroupLogTest {
     a.start(group);
     commit(group, "two");
     assertThat(a.words).containsExactly("snapshot1", "snapshot2", "one", "two");
+    group.forEach(TestMember::stop);
+    assertOnlyTheOwnerCanRead(a.files); // with a copied snapshot
+    assertOnlyTheOwnerCanRead(b.files);
+  }
+
+  /** The log and its snapshots have the hashes of the users' passwords. */
+  private static void assertOnlyTheOwnerCanRead(Path files) throws IOException {
+    if (OS.WINDOWS.isCurrentOs()) {
+      return;
+    }
+    try (Stream<Path> all = Files.walk(files)) {
+      // An unfinished snapshot is restricted by its directory.
+      for (Path path : all.filter(each -> !each.getParent().endsWith("temp")).toList()) {
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
+            .as(path.toString())
+            .isEqualTo(Files.isDirectory(path) ? "rwx------" : "rw-------");
+      }
+    }
   }
 
   @Test

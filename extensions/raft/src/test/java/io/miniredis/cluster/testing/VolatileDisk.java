@@ -17,7 +17,7 @@ import java.util.concurrent.Callable;
  * {@link SimulatedDisk}, which decides what a power cut leaves of them.
  */
 public final class VolatileDisk implements Disk {
-  private final Disk real = Disk.real();
+  private volatile Disk real = Disk.real();
   private volatile SimulatedDisk model = new SimulatedDisk(SimulatedDisk.WriteBack.ANY_ORDER);
   private volatile Callable<?> hook = () -> null;
 
@@ -143,5 +143,11 @@ public final class VolatileDisk implements Disk {
     operation();
     real.rename(from, to);
     model.rename(from, to);
+  }
+
+  @Override
+  public Disk ownerOnly() {
+    real = Disk.real().ownerOnly();
+    return this;
   }
 }

@@ -31,7 +31,7 @@ final class DivergedFiles {
       file = name(directory, later);
     }
     try {
-      try (Disk.Appender out = disk.append(temporary)) {
+      try (Disk.Appender out = disk.ownerOnly().append(temporary)) {
         out.truncate(0);
         snapshot.writeTo(out);
       }

@@ -97,7 +97,8 @@ public final class ArgumentSplitter {
     return String.join(" ", words.stream().map(ArgumentSplitter::quoted).toList());
   }
 
-  private static String quoted(String word) {
+  /** Returns a word as it stands in a line, with quotes if necessary. */
+  public static String quoted(String word) {
     if (!word.isEmpty() && word.codePoints().allMatch(ArgumentSplitter::isPlain)) {
       return word;
     }

@@ -3,32 +3,26 @@ package io.miniredis.server.persistence.backup;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.miniredis.server.config.table.Setting;
-import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.persistence.backup.BackupManifest.FileSum;
 import io.miniredis.server.persistence.backup.BackupManifest.Origin;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.disk.OwnerOnly;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.zip.CRC32C;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes the files of one backup into a new directory. Only their owner may read them, since they
  * have the data and the hashes of the passwords.
  */
 public final class BackupWriter {
-  private static final Logger LOG = LoggerFactory.getLogger(BackupWriter.class);
   private static final long BYTES_PER_CHECK = 4 << 20;
 
   /** Stops a backup that must not grow any further. */
@@ -48,7 +42,7 @@ public final class BackupWriter {
     this.space = space;
     delete(disk, directory);
     disk.createDirectory(directory);
-    restrict(directory, "rwx------");
+    OwnerOnly.restrict(directory, "rwx------");
   }
 
   /** Opens the snapshot. The caller writes, fsyncs and closes it. */
@@ -104,20 +98,8 @@ public final class BackupWriter {
   private SummedFile open(String name) throws IOException {
     space.check(0);
     SummedFile file = new SummedFile(name, disk.append(directory.resolve(name)));
-    restrict(directory.resolve(name), "rw-------");
+    OwnerOnly.restrict(directory.resolve(name), "rw-------");
     return file;
-  }
-
-  /** Some network file systems take their modes from the mount only. */
-  private static void restrict(Path path, String mode) {
-    PosixFileAttributeView view = Files.getFileAttributeView(path, PosixFileAttributeView.class);
-    try {
-      if (view != null) {
-        view.setPermissions(PosixFilePermissions.fromString(mode));
-      }
-    } catch (IOException e) {
-      LOG.warn("Other users may be able to read the backup: {}", FileErrors.describe(e));
-    }
   }
 
   /** Deletes a directory of files, if it exists. */

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The file operations that durability depends on. Tests replace it by a disk that loses data
@@ -14,7 +15,7 @@ import java.util.List;
 public interface Disk {
   /** The operating system's files. */
   static Disk real() {
-    return new FileDisk();
+    return new FileDisk(/* ownerOnly= */ false, new LongAdder());
   }
 
   /** A file open for appending. */
@@ -30,6 +31,14 @@ public interface Disk {
 
     /** The length of the file in bytes. */
     long size() throws IOException;
+  }
+
+  /**
+   * The same disk for files with secrets or their hashes: it creates files with mode 0600, and
+   * directories with mode 0700, where the file system has modes.
+   */
+  default Disk ownerOnly() {
+    return this;
   }
 
   /** Opens a file for appending, and creates it if necessary. */

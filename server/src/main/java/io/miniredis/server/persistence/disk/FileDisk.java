@@ -16,7 +16,10 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
@@ -25,7 +28,27 @@ final class FileDisk implements Disk {
   /** The JDK copies a write through a direct buffer of its size, which each thread keeps. */
   private static final int MAX_WRITE = 256 << 10;
 
-  private final LongAdder completedOperations = new LongAdder();
+  private final boolean ownerOnly;
+  private final LongAdder completedOperations;
+
+  FileDisk(boolean ownerOnly, LongAdder completedOperations) {
+    this.ownerOnly = ownerOnly;
+    this.completedOperations = completedOperations;
+  }
+
+  @Override
+  public Disk ownerOnly() {
+    return new FileDisk(/* ownerOnly= */ true, completedOperations);
+  }
+
+  /** The attributes of a new file or directory. */
+  private FileAttribute<?>[] attributes(Path path, String ownerOnlyMode) {
+    return ownerOnly && path.getFileSystem().supportedFileAttributeViews().contains("posix")
+        ? new FileAttribute<?>[] {
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(ownerOnlyMode))
+        }
+        : new FileAttribute<?>[0];
+  }
 
   private final class FileAppender implements Appender {
     private final Path file;
@@ -94,9 +117,9 @@ final class FileDisk implements Disk {
           file,
           FileChannel.open(
               file,
-              StandardOpenOption.WRITE,
-              StandardOpenOption.CREATE,
-              StandardOpenOption.APPEND));
+              Set.of(
+                  StandardOpenOption.WRITE, StandardOpenOption.CREATE, StandardOpenOption.APPEND),
+              attributes(file, "rw-------")));
     } catch (IOException e) {
       throw FileErrors.at(file, e);
     }
@@ -142,7 +165,7 @@ final class FileDisk implements Disk {
   @Override
   public void createDirectory(Path directory) throws IOException {
     try {
-      Files.createDirectories(directory);
+      Files.createDirectories(directory, attributes(directory, "rwx------"));
     } catch (IOException e) {
       throw FileErrors.at(directory, e);
     }
