@@ -84,11 +84,12 @@
     <!-- The modules with a stable API set this to false. -->
     <japicmp.skip>true</japicmp.skip>
 
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <micrometer.version>1.17.2</micrometer.version>
     <!-- The one that this Micrometer is built with. -->
     <prometheus.version>1.7.0</prometheus.version>
-    <preact.version>10.28.0</preact.version>
+    <!-- CVE-2026-22028 affects 10.26.5 to 10.28.1, and there is no newer WebJar. -->
+    <preact.version>10.26.4</preact.version>
     <uplot.version>1.6.30</uplot.version>
     <lucene.version>10.6.0</lucene.version>
     <commons-codec.version>1.23.0</commons-codec.version>
@@ -112,7 +113,7 @@
     <junit5.version>5.12.2</junit5.version>
     <!-- The platform of JUnit 5.10. -->
     <junit-older.version>1.10.3</junit-older.version>
-    <netty41.version>4.1.130.Final</netty41.version>
+    <netty41.version>4.1.141.Final</netty41.version>
     <lettuce6.version>6.6.0.RELEASE</lettuce6.version>
     <spring-boot4.version>4.1.0</spring-boot4.version>
     <spring-boot3.version>3.5.9</spring-boot3.version>
@@ -123,7 +124,7 @@
     <assertj.version>3.27.7</assertj.version>
     <jazzer.version>0.30.0</jazzer.version>
     <archunit.version>1.5.0</archunit.version>
-    <lettuce.version>7.7.0.RELEASE</lettuce.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <jackson.version>2.22.3</jackson.version>
     <jackson3.version>3.2.0</jackson3.version>
     <spring-data-redis.version>4.2.0</spring-data-redis.version>
@@ -136,7 +137,7 @@
     <langchain4j-redis.version>1.13.0-beta23</langchain4j-redis.version>
     <redisson.version>4.7.0</redisson.version>
     <!-- The newer one of those that Lettuce and Redisson are built with. -->
-    <reactor.version>3.8.5</reactor.version>
+    <reactor.version>3.8.7</reactor.version>
     <!-- What the modules for Quarkus and Micronaut are compiled against. -->
     <quarkus.version>3.33.2</quarkus.version>
     <smallrye-config.version>3.16.0</smallrye-config.version>

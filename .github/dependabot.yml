@@ -19,6 +19,9 @@ updates:
         update-types: ['version-update:semver-major']
       - dependency-name: 'redis.clients:*'
         update-types: ['version-update:semver-major']
+      # CVE-2026-22028
+      - dependency-name: 'org.webjars.npm:preact'
+        versions: ['[10.26.5,10.28.1]']
       # SOFAJRaft needs these lines.
       - dependency-name: 'com.google.protobuf:*'
         update-types: ['version-update:semver-major']

@@ -16,6 +16,9 @@ jobs:
   test:
     uses: ./.github/workflows/ci.yml
 
+  scan:
+    uses: ./.github/workflows/scan.yml
+
   linux:
     name: Build and check, ${{ matrix.arch }}
     runs-on: ${{ matrix.runner }}
@@ -26,13 +29,13 @@ jobs:
           - { arch: amd64, runner: ubuntu-24.04 }
           - { arch: arm64, runner: ubuntu-24.04-arm }
     steps:
-      - uses: actions/checkout@v7
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           fetch-depth: 0 # for the tag of the last release
       - name: Require the fixtures of this version
         if: ${{ !contains(github.ref_name, '-') }}
         run: version=${GITHUB_REF_NAME#v} && ls "integration-tests/fixtures/${version%%-*}"
-      - uses: actions/setup-java@v6
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
           java-version: 25
@@ -40,7 +43,7 @@ jobs:
         env:
           RELEASE_GPG_KEY: ${{ secrets.RELEASE_GPG_KEY }}
           RELEASE_GPG_PASSPHRASE: ${{ secrets.RELEASE_GPG_PASSPHRASE }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
           name: ${{ matrix.arch }}
           path: target/release
@@ -55,12 +58,12 @@ jobs:
       matrix:
         system: [macos, windows]
     steps:
-      - uses: actions/checkout@v7
-      - uses: actions/setup-java@v6
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
           java-version: 25
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
         with:
           name: amd64
           path: amd64
@@ -71,7 +74,7 @@ jobs:
           tar -xzf "amd64/files/mini-redis-$version.tar.gz" --strip-components 1 -C distribution/standalone/target
           archive=$(distribution/standalone/archive "$version" files)
           distribution/rehearsal/check-archive "$archive" "$version"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
           name: ${{ matrix.system }}
           path: files
@@ -79,7 +82,7 @@ jobs:
 
   # It builds nothing. The image comes last, since it alone is public at once.
   upload:
-    needs: [test, linux, other-systems]
+    needs: [test, scan, linux, other-systems]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     permissions:
@@ -89,13 +92,24 @@ jobs:
       GH_TOKEN: ${{ github.token }}
       GH_REPO: ${{ github.repository }}
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
       - name: Collect the files
         run: |
           cmp amd64/files/mini-redis.jar arm64/files/mini-redis.jar
           mkdir files
           cp amd64/files/mini-redis* arm64/files/*-linux-* macos/* windows/* files
           (cd files && sha256sum mini-redis* >SHA256SUMS)
+      - name: Sign the checksums
+        env:
+          RELEASE_GPG_KEY: ${{ secrets.RELEASE_GPG_KEY }}
+          RELEASE_GPG_PASSPHRASE: ${{ secrets.RELEASE_GPG_PASSPHRASE }}
+        run: |
+          GNUPGHOME=$(mktemp -d)
+          export GNUPGHOME
+          trap 'gpgconf --kill gpg-agent; rm -rf "$GNUPGHOME"' EXIT
+          gpg --batch --import <<<"$RELEASE_GPG_KEY"
+          gpg --batch --pinentry-mode loopback --passphrase-fd 0 --armor --detach-sign files/SHA256SUMS <<<"$RELEASE_GPG_PASSPHRASE"
+          gpg --verify files/SHA256SUMS.asc files/SHA256SUMS
       - name: Upload the libraries to Maven Central, and wait for its validation
         env:
           CENTRAL_TOKEN: ${{ secrets.CENTRAL_USERNAME }}:${{ secrets.CENTRAL_PASSWORD }}

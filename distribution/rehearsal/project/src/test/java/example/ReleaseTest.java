@@ -9,12 +9,14 @@ import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Queue;
 import io.miniredis.junit.MiniRedisTest;
 import io.miniredis.server.MiniRedis;
+import io.netty.util.Version;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Uses the artifacts with nothing but the dependencies that their published POMs name. */
@@ -48,6 +50,14 @@ class ReleaseTest {
       emails.put("to: you");
       assertEquals("to: you", emails.get(Duration.ofMinutes(1)).payload());
     }
+  }
+
+  /** Lettuce alone would bring an older Netty, for some modules or for all. */
+  @Test
+  void allModulesOfNettyHaveOneVersion() {
+    assertEquals(
+        List.of(System.getProperty("netty.version")),
+        Version.identify().values().stream().map(Version::artifactVersion).distinct().toList());
   }
 
   @Test
