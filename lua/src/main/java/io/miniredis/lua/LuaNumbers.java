@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 public final class LuaNumbers {
   private static final double MAX_PLAIN = 1e14;
   private static final double MAX_WHOLE = 0x1p52;
-  private static final int MAX_TEXT = 400;
   private static final int MAX_EXACT_DIGITS = 15;
 
   private LuaNumbers() {}
@@ -111,10 +110,12 @@ public final class LuaNumbers {
     while (trailing && to > from && isSpace(a[to - 1])) {
       to--;
     }
-    if (to == from || to - from > MAX_TEXT) {
+    if (to == from) {
       return "";
     }
-    return isOne(a, from, to) ? new String(a, from, to - from, StandardCharsets.ISO_8859_1) : "";
+    return endOfNumber(a, from) == to
+        ? new String(a, from, to - from, StandardCharsets.ISO_8859_1)
+        : "";
   }
 
   /**
@@ -122,71 +123,54 @@ public final class LuaNumbers {
    * none.
    */
   public static int endOfNumber(byte[] a, int from) {
-    int to = from;
-    while (to < a.length && to - from < MAX_TEXT && isPart(a[to])) {
-      to++;
+    int i = from < a.length && (a[from] == '-' || a[from] == '+') ? from + 1 : from;
+    if (startsWith(a, i, "0x")) {
+      return Math.max(i + 1, endOfDigits(a, i + 2, true)); // at least the 0
     }
-    while (to > from && !isOne(a, from, to)) {
-      to--;
+    int end = endOfDigits(a, i, false);
+    if (end >= 0) {
+      return end;
     }
-    return to;
+    if (startsWith(a, i, "infinity")) {
+      return i + "infinity".length();
+    }
+    return startsWith(a, i, "inf") || startsWith(a, i, "nan") ? i + 3 : from;
   }
 
-  private static boolean isPart(int c) {
-    return isHex(c) || c == '.' || c == '-' || c == '+' || "xXpPiInNtTyY".indexOf(c) >= 0;
+  private static boolean startsWith(byte[] a, int from, String lowerCase) {
+    for (int i = 0; i < lowerCase.length(); i++) {
+      int c = from + i < a.length ? a[from + i] : 0;
+      if ((c >= 'A' && c <= 'Z' ? c | 0x20 : c) != lowerCase.charAt(i)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   static boolean isSpace(int c) {
     return c == ' ' || (c >= 9 && c <= 13);
   }
 
-  private static boolean isOne(byte[] a, int from, int to) {
+  /** The end of digits with an optional point and exponent; -1 if there is no digit. */
+  private static int endOfDigits(byte[] a, int from, boolean hex) {
     int i = from;
-    if (a[i] == '-' || a[i] == '+') {
-      i++;
-    }
-    if (i == to) {
-      return false;
-    }
-    if (a[i] == '0' && i + 1 < to && (a[i + 1] | 0x20) == 'x') {
-      return isScaled(a, i + 2, to, true);
-    }
-    if (isDigit(a[i]) || a[i] == '.') {
-      return isScaled(a, i, to, false);
-    }
-    String word = new String(a, i, to - i, StandardCharsets.ISO_8859_1);
-    return word.equalsIgnoreCase("inf")
-        || word.equalsIgnoreCase("infinity")
-        || word.equalsIgnoreCase("nan");
-  }
-
-  private static boolean isScaled(byte[] a, int from, int to, boolean hex) {
-    int i = from;
-    int digits = 0;
     boolean point = false;
-    while (i < to && (a[i] == '.' ? !point : hex ? isHex(a[i]) : isDigit(a[i]))) {
-      if (a[i] == '.') {
-        point = true;
-      } else {
-        digits++;
-      }
-      i++;
+    while (i < a.length && (a[i] == '.' ? !point : hex ? isHex(a[i]) : isDigit(a[i]))) {
+      point |= a[i++] == '.';
     }
-    if (digits == 0) {
-      return false;
+    if (i - from == (point ? 1 : 0)) {
+      return -1;
     }
-    if (i < to && (a[i] | 0x20) == (hex ? 'p' : 'e')) {
-      i++;
-      if (i < to && (a[i] == '-' || a[i] == '+')) {
+    int end = i;
+    if (startsWith(a, i++, hex ? "p" : "e")) {
+      if (i < a.length && (a[i] == '-' || a[i] == '+')) {
         i++;
       }
-      int begin = i;
-      while (i < to && isDigit(a[i])) {
-        i++;
+      while (i < a.length && isDigit(a[i])) {
+        end = ++i;
       }
-      return i == to && i > begin;
     }
-    return i == to;
+    return end;
   }
 
   private static boolean isDigit(int c) {

@@ -47,14 +47,12 @@ public final class LuaString implements Comparable<LuaString> {
     return from == 0 && to == bytes.length ? this : of(bytes, from, to - from);
   }
 
-  /** The hash that the reference implementation uses in tables. */
+  /** The hash that Redis uses in tables: that of the reference implementation, over all bytes. */
   int luaHash() {
     if (!hashed) {
-      int l = bytes.length;
-      int h = l;
-      int step = (l >> 5) + 1;
-      for (int i = l; i >= step; i -= step) {
-        h ^= (h << 5) + (h >>> 2) + (bytes[i - 1] & 0xFF);
+      int h = bytes.length;
+      for (int i = bytes.length - 1; i >= 0; i--) {
+        h ^= (h << 5) + (h >>> 2) + (bytes[i] & 0xFF);
       }
       hash = h;
       hashed = true;

@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The layout is visible to programs: it determines the order of {@code pairs}, and the length of
  * an array with holes. So the sizes of both parts, the collision scheme (Brent's variation of a
  * chained scatter table) and the hash functions equal those of the reference implementation.
+ *
+ * <p>Those hash functions are public, so keys can be chosen to collide. A table with a chain that
+ * chance does not explain switches to {@link UniversalHash}, and its order then differs from
+ * Redis's.
  */
 public final class LuaTable {
   private static final Object[] NONE = {};
@@ -19,6 +23,8 @@ public final class LuaTable {
   private static final int MAX_BITS = 26;
   private static final int NODE_BYTES = 40; // including a boxed number
   private static final int SLOT_BYTES = 20;
+  private static final int MAX_CHAIN = 64;
+  private static final int MIN_NODES_WITH_SLACK = 512;
 
   private final LuaState rt;
   private Object[] array = NONE; // values of keys from 1 on
@@ -28,6 +34,7 @@ public final class LuaTable {
   private int lastFree; // free nodes are below this index
   @Nullable LuaTable meta;
   private boolean readOnly;
+  private boolean flooded; // whether it uses UniversalHash
   private @Nullable Consumer<LuaLibrary> library; // whose functions it lacks until its first use
 
   public LuaTable(LuaState rt) {
@@ -123,7 +130,7 @@ public final class LuaTable {
     if (keys.length == 0 && !open()) {
       return NIL;
     }
-    int i = key.luaHash() & (keys.length - 1);
+    int i = position(key);
     do {
       if (keys[i] == key || (keys[i] instanceof LuaString s && s.same(key))) {
         return values[i];
@@ -178,7 +185,7 @@ public final class LuaTable {
 
   private int position(Object key) {
     if (key instanceof LuaString s) {
-      return s.luaHash() & (keys.length - 1);
+      return position(s);
     }
     if (key instanceof Double d) {
       return position(d.doubleValue());
@@ -189,11 +196,18 @@ public final class LuaTable {
     return Integer.remainderUnsigned(System.identityHashCode(key), (keys.length - 1) | 1);
   }
 
+  private int position(LuaString key) {
+    return (flooded ? UniversalHash.of(key.bytes) : key.luaHash()) & (keys.length - 1);
+  }
+
   private int position(double key) {
     if (key == 0) {
       return 0;
     }
     long bits = Double.doubleToRawLongBits(key);
+    if (flooded) {
+      return UniversalHash.of(bits) & (keys.length - 1);
+    }
     return Integer.remainderUnsigned((int) bits + (int) (bits >>> 32), (keys.length - 1) | 1);
   }
 
@@ -260,6 +274,12 @@ public final class LuaTable {
   private void insert(Object key, Object value) {
     int at = keys.length == 0 ? -1 : position(key);
     if (at < 0 || values[at] != NIL) {
+      if (keys.length > MAX_CHAIN && !flooded && hasLongChain(at)) {
+        flooded = true;
+        rebuild(array.length, keys.length);
+        insert(key, value);
+        return;
+      }
       int free = freeNode();
       if (free < 0) {
         rehash(key);
@@ -288,6 +308,14 @@ public final class LuaTable {
     }
     keys[at] = key;
     values[at] = value;
+  }
+
+  private boolean hasLongChain(int first) {
+    int length = 0;
+    for (int i = first; i >= 0; i = next[i]) {
+      length++;
+    }
+    return length >= MAX_CHAIN;
   }
 
   private int freeNode() {
@@ -352,7 +380,11 @@ public final class LuaTable {
         break;
       }
     }
-    resize(size, total - inArray);
+    int inHash = total - inArray;
+    // Keys that come and go in a nearly full table would rehash it for every insertion.
+    boolean churns =
+        keys.length >= MIN_NODES_WITH_SLACK && nodes(inHash) == keys.length && size == array.length;
+    resize(size, churns ? inHash + inHash / 8 : inHash);
   }
 
   private static int countIndex(Object key, int[] counts) {
@@ -374,12 +406,16 @@ public final class LuaTable {
   }
 
   private void resize(int arraySize, int hashSize) {
-    Object[] oldArray = array;
-    Object[] oldKeys = keys;
-    Object[] oldValues = values;
     long slots = arraySize == array.length ? 0 : arraySize;
     // charge before anything changes
     rt.charge(SLOT_BYTES * slots + (long) NODE_BYTES * nodes(hashSize));
+    rebuild(arraySize, hashSize);
+  }
+
+  private void rebuild(int arraySize, int hashSize) {
+    Object[] oldArray = array;
+    Object[] oldKeys = keys;
+    Object[] oldValues = values;
     if (arraySize != array.length) {
       array = Arrays.copyOf(array, arraySize);
       if (arraySize > oldArray.length) {
@@ -401,6 +437,22 @@ public final class LuaTable {
           put(key, oldValues[i]);
         }
       }
+    }
+  }
+
+  /** Copies elements within the table, from index 1 on, as table.insert and table.remove do. */
+  void move(int from, int to, int count) {
+    if (count <= 0) {
+      return;
+    }
+    checkWritable();
+    if (Math.min(from, to) >= 1 && Math.max(from, to) - 1L + count <= array.length) {
+      System.arraycopy(array, from - 1, array, to - 1, count);
+      return;
+    }
+    for (int i = 0; i < count; i++) {
+      int offset = to > from ? count - 1 - i : i;
+      put(to + offset, get(from + offset));
     }
   }
 

@@ -1,6 +1,12 @@
 package io.miniredis.lua;
 
-/** Matches Lua patterns. */
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Matches Lua patterns by backtracking. Once that has taken many more steps than the string has
+ * bytes, it memoizes failures, so that {@code %s+$} or {@code (.-),} take linear time on any
+ * string. Patterns with back references are exempt, since their failures depend on the captures.
+ */
 final class PatternMatcher {
   private static final int MAX_CAPTURES = 32;
   private static final int MAX_DEPTH = 200;
@@ -9,7 +15,10 @@ final class PatternMatcher {
   private static final int ESCAPE = '%';
   private static final int BYTES_PER_FUEL = 16; // bytes examined per unit of fuel
 
-  private final LuaThread t;
+  private static final int STEPS_PER_BYTE = 8; // before failures are memoized
+  private static final int FREE_STEPS = 1024;
+
+  private final LuaState rt;
   private final byte[] src;
   private final byte[] pat;
   private final int patEnd; // a pattern ends at its first zero byte
@@ -17,9 +26,12 @@ final class PatternMatcher {
   private int depth;
   private final int[] starts = new int[MAX_CAPTURES];
   private final int[] lengths = new int[MAX_CAPTURES];
+  private long stepsLeft;
+  private @Nullable PatternMemo memo;
 
-  PatternMatcher(LuaThread t, LuaString src, LuaString pat) {
-    this.t = t;
+  PatternMatcher(LuaState rt, LuaString src, LuaString pat) {
+    this.rt = rt;
+    stepsLeft = FREE_STEPS + (long) STEPS_PER_BYTE * src.length();
     this.src = src.bytes;
     this.pat = pat.bytes;
     int end = 0;
@@ -27,6 +39,12 @@ final class PatternMatcher {
       end++;
     }
     patEnd = end;
+  }
+
+  /** Memoizes failures from now on, if the pattern allows it. */
+  void memoize() {
+    stepsLeft = Long.MAX_VALUE;
+    memo = hasBackReference() ? null : new PatternMemo(rt, src, patEnd);
   }
 
   boolean isAnchored() {
@@ -55,16 +73,43 @@ final class PatternMatcher {
     if (++depth > MAX_DEPTH) {
       throw LuaError.of("pattern too complex");
     }
-    int result = matchHere(from, pattern);
+    if (--stepsLeft < 0) {
+      memoize();
+    }
+    int result = hasFailed(pattern, from) ? -1 : matchHere(from, pattern);
     depth--;
-    return result;
+    return result < 0 ? fail(pattern, from, from) : result;
+  }
+
+  private boolean hasBackReference() {
+    for (int p = 0; p < patEnd; p++) {
+      if (pat[p] == ESCAPE && isDigit(at(p + 1))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean hasFailed(int p, int s) {
+    return memo != null && memo.hasFailed(p, s);
+  }
+
+  /**
+   * Notes that the pattern from {@code p} on matches at no index from {@code first} to {@code
+   * last}. The index of a quantifier stands for its repetition and all that follows.
+   */
+  private int fail(int p, int first, int last) {
+    if (memo != null) {
+      memo.fail(p, first, last);
+    }
+    return -1;
   }
 
   private int matchHere(int from, int pattern) {
     int s = from;
     int p = pattern;
     while (p < patEnd) {
-      t.rt.burn(1);
+      rt.burn(1);
       switch (pat[p]) {
         case '(' -> {
           return at(p + 1) == ')'
@@ -139,28 +184,34 @@ final class PatternMatcher {
   }
 
   private int maxExpand(int from, int p, int end) {
-    int i = 0;
-    while (from + i < src.length && single(src[from + i] & 0xFF, p, end)) {
-      i++;
+    if (hasFailed(end, from)) {
+      return -1;
     }
-    t.rt.burn(i / 16);
-    for (; i >= 0; i--) {
-      int result = match(from + i, end + 1);
+    int last = from;
+    while (last < src.length && single(src[last] & 0xFF, p, end) && !hasFailed(end, last + 1)) {
+      last++;
+    }
+    rt.burn((last - from) / BYTES_PER_FUEL);
+    for (int s = last; s >= from; s--) {
+      int result = match(s, end + 1);
       if (result >= 0) {
         return result;
       }
     }
-    return -1;
+    return fail(end, from, last);
   }
 
   private int minExpand(int from, int p, int end) {
     for (int s = from; ; s++) {
+      if (hasFailed(end, s)) {
+        return fail(end, from, s);
+      }
       int result = match(s, end + 1);
       if (result >= 0) {
         return result;
       }
       if (s >= src.length || !single(src[s] & 0xFF, p, end)) {
-        return -1;
+        return fail(end, from, s);
       }
     }
   }
@@ -202,10 +253,14 @@ final class PatternMatcher {
     if (from >= src.length || src[from] != pat[p]) {
       return -1;
     }
+    if (memo != null) {
+      return memo.endOfBalanced(p, pat[p], pat[p + 1], from);
+    }
     int nested = 1;
     for (int s = from + 1; s < src.length; s++) {
+      stepsLeft--;
       if (s % BYTES_PER_FUEL == 0) {
-        t.rt.burn(1);
+        rt.burn(1);
       }
       if (src[s] == pat[p + 1]) {
         if (--nested == 0) {
@@ -238,7 +293,7 @@ final class PatternMatcher {
     if (n < 0 || src.length - s < n) {
       return -1;
     }
-    t.rt.burn(n / BYTES_PER_FUEL);
+    rt.burn(n / BYTES_PER_FUEL);
     for (int i = 0; i < n; i++) {
       if (src[starts[l] + i] != src[s + i]) {
         return -1;
@@ -270,7 +325,7 @@ final class PatternMatcher {
           p++;
         }
       } while (at(p) != ']');
-      t.rt.burn((p - from) / BYTES_PER_FUEL);
+      rt.burn((p - from) / BYTES_PER_FUEL);
       return p + 1;
     }
     return p;
@@ -288,7 +343,7 @@ final class PatternMatcher {
   /** Whether a character is in the set of the pattern between {@code from} and {@code end}. */
   private boolean set(int c, int from, int end) {
     int p = from;
-    t.rt.burn((end - from) / BYTES_PER_FUEL);
+    rt.burn((end - from) / BYTES_PER_FUEL);
     boolean sense = true;
     if (at(p + 1) == '^') {
       sense = false;
@@ -365,7 +420,7 @@ final class PatternMatcher {
   }
 
   private LuaString part(int from, int length) {
-    t.rt.charge(40L + length);
+    rt.charge(40L + length);
     return LuaString.of(src, from, length);
   }
 

@@ -2,6 +2,10 @@ package io.miniredis.lua;
 
 import static io.miniredis.lua.Nil.NIL;
 
+import io.miniredis.protocol.ByteSearch;
+import java.lang.ref.WeakReference;
+import org.jspecify.annotations.Nullable;
+
 /** The library {@code string}. Indexes count from 1, negative ones from the end. */
 final class StringLibrary {
   private static final String SPECIALS = "^$*+?.([%-";
@@ -130,7 +134,7 @@ final class StringLibrary {
       int at = indexOf(t, s.bytes, p.bytes, from);
       return at < 0 ? t.ret(NIL) : t.ret(at + 1.0, (double) (at + p.length()));
     }
-    PatternMatcher m = new PatternMatcher(t, s, p);
+    PatternMatcher m = new PatternMatcher(t.rt, s, p);
     int start = from;
     do {
       int end = m.match(start);
@@ -155,46 +159,51 @@ final class StringLibrary {
   }
 
   private static int indexOf(LuaThread t, byte[] s, byte[] p, int from) {
-    for (int i = from; i <= s.length - p.length; i++) {
-      int j = 0;
-      while (j < p.length && s[i + j] == p[j]) {
-        j++;
-      }
-      if (j == p.length) {
-        return i;
-      }
-      if ((i & 0xFF) == 0 || j > 0) {
-        t.rt.burn(1 + j / 16);
-      }
-    }
-    return -1;
+    int at = ByteSearch.indexOf(s, from, s.length, p);
+    t.rt.burn(1 + ((at < 0 ? s.length : at) - from) / 16);
+    return at;
   }
 
   private static int gmatch(LuaThread t) {
     LuaString s = t.string(1);
     LuaString p = t.string(2);
-    int[] next = {0};
-    return t.ret(
-        new Builtin(
-            caller -> {
-              PatternMatcher m = new PatternMatcher(caller, s, p);
-              for (int start = next[0]; start <= s.length(); start++) {
-                int end = m.matchUnanchored(start);
-                if (end >= 0) {
-                  next[0] = end == start ? end + 1 : end;
-                  return caller.ret(m.captures(start, end, true));
-                }
-              }
-              next[0] = s.length() + 1;
-              return caller.ret();
-            },
-            s,
-            p));
+    return t.ret(new Builtin(new MatchIterator(s, p)::next, s, p));
+  }
+
+  private static final class MatchIterator {
+    private final LuaString string;
+    private final LuaString pattern;
+    private int from;
+
+    /** Weak, since the memory quota does not see what the matcher has memoized. */
+    private @Nullable WeakReference<PatternMatcher> matcher;
+
+    MatchIterator(LuaString string, LuaString pattern) {
+      this.string = string;
+      this.pattern = pattern;
+    }
+
+    int next(LuaThread t) {
+      PatternMatcher m = matcher == null ? null : matcher.get();
+      if (m == null) {
+        m = new PatternMatcher(t.rt, string, pattern);
+        matcher = new WeakReference<>(m);
+      }
+      for (int start = from; start <= string.length(); start++) {
+        int end = m.matchUnanchored(start);
+        if (end >= 0) {
+          from = end == start ? end + 1 : end;
+          return t.ret(m.captures(start, end, true));
+        }
+      }
+      from = string.length() + 1;
+      return t.ret();
+    }
   }
 
   private static int gsub(LuaThread t) {
     LuaString s = t.string(1);
-    PatternMatcher m = new PatternMatcher(t, s, t.string(2));
+    PatternMatcher m = new PatternMatcher(t.rt, s, t.string(2));
     Object by = t.arg(3);
     if (!(by instanceof LuaString
         || by instanceof Double

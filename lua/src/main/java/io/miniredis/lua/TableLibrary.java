@@ -89,9 +89,7 @@ final class TableLibrary {
         at = t.integer32(2);
         end = Math.max(end, at);
         t.rt.burn(Math.max(0, (end - at) / 8));
-        for (int i = end; i > at; i--) {
-          table.set(i, table.get(i - 1));
-        }
+        table.move(at, at + 1, (int) Math.min(Integer.MAX_VALUE, (long) end - at));
       }
       default -> throw LuaError.of("wrong number of arguments to 'insert'");
     }
@@ -108,9 +106,7 @@ final class TableLibrary {
     }
     Object removed = table.get(at);
     t.rt.burn((end - at) / 8);
-    for (int i = at; i < end; i++) {
-      table.set(i, table.get(i + 1));
-    }
+    table.move(at + 1, at, end - at);
     table.set(end, NIL);
     return t.ret(removed);
   }

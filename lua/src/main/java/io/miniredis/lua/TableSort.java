@@ -2,23 +2,31 @@ package io.miniredis.lua;
 
 import static io.miniredis.lua.Nil.NIL;
 
+import java.util.concurrent.ThreadLocalRandom;
+
 /**
  * Implements {@code table.sort}: a quicksort with the same sequence of comparisons as the reference
- * implementation, since the comparison function is visible to programs.
+ * implementation, since the comparison function is visible to programs. On an input that makes it
+ * quadratic, it changes to random pivots.
  */
 final class TableSort {
+  private static final int COMPARISONS_PER_ELEMENT = 200; // 1.2 log2(n) are usual
+
   private final LuaThread t;
   private final LuaTable table;
   private final Object order;
+  private long comparisonsLeft; // before the pivots become random
 
   TableSort(LuaThread t, LuaTable table, Object order) {
     this.t = t;
     this.table = table;
     this.order = order;
+    comparisonsLeft = (long) COMPARISONS_PER_ELEMENT * table.length();
   }
 
   private boolean less(Object a, Object b) {
     t.rt.burn(1);
+    comparisonsLeft--;
     return order == NIL ? t.interpreter.less(a, b) : Operators.truth(t.call(order, a, b));
   }
 
@@ -38,6 +46,9 @@ final class TableSort {
     int low = from;
     int high = to;
     while (low < high) {
+      if (comparisonsLeft < 0) {
+        swap((low + high) / 2, ThreadLocalRandom.current().nextInt(low, high + 1));
+      }
       swapIfLess(low, high);
       if (high - low == 1) {
         return;

@@ -46,7 +46,7 @@ class LuaQuotaTest {
         "string.find(string.rep('a', 1e6), '[' .. string.rep('b', 1e5) .. ']')",
         "string.gsub(string.rep('a', 1e6), '%f[' .. string.rep('b', 1e5) .. ']', '')",
         "string.find(string.rep('a', 1e6), '(' .. string.rep('a', 1e5) .. ')%1b')",
-        "string.find(string.rep('a', 30), string.rep('a?', 30) .. string.rep('a', 30))",
+        "string.find(string.rep('a', 30), '(a?)' .. string.rep('a?', 30) .. string.rep('a', 30) .. '%1b')",
         "local s = string.rep('x', 1e6) while true do local t = s .. 'y' end",
         "while true do string.lower(string.rep('X', 1e6)) end",
         "while true do pcall(string.rep, 'x', 1e9) end",

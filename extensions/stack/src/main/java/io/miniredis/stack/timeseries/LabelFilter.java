@@ -15,8 +15,10 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Selects time series by their labels. The command must lock all shards. */
@@ -36,12 +38,13 @@ final class LabelFilter {
    * @param values those that count; null for any
    */
   private record Condition(String name, @Nullable Set<String> values, boolean isPresent) {
-    boolean holdsFor(TimeSeriesValue series) {
-      return isPresent == series.options().labels().stream().anyMatch(this::covers);
+    /** Whether it holds for a series, given its labels by name. */
+    boolean holdsFor(Map<String, List<Label>> labels) {
+      return isPresent == labels.getOrDefault(name, List.of()).stream().anyMatch(this::covers);
     }
 
     private boolean covers(Label label) {
-      return label.name().equals(name) && (values == null || values.contains(label.value()));
+      return values == null || values.contains(label.value());
     }
 
     boolean isIndexed() {
@@ -64,7 +67,8 @@ final class LabelFilter {
 
   /** Parses {@code a=b}, {@code a=(b,c)} and {@code a=} (absent), and each with {@code !=}. */
   static LabelFilter parse(List<String> expressions) {
-    List<Condition> conditions = expressions.stream().map(LabelFilter::condition).toList();
+    List<Condition> conditions =
+        expressions.stream().distinct().map(LabelFilter::condition).toList();
     require(
         conditions.stream().anyMatch(Condition::isIndexed), "please provide at least one matcher");
     return new LabelFilter(conditions);
@@ -109,9 +113,15 @@ final class LabelFilter {
         .filter(entry -> !entry.isExpired(call.now()))
         .filter(entry -> hidden == null || !hidden.test(Slice.of(entry.key())))
         .map(e -> new SeriesKey(call, new String(e.key(), ISO_8859_1), (TimeSeriesValue) e.value))
-        .filter(key -> conditions.stream().allMatch(condition -> condition.holdsFor(key.series)))
+        .filter(key -> matches(key.series))
         .sorted(Comparator.comparing(key -> key.name))
         .toList();
+  }
+
+  private boolean matches(TimeSeriesValue series) {
+    Map<String, List<Label>> labels =
+        series.options().labels().stream().collect(Collectors.groupingBy(Label::name));
+    return conditions.stream().allMatch(condition -> condition.holdsFor(labels));
   }
 
   /** As {@link #select}, but refuses a user who may not read all of them. */

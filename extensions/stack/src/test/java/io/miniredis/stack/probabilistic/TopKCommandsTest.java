@@ -31,4 +31,16 @@ class TopKCommandsTest extends LineTest {
         .isEqualTo("-ERR Insufficient memory to create topk data structure");
     assertThat(send("TOPK.ADD t x")).isEqualTo("-TopK: key does not exist");
   }
+
+  @Test
+  void aLargeIncrementWearsDownASmallCountButNotALargeOne() {
+    send("TOPK.RESERVE t 1 1 1 0.9");
+    send("TOPK.INCRBY t x 40");
+    assertThat(send("TOPK.INCRBY t y 100000")).isEqualTo("[x]");
+    assertThat(send("TOPK.COUNT t y")).matches("\\[:9[89]\\d{3}]"); // it takes about 670 trials
+
+    send("TOPK.INCRBY t" + " z 100000".repeat(10_000));
+
+    assertThat(send("TOPK.LIST t")).isEqualTo("[y]");
+  }
 }

@@ -1,5 +1,6 @@
 package io.miniredis.server.command.array;
 
+import io.miniredis.protocol.ByteSearch;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.bytes.GlobPattern;
 import io.miniredis.server.value.bytes.Slice;
@@ -27,12 +28,14 @@ final class ElementPredicate {
 
   private final Kind kind;
   private final Slice text;
+  private final byte[] word; // of EXACT and MATCH
   private boolean ignoresCase;
   private @Nullable RegexPattern regex;
 
   ElementPredicate(Kind kind, Slice text) {
     this.kind = kind;
     this.text = text;
+    word = text.toBytes();
   }
 
   /** Ends the construction, when all options are known. */
@@ -60,7 +63,7 @@ final class ElementPredicate {
 
   boolean accepts(Slice element) {
     return switch (kind) {
-      case EXACT -> element.length() == text.length() && isAt(0, element);
+      case EXACT -> element.length() == text.length() && isIn(element);
       case MATCH -> isIn(element);
       case GLOB ->
           GlobPattern.matches(
@@ -76,24 +79,8 @@ final class ElementPredicate {
   }
 
   private boolean isIn(Slice element) {
-    for (int at = 0; at <= element.length() - text.length(); at++) {
-      if (isAt(at, element)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private boolean isAt(int at, Slice element) {
-    for (int i = 0; i < text.length(); i++) {
-      if (fold(element.byteAt(at + i)) != fold(text.byteAt(i))) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private int fold(byte b) {
-    return ignoresCase && b >= 'A' && b <= 'Z' ? b | ' ' : b;
+    int from = element.offset();
+    return ByteSearch.indexOf(element.array(), from, from + element.length(), word, ignoresCase)
+        >= 0;
   }
 }

@@ -1,9 +1,13 @@
 package io.miniredis.server.value.bytes;
 
+import java.util.Arrays;
+import java.util.BitSet;
+
 /**
  * Matches Redis's glob patterns: {@code *}, {@code ?}, {@code [abc]}, {@code [^a-z]} and {@code \}
- * before a literal. A mismatch only retries the last star, one byte further on, so the time is at
- * most proportional to the product of both lengths.
+ * before a literal. A mismatch only retries the last star, one byte further on, which is fast for
+ * ordinary patterns. If the retries add up, it changes to the bit-parallel Shift-And algorithm
+ * (Baeza-Yates and Gonnet, 1992), which passes over the text once for 64 elements of the pattern.
  *
  * <p>Redis's peculiarities are kept: an unclosed class ends with the pattern, the bounds of a range
  * are signed bytes in either order, and the empty text only matches the empty pattern and a single
@@ -11,6 +15,7 @@ package io.miniredis.server.value.bytes;
  */
 public final class GlobPattern {
   private static final int MAX_STARS = 1000;
+  private static final int BYTE_VALUES = 256;
 
   private GlobPattern() {}
 
@@ -37,6 +42,7 @@ public final class GlobPattern {
     int star = -1; // index in the pattern after the last star
     int mark = 0; // index in the text where the last star was tried
     int stars = 0;
+    long retried = 0;
     while (true) {
       if (p < pEnd && pattern[p] == '*') {
         while (p < pEnd && pattern[p] == '*') {
@@ -59,10 +65,53 @@ public final class GlobPattern {
         if (star < 0 || mark >= tEnd) {
           return false;
         }
+        retried += (p < pEnd ? next(pattern, p, pEnd) : p) - star - 1;
+        if (retried > (long) BYTE_VALUES * pl + 4L * tl) { // what the other way costs at least
+          return matchesInParallel(pattern, po, pEnd, text, to, tl, ignoreCase);
+        }
         p = star;
         t = ++mark;
       }
     }
+  }
+
+  /** As {@link #matches}, for a text that is not empty. */
+  static boolean matchesInParallel(
+      byte[] pattern, int from, int end, byte[] text, int to, int tl, boolean ignoreCase) {
+    BitSet reached =
+        new BitSet(); // the lengths of the text's prefixes that the pattern so far matches
+    reached.set(0);
+    long[] masks = new long[BYTE_VALUES]; // for each byte, the elements of a block that it matches
+    int stars = 0;
+    for (int p = from; p < end && !reached.isEmpty(); ) {
+      if (pattern[p] == '*') {
+        while (p < end && pattern[p] == '*') {
+          p++;
+        }
+        if (p < end && ++stars > MAX_STARS) {
+          return false;
+        }
+        reached.set(reached.nextSetBit(0), tl + 1);
+        continue;
+      }
+      Arrays.fill(masks, 0);
+      int count = 0;
+      for (; count < Long.SIZE && p < end && pattern[p] != '*'; count++) {
+        for (int b = 0; b < masks.length; b++) {
+          masks[b] |= matchesOne(pattern, p, end, (byte) b, ignoreCase) ? 1L << count : 0;
+        }
+        p = next(pattern, p, end);
+      }
+      long[] starts = Arrays.copyOf(reached.toLongArray(), tl / Long.SIZE + 1);
+      long[] ends = new long[starts.length];
+      long state = 0;
+      for (int t = reached.nextSetBit(0); t < tl; t++) {
+        state = (state << 1 | (starts[t >>> 6] >>> t & 1)) & masks[text[to + t] & 0xff];
+        ends[(t + 1) >>> 6] |= (state >>> (count - 1) & 1) << (t + 1);
+      }
+      reached = BitSet.valueOf(ends);
+    }
+    return reached.get(tl);
   }
 
   /** The index after the pattern element at {@code p}. */

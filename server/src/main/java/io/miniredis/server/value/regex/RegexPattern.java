@@ -2,6 +2,10 @@ package io.miniredis.server.value.regex;
 
 import io.miniredis.backport.Lists;
 import io.miniredis.server.value.bytes.Slice;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 import java.util.regex.PatternSyntaxException;
@@ -10,10 +14,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A regular expression that finds out whether a text contains a match. It follows all possible
  * matches at the same time (Thompson's construction), so that the time is at most proportional to
- * the length of the text times the length of the expression. Not thread-safe.
+ * the length of the text times the length of the expression. For a long text and a long expression
+ * it caches the steps between sets of states, as a lazy DFA does. Not thread-safe.
  */
 public final class RegexPattern {
   private static final int MAX_STATES = 20_000;
+  private static final int MIN_STATES_TO_CACHE = 64;
+  private static final int MIN_LENGTH_TO_CACHE = 1024;
+  private static final int MAX_CACHED_STATES = 1 << 18;
+  private static final int STATES_PER_STEP = 16; // the memory of a cached step, in references
   private static final int OUTSIDE = -1; // before the first byte and after the last
 
   private final boolean hasBackReferences;
@@ -28,6 +37,7 @@ public final class RegexPattern {
     final RegexNode.@Nullable Place place;
     @Nullable State next;
     @Nullable State alternative;
+    final long hash = ThreadLocalRandom.current().nextLong();
     int reached; // the last step in which it was
 
     State(@Nullable IntPredicate symbols, RegexNode.@Nullable Place place, @Nullable State next) {
@@ -152,25 +162,102 @@ public final class RegexPattern {
   }
 
   private boolean find(int length, IntUnaryOperator symbolAt, IntPredicate isWord) {
+    StepCache cache =
+        size() >= MIN_STATES_TO_CACHE && length >= MIN_LENGTH_TO_CACHE ? new StepCache() : null;
     int count = 0;
     int before = OUTSIDE;
-    for (int i = 0; i <= length; i += Character.charCount(before)) {
+    for (int i = 0; i <= length && count >= 0; i += Character.charCount(before)) {
       int after = i < length ? symbolAt.applyAsInt(i) : OUTSIDE;
-      pending[count++] = begin;
-      int waits = follow(count, before, after, isWord);
-      if (waits < 0) {
-        return true;
-      }
-      count = 0;
-      for (int j = 0; j < waits && after != OUTSIDE; j++) {
-        State state = waiting[j];
-        if (state.symbols != null && state.next != null && state.symbols.test(after)) {
-          pending[count++] = state.next;
-        }
-      }
+      count =
+          cache == null
+              ? step(count, before, after, isWord)
+              : cache.step(count, before, after, isWord);
       before = after;
     }
-    return false;
+    return count < 0;
+  }
+
+  /**
+   * Moves the pending states over a symbol. Returns their new number, or -1 if there is a match.
+   */
+  private int step(int pendingCount, int before, int after, IntPredicate isWord) {
+    pending[pendingCount] = begin;
+    int waits = follow(pendingCount + 1, before, after, isWord);
+    if (waits < 0) {
+      return -1;
+    }
+    int count = 0;
+    for (int j = 0; j < waits && after != OUTSIDE; j++) {
+      State state = waiting[j];
+      if (state.symbols != null && state.next != null && state.symbols.test(after)) {
+        pending[count++] = state.next;
+      }
+    }
+    return count;
+  }
+
+  /** The steps of one search. A set of states has a map from the symbols around it to the next. */
+  private final class StepCache {
+    private final Map<Long, StateSet> sets = new HashMap<>(); // by their hashes
+    private StateSet current = new StateSet(new State[0]);
+    private int cachedStates;
+
+    int step(int pendingCount, int before, int after, IntPredicate isWord) {
+      int context = before == OUTSIDE ? 0 : before == '\n' ? 1 : isWord.test(before) ? 2 : 3;
+      int symbols = after << 2 | context;
+      StateSet next = current.next.get(symbols);
+      if (next == null) {
+        System.arraycopy(current.states, 0, pending, 0, pendingCount);
+        int count = RegexPattern.this.step(pendingCount, before, after, isWord);
+        if (count < 0) {
+          return -1;
+        }
+        next = intern(Arrays.copyOf(pending, count));
+        current.next.put(symbols, next);
+      }
+      current = next;
+      return next.states.length;
+    }
+
+    private StateSet intern(State[] states) {
+      long hash = 0; // whatever the order
+      for (State state : states) {
+        hash += state.hash;
+      }
+      if (cachedStates > MAX_CACHED_STATES) {
+        sets.clear();
+        cachedStates = 0;
+      }
+      cachedStates += STATES_PER_STEP;
+      StateSet known = sets.get(hash);
+      if (known == null || !haveSameStates(known.states, states)) {
+        known = new StateSet(states);
+        sets.put(hash, known);
+        cachedStates += states.length + STATES_PER_STEP;
+      }
+      return known;
+    }
+
+    private boolean haveSameStates(State[] a, State[] b) {
+      return containsAll(a, b) && containsAll(b, a);
+    }
+
+    private boolean containsAll(State[] all, State[] some) {
+      step++;
+      for (State state : all) {
+        state.reached = step;
+      }
+      return Arrays.stream(some).allMatch(state -> state.reached == step);
+    }
+  }
+
+  private static final class StateSet {
+    final State[] states;
+    final Map<Integer, StateSet> next = new HashMap<>(2);
+
+    StateSet(State[] states) {
+      this.states = states;
+    }
   }
 
   /**

@@ -198,4 +198,43 @@ class GlobPatternTest {
     assertThat(GlobPattern.matches(Slice.of("*?".repeat(1000)), text)).isTrue();
     assertThat(GlobPattern.matches(Slice.of("*?".repeat(1001)), text)).isFalse();
   }
+
+  @Test
+  void bothAlgorithmsAgree() {
+    Random random = new Random(Long.getLong("seed", 1));
+    String[] items = {"a", "a", "?", "?", "[ab]", "[^b]", "\\a", "A", "*", "b", "["};
+    int matched = 0;
+    for (int round = 0; round < 3000; round++) {
+      boolean isLong = round % 4 == 0; // more than one block
+      StringBuilder pattern = new StringBuilder(isLong ? "*" : "");
+      random
+          .ints(random.nextInt(isLong ? 140 : 6), 0, isLong ? 7 : items.length)
+          .forEach(i -> pattern.append(items[i]));
+      StringBuilder text = new StringBuilder("a");
+      random
+          .ints(random.nextInt(isLong ? 200 : 6), 0, isLong ? 60 : 3)
+          .forEach(i -> text.append(i == 0 ? 'b' : 'a'));
+      byte[] p = latin1(pattern + (round % 8 == 0 ? "*" : "")).array();
+      byte[] t = latin1(text.toString()).array();
+      boolean ignoresCase = random.nextBoolean();
+
+      boolean expected = GlobPattern.matches(p, 0, p.length, t, 0, t.length, ignoresCase);
+
+      assertThat(GlobPattern.matchesInParallel(p, 0, p.length, t, 0, t.length, ignoresCase))
+          .as("%s on %s", pattern, text)
+          .isEqualTo(expected);
+      matched += expected ? 1 : 0;
+    }
+    assertThat(matched).isGreaterThan(300);
+  }
+
+  @Test
+  @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aLongClassIsNotReadAgainForEveryByte() {
+    String pattern = "*[" + "b".repeat(200_000) + "]";
+    String text = "a".repeat(1_000_000);
+
+    assertThat(matches(pattern, text)).isFalse();
+    assertThat(matches(pattern, text + "b")).isTrue();
+  }
 }

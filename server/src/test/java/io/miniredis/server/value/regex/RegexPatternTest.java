@@ -100,4 +100,22 @@ class RegexPatternTest {
   private static boolean find(String pattern, String text) {
     return new RegexPattern(Slice.of(pattern), false).find(Slice.of(text));
   }
+
+  /** Both are long enough for the cache of steps. */
+  @Test
+  void aLongExpressionFindsInALongTextWhatTheJdkFinds() {
+    Random random = new Random(Long.getLong("seed", 1));
+    String[] items = {"a", "b", "[ab]", " ", "\\b", "\\B", "a?", "b*", "(ab|ba)", "\\n", "(?m:$)"};
+    for (int round = 0; round < 200; round++) {
+      StringBuilder regex = new StringBuilder("c{70}|");
+      random.ints(12, 0, items.length).forEach(i -> regex.append(items[i]));
+      StringBuilder text = new StringBuilder();
+      random.ints(1500, 0, 6).forEach(i -> text.append("aabb \n".charAt(i)));
+      text.append('.');
+
+      assertThat(RegexPattern.unicode(regex.toString()).find(text.toString()))
+          .as("%s in %s", regex, text)
+          .isEqualTo(Pattern.compile(regex.toString()).matcher(text).find());
+    }
+  }
 }

@@ -6,8 +6,9 @@ import io.miniredis.stack.json.value.JsonNodes;
 import io.miniredis.stack.json.value.JsonNumbers;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The comparisons of filters. One holds for several values if it holds for any of them; a negated
@@ -36,14 +37,25 @@ enum FilterOperator {
     this.token = token;
   }
 
-  boolean test(NodeList left, NodeList right, PathEvaluation evaluation) {
+  /**
+   * Compares two results.
+   *
+   * @param invariant a key that stands for the right side if that is the same for all elements of a
+   *     filter; else null
+   */
+  boolean test(
+      NodeList left, NodeList right, @Nullable Object invariant, PathEvaluation evaluation) {
     return switch (this) {
-      case NOT_EQUAL -> !EQUAL.test(left, right, evaluation);
-      case NOT_IN -> !IN.test(left, right, evaluation);
-      case IN -> EQUAL.holdsForAny(left.nodes(), members(right, evaluation), evaluation);
-      case NONE_OF -> !ANY_OF.test(left, right, evaluation);
+      case EQUAL ->
+          right.nodes().size() > 1
+              ? left.nodes().stream().anyMatch(setOf(right::nodes, invariant, evaluation)::contains)
+              : holdsForAny(left.nodes(), right.nodes(), evaluation);
+      case NOT_EQUAL -> !EQUAL.test(left, right, invariant, evaluation);
+      case NOT_IN -> !IN.test(left, right, invariant, evaluation);
+      case IN -> left.nodes().stream().anyMatch(members(right, invariant, evaluation)::contains);
+      case NONE_OF -> !ANY_OF.test(left, right, invariant, evaluation);
       case SUBSET_OF, ANY_OF -> {
-        List<JsonNode> set = members(right, evaluation);
+        ValueSet set = members(right, invariant, evaluation);
         yield collections(left, evaluation).stream()
             .anyMatch(array -> relates(array, set, evaluation));
       }
@@ -53,8 +65,18 @@ enum FilterOperator {
     };
   }
 
-  private static List<JsonNode> members(NodeList list, PathEvaluation evaluation) {
-    return Objects.requireNonNullElse(list.elements(evaluation), List.of());
+  private static ValueSet members(
+      NodeList list, @Nullable Object invariant, PathEvaluation evaluation) {
+    return setOf(
+        () -> Objects.requireNonNullElse(list.elements(evaluation), List.of()),
+        invariant,
+        evaluation);
+  }
+
+  private static ValueSet setOf(
+      Supplier<List<JsonNode>> values, @Nullable Object invariant, PathEvaluation evaluation) {
+    Supplier<ValueSet> set = () -> new ValueSet(values.get(), evaluation);
+    return invariant == null ? set.get() : evaluation.once(invariant, ValueSet.class, set);
   }
 
   private static List<JsonNode> collections(NodeList list, PathEvaluation evaluation) {
@@ -63,14 +85,13 @@ enum FilterOperator {
         : list.nodes();
   }
 
-  private boolean relates(JsonNode array, List<JsonNode> set, PathEvaluation evaluation) {
+  private boolean relates(JsonNode array, ValueSet set, PathEvaluation evaluation) {
     if (array.kind() != JsonKind.ARRAY) {
       return false;
     }
     evaluation.countRead(array);
     Stream<JsonNode> elements = evaluation.elementsOf(array).stream();
-    Predicate<JsonNode> isMember = e -> EQUAL.holdsForAny(List.of(e), set, evaluation);
-    return this == SUBSET_OF ? elements.allMatch(isMember) : elements.anyMatch(isMember);
+    return this == SUBSET_OF ? elements.allMatch(set::contains) : elements.anyMatch(set::contains);
   }
 
   private boolean holdsForAny(

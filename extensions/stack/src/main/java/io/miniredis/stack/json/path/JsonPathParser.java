@@ -15,6 +15,9 @@ final class JsonPathParser {
 
   private final PathScanner in;
   private int depth;
+  private int filters; // around the current position
+  private int relativeQueries; // so far, without those in completed filters
+  private int absoluteQueries;
 
   private JsonPathParser(String text) {
     in = new PathScanner(text);
@@ -93,12 +96,32 @@ final class JsonPathParser {
   }
 
   private PathExpression comparison() {
+    return onceIfInvariant(this::comparisonOrValue);
+  }
+
+  /** Parses a part of a filter. If it reads the document but not {@code @}, it runs only once. */
+  private PathExpression onceIfInvariant(Supplier<PathExpression> part) {
+    int relative = relativeQueries;
+    int absolute = absoluteQueries;
+    PathExpression expression = part.get();
+    return filters > 0
+            && relativeQueries == relative
+            && absoluteQueries > absolute
+            && !(expression instanceof InvariantExpression)
+        ? new InvariantExpression(expression)
+        : expression;
+  }
+
+  private PathExpression comparisonOrValue() {
     PathExpression left = sum();
     for (FilterOperator operator : FilterOperator.values()) {
       if (in.skip(operator.token)) {
+        int relative = relativeQueries;
         PathExpression right = sum();
+        Object invariant = relativeQueries == relative ? new Object() : null;
         return (current, e) ->
-            NodeList.of(operator.test(left.evaluate(current, e), right.evaluate(current, e), e));
+            NodeList.of(
+                operator.test(left.evaluate(current, e), right.evaluate(current, e), invariant, e));
       }
     }
     return left;
@@ -128,7 +151,7 @@ final class JsonPathParser {
   }
 
   private PathExpression sum() {
-    return infix("+-", () -> infix("*/%", this::signed));
+    return infix("+-", () -> infix("*/%", () -> onceIfInvariant(this::signed)));
   }
 
   private PathExpression infix(String symbols, Supplier<PathExpression> operand) {
@@ -167,7 +190,10 @@ final class JsonPathParser {
   private PathExpression primary() {
     String origin = in.oneOf("$@");
     if (origin != null) {
-      return new PathQuery(origin.equals("$"), selectors());
+      boolean isAbsolute = origin.equals("$");
+      absoluteQueries += isAbsolute ? 1 : 0;
+      relativeQueries += isAbsolute ? 0 : 1;
+      return new PathQuery(isAbsolute, selectors());
     }
     if (in.skip("(")) {
       PathExpression inner = nested(this::or);
@@ -251,7 +277,12 @@ final class JsonPathParser {
       return new PathSelector.Wildcard();
     }
     if (in.skip("?")) {
-      return new PathSelector.Filter(nested(this::or));
+      int relative = relativeQueries;
+      filters++;
+      PathExpression condition = nested(this::or);
+      filters--;
+      relativeQueries = relative; // this filter has its own @
+      return new PathSelector.Filter(condition);
     }
     if (in.hasString()) {
       return new PathSelector.Names(separated(",", in::string));

@@ -6,9 +6,11 @@ import io.miniredis.stack.json.value.JsonException;
 import io.miniredis.stack.json.value.JsonNode;
 import io.miniredis.stack.json.value.JsonNodes;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.PatternSyntaxException;
 
 /**
@@ -30,6 +32,8 @@ final class PathEvaluation {
   final HeapReservation heap;
   private final JsonNode root;
   private final Map<String, Optional<RegexPattern>> patterns = new HashMap<>();
+  private final Map<Object, Object> invariants = new IdentityHashMap<>(0);
+  private long invariantBytes;
   private long stepsLeft;
 
   PathEvaluation(JsonNode root, HeapReservation heap) {
@@ -47,6 +51,29 @@ final class PathEvaluation {
     if (stepsLeft < 0) {
       throw tooComplex();
     }
+  }
+
+  /** Computes a value at its first use, and keeps it. The key is compared by identity. */
+  <T> T once(Object key, Class<T> type, Supplier<T> computation) {
+    count(1);
+    Object value = invariants.get(key);
+    if (value == null) {
+      long mark = transientBytes();
+      value = computation.get();
+      invariantBytes += transientBytes() - mark;
+      invariants.put(key, value);
+    }
+    return type.cast(value);
+  }
+
+  /** The reserved bytes without those that {@link #once} keeps. */
+  long transientBytes() {
+    return heap.used() - invariantBytes;
+  }
+
+  /** Frees what was reserved since {@link #transientBytes} returned a mark. */
+  void rewind(long mark) {
+    heap.rewind(mark + invariantBytes);
   }
 
   /** Counts the search for one child of a value. */

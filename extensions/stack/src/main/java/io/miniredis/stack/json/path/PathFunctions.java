@@ -48,8 +48,8 @@ final class PathFunctions {
   private static NodeList binary(String name, NodeList a, NodeList b, PathEvaluation evaluation) {
     return switch (name) {
       case "+", "-", "*", "/", "%" -> arithmetic(name, a, b);
-      case "search" -> NodeList.of(FilterOperator.MATCHES.test(a, b, evaluation));
-      case "match" -> NodeList.of(FilterOperator.MATCHES.test(a, anchored(b), evaluation));
+      case "search" -> NodeList.of(FilterOperator.MATCHES.test(a, b, null, evaluation));
+      case "match" -> NodeList.of(FilterOperator.MATCHES.test(a, anchored(b), null, evaluation));
       case "index" -> {
         JsonNode index = b.single(JsonKind.NUMBER);
         yield index == null ? NodeList.NOTHING : element(a, (long) index.asDouble(), evaluation);

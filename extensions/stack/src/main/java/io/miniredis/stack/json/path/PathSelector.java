@@ -108,9 +108,9 @@ sealed interface PathSelector {
           from,
           evaluation,
           child -> {
-            long mark = evaluation.heap.used();
+            long mark = evaluation.transientBytes();
             boolean holds = condition.test(child.node(), evaluation);
-            evaluation.heap.rewind(mark);
+            evaluation.rewind(mark);
             if (holds) {
               found.accept(child);
             }

@@ -38,6 +38,7 @@ public final class TopK extends ProbabilisticValue {
   private static final HeavyHitter VACANT = new HeavyHitter(null, 0, 0);
   private static final int FINGERPRINT_SEED = 1919;
   private static final long MAX_COUNT = 0xffff_ffffL;
+  private static final int MAX_SINGLE_TRIALS = 16;
   private static final int BUCKET_BYTES = 8; // fingerprint and count
   private static final int HEAP_RECORD_BYTES = 24; // fingerprint, length, pointer and count
   private static final int POINTER_OFFSET = 8;
@@ -143,16 +144,30 @@ public final class TopK extends ProbabilisticValue {
       return store(bucket, fingerprint, Math.min(MAX_COUNT, count + increment));
     }
     double probability = StrictMath.pow(decay, (double) count);
-    for (int left = increment; left > 0; left--) {
-      if (nextRandom() < probability) {
-        if (--count == 0) {
-          return store(bucket, fingerprint, left);
-        }
-        probability /= decay;
+    for (int left = nextDecay(increment, probability);
+        left > 0;
+        left = nextDecay(left - 1, probability)) {
+      if (--count == 0) {
+        return store(bucket, fingerprint, left);
       }
+      probability /= decay;
     }
     store(bucket, owner(bucket), count);
     return 0;
+  }
+
+  /** Skips the trials that fail. Returns the number of the others, from the first success on. */
+  private int nextDecay(int trials, double probability) {
+    if (trials > MAX_SINGLE_TRIALS && probability < 1.0 / MAX_SINGLE_TRIALS) {
+      // The number of failures has a geometric distribution, so one draw replaces them all.
+      double failures = StrictMath.log1p(-nextRandom()) / StrictMath.log1p(-probability);
+      return failures < trials ? trials - (int) failures : 0;
+    }
+    int left = trials;
+    while (left > 0 && nextRandom() >= probability) {
+      left--;
+    }
+    return left;
   }
 
   /** A number from 0 to below 1, by Knuth's linear congruential generator for MMIX. */

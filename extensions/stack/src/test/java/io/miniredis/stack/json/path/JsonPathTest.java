@@ -9,6 +9,7 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.stack.json.value.JsonNode;
 import io.miniredis.stack.json.value.JsonNodes;
 import io.miniredis.stack.json.value.JsonParser;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -83,6 +84,27 @@ class JsonPathTest {
   void aLongChainNeedsNoStack() {
     assertThat(JsonPath.parse("$.limit" + " + 1".repeat(20_000)).values(SHOP, unlimited()))
         .containsExactly(JsonNodes.of(20_005));
+  }
+
+  /** With quadratic work, each of these would exceed the budget of steps. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          $.a[?(@ > $.a.avg())]                 | 10000
+          $.a[?(@ in $.b)]                      | 10000
+          $.a[?(@ == $.b[*])]                   | 10000
+          $.a[?($..nothing)]                    | 0
+          $.a[?($.b[?(@ < 2)] && @ < 3)]        | 3
+          $.a[?(@ nin $.b[?(@ >= 0)] && @ < 5)] | 2
+          """)
+  void whatDoesNotDependOnTheElementIsEvaluatedOnce(String path, int matches) {
+    String all = IntStream.range(0, 20_000).boxed().toList().toString();
+    String even = IntStream.range(0, 20_000).mapToObj(i -> 2.0 * i).toList().toString();
+    JsonNode document = parse("{\"a\":" + all + ",\"b\":" + even + "}");
+
+    assertThat(JsonPath.parse(path).values(document, unlimited())).hasSize(matches);
   }
 
   @Test
