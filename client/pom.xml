@@ -27,6 +27,7 @@
     <!--
       Lettuce's Netty modules, so that a user's build resolves our version and not Lettuce's older one.
       Only modules that Netty 4.1 has too: a BOM such as Spring Boot's must be able to replace them all.
+      Not netty-resolver-dns: Lettuce 6.6 does not bring it, and fails if it finds 4.2's beside Netty 4.1.
     -->
     <dependency>
       <groupId>io.netty</groupId>
@@ -35,10 +36,6 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-resolver-dns</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

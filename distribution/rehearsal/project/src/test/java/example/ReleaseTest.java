@@ -52,12 +52,16 @@ class ReleaseTest {
     }
   }
 
-  /** Lettuce alone would bring an older Netty, for some modules or for all. */
+  /** Lettuce alone would bring an older Netty. Only its DNS resolver stays at its version. */
   @Test
-  void allModulesOfNettyHaveOneVersion() {
+  void nettyHasTheVersionOfTheRelease() {
     assertEquals(
         List.of(System.getProperty("netty.version")),
-        Version.identify().values().stream().map(Version::artifactVersion).distinct().toList());
+        Version.identify().values().stream()
+            .filter(module -> !module.artifactId().contains("dns"))
+            .map(Version::artifactVersion)
+            .distinct()
+            .toList());
   }
 
   @Test

@@ -28,7 +28,7 @@ class RedisAddressTest {
   }
 
   private static String describe(RedisURI uri) {
-    RedisCredentials login = uri.getCredentialsProvider().resolveCredentials().block();
+    RedisCredentials login = uri.getCredentialsProviderAsync().resolveCredentialsAsync().toCompletableFuture().join();
     return (uri.isSsl() ? "tls:" : "")
         + (login.hasUsername() ? login.getUsername() + ":" : "")
         + (login.hasPassword() ? new String(login.getPassword()) + "@" : "")

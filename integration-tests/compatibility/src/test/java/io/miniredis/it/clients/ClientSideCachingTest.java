@@ -22,6 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Tests Lettuce's client-side cache with the standalone server, which invalidates it. */
+@SuppressWarnings("deprecation") // applications still use this API of Lettuce
 class ClientSideCachingTest {
   private static MiniRedisProcess server;
   private static RedisClient client;

@@ -152,6 +152,7 @@ class LettuceTest {
     try (StatefulRedisConnection<String, String> connection = connect(ProtocolVersion.RESP3)) {
       connection.sync().mset(Map.of("a", "1", "b", "2", "c", "3"));
 
+      @SuppressWarnings("deprecation") // Spring Data Redis still calls it
       List<String> keys = connection.reactive().keys("*").collectList().block();
 
       assertThat(keys).containsExactlyInAnyOrder("a", "b", "c");

@@ -1,5 +1,6 @@
 package io.miniredis.it.embedded;
 
+import static java.util.stream.Collectors.toMap;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -48,10 +49,10 @@ class LettuceSearchTest {
     redis.ftCreate(
         "products",
         List.of(
-            TextFieldArgs.<String>builder().name("title").build(),
-            TagFieldArgs.<String>builder().name("kind").build(),
-            NumericFieldArgs.<String>builder().name("price").sortable().build(),
-            VectorFieldArgs.<String>builder()
+            TextFieldArgs.builder().name("title").build(),
+            TagFieldArgs.builder().name("kind").build(),
+            NumericFieldArgs.builder().name("price").sortable().build(),
+            VectorFieldArgs.builder()
                 .name("look")
                 .flat()
                 .type(VectorFieldArgs.VectorType.FLOAT32)
@@ -75,13 +76,13 @@ class LettuceSearchTest {
   @Test
   void searchesAndHighlights() {
     var options =
-        SearchArgs.<String, String>builder()
+        SearchArgs.<String>builder()
             .withScores()
             .returnField("title")
             .highlightField("title")
             .build();
 
-    SearchReply<String, String> reply = redis.ftSearch("products", "lamps @price:[0 50]", options);
+    SearchReply<String> reply = redis.ftSearch("products", "lamps @price:[0 50]", options);
 
     assertThat(fields(reply)).containsExactly(Map.of("title", "desk <b>lamp</b>"));
     assertThat(reply.getResults().getFirst().getScore()).isPositive();
@@ -90,8 +91,8 @@ class LettuceSearchTest {
   @Test
   void searchesVectors() {
     var options =
-        SearchArgs.<String, String>builder()
-            .param("v", vector(5))
+        SearchArgs.<String>builder()
+            .param("v", vector(5).getBytes(ISO_8859_1))
             .returnField("title")
             .returnField("distance")
             .build();
@@ -104,10 +105,10 @@ class LettuceSearchTest {
 
   @Test
   void aggregatesWithACursor() {
-    var sum = AggregateArgs.Reducer.<String, String>sum("@price").as("sum");
+    var sum = AggregateArgs.Reducer.sum("@price").as("sum");
     var pipeline =
-        AggregateArgs.<String, String>builder()
-            .groupBy(AggregateArgs.GroupBy.<String, String>of("kind").reduce(sum))
+        AggregateArgs.builder()
+            .groupBy(AggregateArgs.GroupBy.of("kind").reduce(sum))
             .sortBy("sum", AggregateArgs.SortDirection.DESC)
             .withCursor(AggregateArgs.WithCursor.of(1L))
             .build();
@@ -134,8 +135,10 @@ class LettuceSearchTest {
         .containsExactly("lamp");
   }
 
-  private static List<Map<String, String>> fields(SearchReply<String, String> reply) {
-    return reply.getResults().stream().map(SearchReply.SearchResult::getFields).toList();
+  private static List<Map<String, String>> fields(SearchReply<String> reply) {
+    return reply.getResults().stream()
+        .map(result -> result.getFields().entrySet().stream().collect(toMap(Map.Entry::getKey, field -> field.getValue().asString())))
+        .toList();
   }
 
   private static String vector(float x) {
