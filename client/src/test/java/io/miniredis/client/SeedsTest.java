@@ -40,7 +40,12 @@ class SeedsTest {
     assertThat(uri.isSsl()).isTrue();
     assertThat(uri.getDatabase()).isEqualTo(3);
     assertThat(uri.getTimeout()).isEqualTo(Duration.ofSeconds(5));
-    assertThat(uri.getCredentialsProviderAsync().resolveCredentialsAsync().toCompletableFuture().join().getPassword())
+    assertThat(
+            uri.getCredentialsProviderAsync()
+                .resolveCredentialsAsync()
+                .toCompletableFuture()
+                .join()
+                .getPassword())
         .isEqualTo("secret".toCharArray());
   }
 

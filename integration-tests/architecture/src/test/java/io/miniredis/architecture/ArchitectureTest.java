@@ -109,7 +109,7 @@ class ArchitectureTest {
             .should()
             .onlyDependOnClassesThat(
                 resideInAnyPackage(with(LUA))
-                    .or(fullyQualifiedNames("io.miniredis.protocol.Numbers"))));
+                    .or(fullyQualifiedNames("io.miniredis.protocol.(Numbers|ByteSearch)"))));
   }
 
   @Test

@@ -28,7 +28,8 @@ class RedisAddressTest {
   }
 
   private static String describe(RedisURI uri) {
-    RedisCredentials login = uri.getCredentialsProviderAsync().resolveCredentialsAsync().toCompletableFuture().join();
+    RedisCredentials login =
+        uri.getCredentialsProviderAsync().resolveCredentialsAsync().toCompletableFuture().join();
     return (uri.isSsl() ? "tls:" : "")
         + (login.hasUsername() ? login.getUsername() + ":" : "")
         + (login.hasPassword() ? new String(login.getPassword()) + "@" : "")

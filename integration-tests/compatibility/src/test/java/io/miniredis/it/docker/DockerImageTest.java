@@ -181,7 +181,10 @@ class DockerImageTest {
         assertThat(jedis.set("key", "value")).isEqualTo("OK");
         assertThat(jedis.save()).isEqualTo("OK");
       }
-      assertThat(sealed.getLogs()).doesNotContain("WARNING", "rror");
+      assertThat(sealed.getLogs())
+          .containsOnlyOnce("WARNING")
+          .contains("WARNING: Redis does not require authentication")
+          .doesNotContain("rror");
     }
   }
 

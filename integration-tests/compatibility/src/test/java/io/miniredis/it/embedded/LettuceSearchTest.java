@@ -1,7 +1,7 @@
 package io.miniredis.it.embedded;
 
-import static java.util.stream.Collectors.toMap;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lettuce.core.ClientOptions;
@@ -137,7 +137,10 @@ class LettuceSearchTest {
 
   private static List<Map<String, String>> fields(SearchReply<String> reply) {
     return reply.getResults().stream()
-        .map(result -> result.getFields().entrySet().stream().collect(toMap(Map.Entry::getKey, field -> field.getValue().asString())))
+        .map(
+            result ->
+                result.getFields().entrySet().stream()
+                    .collect(toMap(Map.Entry::getKey, field -> field.getValue().asString())))
         .toList();
   }
 
