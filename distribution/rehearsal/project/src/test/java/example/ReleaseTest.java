@@ -56,7 +56,7 @@ class ReleaseTest {
   @Test
   void nettyHasTheVersionOfTheRelease() {
     assertEquals(
-        List.of(System.getProperty("netty.version")),
+        List.of(System.getProperty("release.netty")),
         Version.identify().values().stream()
             .filter(module -> !module.artifactId().contains("dns"))
             .map(Version::artifactVersion)
