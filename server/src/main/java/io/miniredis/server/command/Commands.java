@@ -89,7 +89,7 @@ public final class Commands {
         case STRING -> StringCommands.addTo(list, server);
         case GENERIC -> GenericCommands.addTo(list, server);
         case SERVER -> ServerCommands.addTo(list, server);
-        case HASH -> HashCommands.addTo(list, server);
+        case HASH -> HashCommands.addTo(list);
         case LIST -> ListCommands.addTo(list);
         case SET -> SetCommands.addTo(list);
         case SORTED_SET -> SortedSetCommands.addTo(list);

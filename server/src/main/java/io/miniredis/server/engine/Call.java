@@ -10,6 +10,7 @@ import io.miniredis.server.engine.keyspace.Databases;
 import io.miniredis.server.engine.keyspace.DetachedKey;
 import io.miniredis.server.engine.keyspace.KeyEntry;
 import io.miniredis.server.engine.keyspace.KeyRecords;
+import io.miniredis.server.engine.keyspace.LastElement;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shard;
 import io.miniredis.server.engine.keyspace.Subkeys;
@@ -531,19 +532,30 @@ public final class Call extends Arguments {
     keys.forgetAddress();
   }
 
+  /** Counts a value as an expired key, which is not stored because its expiry has passed. */
+  public void countExpired() {
+    keyChanges.countExpired();
+  }
+
   /** Lets the rest of this call find keys that have expired and are not deleted yet. */
   public void ignoreExpiry() {
     keys.ignoreExpiry();
   }
 
+  /** Deletes the expired elements of a key, and the key with the last one. */
+  public void expireElements(int arg) {
+    lastEntry = null;
+    keys.expireElements(arg, keys.allExpired(), LastElement.DELETES_KEY);
+  }
+
   /**
-   * Removes expired elements of a key, and the key with the last one. To be called before the
-   * command takes the value.
-   *
-   * @param all false for those only that are arguments
+   * Deletes the expired elements that every {@code step}th argument from {@code first} to before
+   * {@code end} names.
    */
-  public void expireElements(int arg, boolean all) {
-    keys.expireElements(arg, all);
+  public void expireElements(int arg, int first, int end, int step, LastElement last) {
+    created = last == LastElement.KEEPS_KEY ? arg : created; // a failure leaves no empty value
+    lastEntry = null;
+    keys.expireElements(arg, keys.namedExpired(first, end, step), last);
   }
 
   // ---- strings

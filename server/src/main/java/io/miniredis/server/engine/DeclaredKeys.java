@@ -3,8 +3,10 @@ package io.miniredis.server.engine;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.keyspace.DatabaseShard;
+import io.miniredis.server.engine.keyspace.DatabaseShard.ElementExpiry;
 import io.miniredis.server.engine.keyspace.KeyRecords;
 import io.miniredis.server.engine.keyspace.KeyTable;
+import io.miniredis.server.engine.keyspace.LastElement;
 import io.miniredis.server.engine.keyspace.LruLfuClock;
 import io.miniredis.server.engine.keyspace.Prefetcher;
 import io.miniredis.server.engine.keyspace.ServerConditions;
@@ -18,7 +20,7 @@ import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Arrays;
-import java.util.function.Consumer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -247,52 +249,47 @@ final class DeclaredKeys {
   private int beforeWrite(int arg, int address) {
     keyChanges.written(args.buffer(), args.offset(arg), args.length(arg)); // new keys too
     keyspace(arg).beforeCommand(address, args.bytes());
-    if (address < 0) {
+    if (address < 0 || !conditions.has(ServerConditions.LOGGED)) {
       return address;
     }
-    return conditions.has(ServerConditions.LOGGED)
-        ? expireElements(arg, address, spec.gathers)
-        : address;
-  }
-
-  /**
-   * Removes expired elements of a key, and the key with the last one. To be called before the
-   * command takes the value.
-   *
-   * @param all false for those only that are arguments
-   */
-  void expireElements(int arg, boolean all) {
-    int address = locate(arg);
-    if (address >= 0 && (spec.writes || !conditions.has(ServerConditions.FROZEN))) {
-      locatedAt(arg, expireElements(arg, address, all));
-    }
-  }
-
-  private int expireElements(int arg, int address, boolean all) {
     DatabaseShard keys = keyspace(arg);
     Value value = keys.records.objectValue(address);
     if (value == null || value.nextExpiry() > now) {
       return address;
     }
-    int n = keys.expireElements(address, hash(arg), all ? this::expireAll : this::expireNamed);
+    ElementExpiry expiry = spec.gathers ? allExpired() : namedExpired(1, args.argc(), 1);
+    int n = keys.expireElements(address, hash(arg), expiry, LastElement.DELETES_KEY);
     return n > 0 && value.isEmpty() ? KeyTable.ABSENT : address;
   }
 
-  private int expireAll(Value value, Consumer<Slice> gone) {
-    return value.expireElements(now, Integer.MAX_VALUE, gone);
+  /** Deletes expired elements of a key whose value the command has found. */
+  void expireElements(int arg, ElementExpiry expiry, LastElement last) {
+    if (spec.writes || !conditions.has(ServerConditions.FROZEN)) {
+      DatabaseShard keys = keyspace(arg);
+      int address = locate(arg);
+      Value value = Objects.requireNonNull(keys.records.objectValue(address));
+      keys.expireElements(address, hash(arg), expiry, last);
+      locatedAt(arg, value.isEmpty() && last != LastElement.KEEPS_KEY ? KeyTable.ABSENT : address);
+    }
   }
 
-  /** Removes the expired elements that the arguments name. */
-  private int expireNamed(Value value, Consumer<Slice> gone) {
-    Slice name = new Slice();
-    int n = 0;
-    for (int i = 1; i < args.argc(); i++) {
-      if (value.removeIfExpired(name.wrap(args.buffer(), args.offset(i), args.length(i)), now)) {
-        gone.accept(name);
-        n++;
+  ElementExpiry allExpired() {
+    return (value, gone) -> value.expireElements(now, Integer.MAX_VALUE, gone);
+  }
+
+  /** Removes the expired elements that some of the arguments name. */
+  ElementExpiry namedExpired(int first, int end, int step) {
+    return (value, gone) -> {
+      Slice name = new Slice();
+      int n = 0;
+      for (int i = first; i < end; i += step) {
+        if (value.removeIfExpired(name.wrap(args.buffer(), args.offset(i), args.length(i)), now)) {
+          gone.accept(name);
+          n++;
+        }
       }
-    }
-    return n;
+      return n;
+    };
   }
 
   DatabaseShard keyspace(int arg) {

@@ -157,6 +157,10 @@ final class KeyChanges implements KeyspaceListener {
     }
   }
 
+  void countExpired() {
+    stats.expiredKeys.increment();
+  }
+
   // ---- KeyspaceListener
 
   @Override
@@ -196,15 +200,16 @@ final class KeyChanges implements KeyspaceListener {
   }
 
   @Override
-  public void elementsExpired(
-      int database, byte[] key, ValueType<?> type, boolean emptied, Subkeys subkeys) {
+  public void elementsExpired(int database, byte[] key, ValueType<?> type, Subkeys subkeys) {
     boolean members = type == SetValue.TYPE;
     KeyspaceEvent event = members ? KeyspaceEvent.MEMBERS_EXPIRED : KeyspaceEvent.FIELDS_EXPIRED;
     removed(database, key, event);
     notifications.notifySubkeyEvent(Slice.of(key), database, event, subkeys);
-    if (emptied) {
-      removed(database, key, KeyspaceEvent.DEL);
-    }
+  }
+
+  @Override
+  public void emptied(int database, byte[] key) {
+    removed(database, key, KeyspaceEvent.DEL);
   }
 
   private void removed(int database, byte[] key, KeyspaceEvent event) {

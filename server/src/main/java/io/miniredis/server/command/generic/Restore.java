@@ -129,6 +129,7 @@ final class Restore implements Command {
     }
     long expiry = ttl == 0 ? PackedRecord.NO_EXPIRY : absolute ? ttl : ttl + call.time();
     if (ttl != 0 && expiry <= call.now()) {
+      call.countExpired();
       if (call.delete(1)) {
         call.changed(1, KeyspaceEvent.DEL);
         propagateDeletion(call);

@@ -2,7 +2,6 @@ package io.miniredis.server.command.generic;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.value.bytes.Slice;
-import io.miniredis.server.value.hash.HashValue;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -77,7 +76,6 @@ final class SortPattern {
     if (wanted == null) {
       return call.databases().findString(call.database(), key, call.now(), into);
     }
-    HashValue hash = call.databases().find(call.database(), key, call.now(), HashValue.TYPE);
-    return hash != null && hash.get(wanted, call.now(), into);
+    return call.databases().findField(call.database(), key, wanted, call.now(), into);
   }
 }

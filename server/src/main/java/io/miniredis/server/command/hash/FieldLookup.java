@@ -1,47 +1,75 @@
 package io.miniredis.server.command.hash;
 
+import io.miniredis.server.command.shared.ElementOptions;
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.engine.keyspace.ServerConditions;
-import io.miniredis.server.engine.spec.KeyspaceEvent;
-import io.miniredis.server.engine.stats.ServerStats;
+import io.miniredis.server.engine.keyspace.LastElement;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.hash.HashValue;
+import org.jspecify.annotations.Nullable;
 
-/** Reads single fields of a hash. A field that has expired is deleted on the way. */
+/**
+ * The lookup of fields in the hash at argument 1, for all commands that read them. It deletes the
+ * named fields that have expired, and the key with the last one. A hash that has lost its key in
+ * this way is empty.
+ *
+ * <p>The events are those of Redis: the last field of a hash has its {@code hexpired} only with
+ * commands that have the keyword FIELDS. The older ones publish just {@code del} for it.
+ */
 final class FieldLookup {
-  private final ServerConditions conditions;
-  private final ServerStats serverStats;
+  private FieldLookup() {}
 
-  FieldLookup(ServerConditions conditions, ServerStats serverStats) {
-    this.conditions = conditions;
-    this.serverStats = serverStats;
+  /** The hash, for a command whose fields are the arguments from 2 to before {@code end}. */
+  static @Nullable HashValue find(Call call, int end) {
+    HashValue hash = call.find(1, HashValue.TYPE);
+    if (hasExpired(call, hash)) {
+      call.expireElements(1, 2, end, 1, LastElement.DELETES_KEY_SILENTLY);
+    }
+    return hash;
   }
 
-  /**
-   * Points {@code into} at the value of a field of the hash at argument 1; false if there is no
-   * such field.
-   */
-  boolean get(Call call, HashValue hash, Slice field, Slice into) {
-    if (hash.get(field, call.now(), into)) {
-      return true;
+  /** The hash, created if need be, for a command that updates the field at argument 2. */
+  static HashValue findOrCreate(Call call) {
+    HashValue hash = call.findOrCreate(1, HashValue.TYPE);
+    if (hasExpired(call, hash)) {
+      call.expireElements(1, 2, 3, 1, LastElement.DELETES_KEY_SILENTLY);
+      return call.findOrCreate(1, HashValue.TYPE);
     }
-    if (!conditions.has(ServerConditions.FROZEN) && hash.removeIfExpired(field, call.now())) {
-      if (call.propagation().isPropagated()) { // replaying the read would not delete the field
-        call.propagation().effect("HDEL").add(call.arg(1)).add(field).end();
-      }
-      serverStats.expiredElements.increment();
-      call.changed(1, KeyspaceEvent.FIELDS_EXPIRED, call.subkeys().add(field));
-    }
-    return false;
+    return hash;
   }
 
-  /** Replies with the value of a field of the hash at argument 1, or nil. */
-  void reply(Call call, HashValue hash, Slice field) {
+  /** For a command that parses its FIELDS after it has found the hash. */
+  static void expire(Call call, @Nullable HashValue hash, int first, int end) {
+    if (hasExpired(call, hash)) {
+      call.expireElements(1, first, end, 1, LastElement.DELETES_KEY);
+    }
+  }
+
+  /** The hash, for a command that sets fields if all (FXX) or none (FNX) of them exist. */
+  static @Nullable HashValue find(Call call, ElementOptions options) {
+    HashValue hash = call.find(1, HashValue.TYPE);
+    if (options.isConditional() && hasExpired(call, hash)) {
+      LastElement last = options.isMet(null, 2) ? LastElement.KEEPS_KEY : LastElement.DELETES_KEY;
+      call.expireElements(1, options.names().first(), options.names().end(), 2, last);
+    }
+    return hash;
+  }
+
+  /** The hash without any expired field, for a command that picks fields by chance. */
+  static @Nullable HashValue findWhole(Call call) {
+    HashValue hash = call.find(1, HashValue.TYPE);
+    if (hasExpired(call, hash)) {
+      call.expireElements(1);
+    }
+    return hash;
+  }
+
+  private static boolean hasExpired(Call call, @Nullable HashValue hash) {
+    return hash != null && hash.nextExpiry() <= call.now();
+  }
+
+  /** The value of the field at an argument, valid as a {@link Call#scratch}; null if absent. */
+  static @Nullable Slice value(Call call, @Nullable HashValue hash, int field) {
     Slice value = call.scratch();
-    if (get(call, hash, field, value)) {
-      call.reply(value);
-    } else {
-      call.reply().nil();
-    }
+    return hash != null && hash.get(call.arg(field), call.now(), value) ? value : null;
   }
 }

@@ -7,12 +7,6 @@ import io.miniredis.server.value.hash.HashValue;
 
 /** Replies with 1 if a hash has a field, else 0. */
 final class HExists implements Command {
-  private final FieldLookup fields;
-
-  HExists(FieldLookup fields) {
-    this.fields = fields;
-  }
-
   static final CommandSpec HEXISTS =
       CommandSpec.hash("HEXISTS", 3, "key field")
           .fast()
@@ -22,8 +16,7 @@ final class HExists implements Command {
 
   @Override
   public void execute(Call call) {
-    HashValue hash = call.find(1, HashValue.TYPE);
-    boolean exists = hash != null && fields.get(call, hash, call.arg(2), call.scratch());
-    call.reply().integer(exists ? 1 : 0);
+    HashValue hash = FieldLookup.find(call, 3);
+    call.reply().integer(FieldLookup.value(call, hash, 2) == null ? 0 : 1);
   }
 }

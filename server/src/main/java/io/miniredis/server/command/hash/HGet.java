@@ -7,12 +7,6 @@ import io.miniredis.server.value.hash.HashValue;
 
 /** Replies with the value of a field; nil if there is no such field or key. */
 final class HGet implements Command {
-  private final FieldLookup fields;
-
-  HGet(FieldLookup fields) {
-    this.fields = fields;
-  }
-
   static final CommandSpec HGET =
       CommandSpec.hash("HGET", 3, "key field")
           .fast()
@@ -22,11 +16,7 @@ final class HGet implements Command {
 
   @Override
   public void execute(Call call) {
-    HashValue hash = call.find(1, HashValue.TYPE);
-    if (hash == null) {
-      call.reply().nil();
-    } else {
-      fields.reply(call, hash, call.arg(2));
-    }
+    HashValue hash = FieldLookup.find(call, 3);
+    call.reply(FieldLookup.value(call, hash, 2));
   }
 }

@@ -31,6 +31,7 @@ final class HGetDel implements Command {
     HashValue hash = call.find(1, HashValue.TYPE);
     int first = ElementsArgument.parseRest(call, ExpiringElement.FIELD);
     HashReply.requireRoom(call, hash, first, call.argc());
+    FieldLookup.expire(call, hash, first, call.argc());
     Slice value = call.scratch();
     Subkeys subkeys = call.subkeys();
     boolean removed = false;

@@ -37,6 +37,7 @@ final class HGetEx implements Command {
     ElementOptions options = ElementOptions.ofRead(call, ExpiringElement.FIELD);
     ElementsArgument fields = options.names();
     HashReply.requireRoom(call, hash, fields.first(), fields.end());
+    FieldLookup.expire(call, hash, fields.first(), fields.end());
     if (hash != null && options.expiry() != ElementOptions.KEEP) {
       hash.announceExpiries();
     }

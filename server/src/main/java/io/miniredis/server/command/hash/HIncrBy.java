@@ -31,8 +31,7 @@ final class HIncrBy implements Command {
   @Override
   public void execute(Call call) {
     long delta = call.longArg(3);
-    call.expireElements(1, false);
-    HashValue hash = call.findOrCreate(1, HashValue.TYPE);
+    HashValue hash = FieldLookup.findOrCreate(call);
     Slice text = call.scratch();
     long value = 0;
     if (hash.get(call.arg(2), call.now(), text)) {

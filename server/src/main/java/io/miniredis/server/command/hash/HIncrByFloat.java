@@ -42,8 +42,7 @@ final class HIncrByFloat implements Command {
     if (!delta.isFinite()) {
       throw NOT_FINITE;
     }
-    call.expireElements(1, false);
-    HashValue hash = call.findOrCreate(1, HashValue.TYPE);
+    HashValue hash = FieldLookup.findOrCreate(call);
     Slice text = call.scratch();
     LongDouble sum = delta;
     if (hash.get(call.arg(2), call.now(), text)) {

@@ -7,12 +7,6 @@ import io.miniredis.server.value.hash.HashValue;
 
 /** Replies with an array of the values of fields, nil for each absent one. */
 final class HMGet implements Command {
-  private final FieldLookup fields;
-
-  HMGet(FieldLookup fields) {
-    this.fields = fields;
-  }
-
   static final CommandSpec HMGET =
       CommandSpec.hash("HMGET", -3, "key field [field ...]")
           .fast()
@@ -22,15 +16,10 @@ final class HMGet implements Command {
 
   @Override
   public void execute(Call call) {
-    call.expireElements(1, false); // one keyspace event for all of them
-    HashValue hash = call.find(1, HashValue.TYPE);
+    HashValue hash = FieldLookup.find(call, call.argc());
     call.reply().array(call.argc() - 2L);
     for (int i = 2; i < call.argc(); i++) {
-      if (hash == null) {
-        call.reply().nil();
-      } else {
-        fields.reply(call, hash, call.arg(i));
-      }
+      call.reply(FieldLookup.value(call, hash, i));
     }
   }
 }

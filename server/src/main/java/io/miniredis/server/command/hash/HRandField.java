@@ -40,8 +40,7 @@ final class HRandField implements Command {
     if (withValues && Math.abs(count) > Long.MAX_VALUE / 2) {
       throw CommandError.OUT_OF_RANGE;
     }
-    call.expireElements(1, true);
-    HashValue hash = call.find(1, HashValue.TYPE);
+    HashValue hash = FieldLookup.findWhole(call);
     int size = hash == null ? 0 : hash.size(call.now());
     if (hash == null || size == 0 || count == 0) {
       call.reply().array(0);
@@ -53,8 +52,7 @@ final class HRandField implements Command {
   }
 
   private static void one(Call call) {
-    call.expireElements(1, true);
-    HashValue hash = call.find(1, HashValue.TYPE);
+    HashValue hash = FieldLookup.findWhole(call);
     int p = hash == null ? HashValue.NONE : ElementPicks.one(call, hash);
     if (hash == null || p == HashValue.NONE) {
       call.reply().nil();

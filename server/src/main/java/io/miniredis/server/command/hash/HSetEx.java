@@ -37,7 +37,7 @@ final class HSetEx implements Command {
   @Override
   public void execute(Call call) {
     ElementOptions options = ElementOptions.ofWrite(call, ExpiringElement.FIELD, 2);
-    if (!options.isMet(call.find(1, HashValue.TYPE), 2)) {
+    if (!options.isMet(FieldLookup.find(call, options), 2)) {
       call.reply().integer(0);
       return;
     }

@@ -17,8 +17,7 @@ final class HSetNx implements Command {
 
   @Override
   public void execute(Call call) {
-    call.expireElements(1, false);
-    HashValue hash = call.findOrCreate(1, HashValue.TYPE);
+    HashValue hash = FieldLookup.findOrCreate(call);
     if (hash.contains(call.arg(2), call.now())) {
       call.reply().integer(0);
       return;

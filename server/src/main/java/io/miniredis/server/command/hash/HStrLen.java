@@ -4,16 +4,9 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Slice;
-import io.miniredis.server.value.hash.HashValue;
 
 /** Replies with the length of a field's value in bytes; 0 if there is no such field. */
 final class HStrLen implements Command {
-  private final FieldLookup fields;
-
-  HStrLen(FieldLookup fields) {
-    this.fields = fields;
-  }
-
   static final CommandSpec HSTRLEN =
       CommandSpec.hash("HSTRLEN", 3, "key field")
           .fast()
@@ -23,9 +16,7 @@ final class HStrLen implements Command {
 
   @Override
   public void execute(Call call) {
-    HashValue hash = call.find(1, HashValue.TYPE);
-    Slice value = call.scratch();
-    boolean exists = hash != null && fields.get(call, hash, call.arg(2), value);
-    call.reply().integer(exists ? value.length() : 0);
+    Slice value = FieldLookup.value(call, FieldLookup.find(call, 3), 2);
+    call.reply().integer(value == null ? 0 : value.length());
   }
 }

@@ -79,6 +79,11 @@ public final class ElementOptions {
     return true;
   }
 
+  /** Whether it matters if the elements exist. */
+  public boolean isConditional() {
+    return condition != 0;
+  }
+
   private ElementOptions parse(int step) {
     for (int i = 2; i < call.argc(); ) {
       Slice word = call.arg(i);

@@ -35,7 +35,7 @@ final class DelEx implements Command {
   /** Adds the access to the value that a condition needs. */
   @Override
   public KeySpec use(KeySpec key, Arguments args) {
-    return args.argc() == 2 ? remove(1, DELETE) : readWrite(1, ACCESS, DELETE);
+    return args.argc() == 2 ? remove(1, DELETE) : readWrite(1, DELETE);
   }
 
   static final CommandSpec DELEX =

@@ -108,6 +108,7 @@ final class IncrExOptions {
     boolean expires = call.expiry(1) != PackedRecord.NO_EXPIRY;
     boolean set = expiryAt != 0 && !(onlyNew && expires);
     if (set && expiry <= call.now()) {
+      call.countExpired();
       call.delete(1);
       call.changed(1, KeyspaceEvent.DEL);
       StatePropagation.ofString(call, 1);

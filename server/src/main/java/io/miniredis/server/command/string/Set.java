@@ -41,15 +41,17 @@ final class Set implements Command {
     return true;
   }
 
-  /** Adds the access to the old value that GET, IFEQ and the like need. */
+  /** Only GET needs the permission to read. IFEQ and the like do not, as in Redis. */
   @Override
   public KeySpec use(KeySpec key, Arguments args) {
+    boolean compares = false;
     for (int i = 3; i < args.argc(); i++) {
-      if (args.argIs(i, "GET") || ValueCondition.at(args, i) != null) {
+      if (args.argIs(i, "GET")) {
         return readWrite(1, ACCESS, UPDATE);
       }
+      compares |= ValueCondition.at(args, i) != null;
     }
-    return overwrite(1, UPDATE);
+    return compares ? readWrite(1, UPDATE) : overwrite(1, UPDATE);
   }
 
   static final CommandSpec SET =
@@ -153,6 +155,7 @@ final class Set implements Command {
   private static void store(Call call, long at, long given) {
     boolean expires = given != PackedRecord.NO_EXPIRY;
     if (expires && at <= call.now()) {
+      call.countExpired();
       if (!call.delete(1)) {
         return;
       }

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
-import java.util.function.ToIntBiFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -578,36 +577,48 @@ public final class DatabaseShard {
     if (address < 0) {
       return 0;
     }
-    return expireElements(address, hash, (v, gone) -> v.expireElements(now, max, gone));
+    return expireElements(
+        address, hash, (v, gone) -> v.expireElements(now, max, gone), LastElement.DELETES_KEY);
+  }
+
+  /** Removes expired elements from a value, passes on the name of each, and counts them. */
+  public interface ElementExpiry {
+    int remove(Value value, Consumer<Slice> gone);
   }
 
   /**
    * Deletes expired elements of a key, and the key if none is left.
    *
-   * @param removal removes them from the value, passes on the name of each, and counts them
    * @return how many were deleted
    */
-  public int expireElements(
-      int address, long hash, ToIntBiFunction<Value, Consumer<Slice>> removal) {
+  public int expireElements(int address, long hash, ElementExpiry expiry, LastElement last) {
     beforeChange(address);
     KeyEntry entry = Objects.requireNonNull(records.entry(address));
     byte[] key = entry.key();
     ValueType<?> type = entry.value.type();
     Subkeys subkeys = listener.subkeys();
+    boolean isSilent = last == LastElement.DELETES_KEY_SILENTLY;
     int n =
-        removal.applyAsInt(
+        expiry.remove(
             entry.value,
             element -> {
-              subkeys.add(element);
+              if (!isSilent || !entry.value.isEmpty()) {
+                subkeys.add(element);
+              }
               listener.elementExpires(database, key, type, element);
             });
     account(entry, hash); // schedules it again, even if no element was due
     if (n > 0) {
-      boolean emptied = entry.value.isEmpty();
+      boolean emptied = entry.value.isEmpty() && last != LastElement.KEEPS_KEY;
       if (emptied) {
         remove(address);
       }
-      listener.elementsExpired(database, key, type, emptied, subkeys);
+      if (n > 1 || !emptied || !isSilent) {
+        listener.elementsExpired(database, key, type, subkeys);
+      }
+      if (emptied) {
+        listener.emptied(database, key);
+      }
     }
     return n;
   }

@@ -1,9 +1,9 @@
 package io.miniredis.server.engine.keyspace;
 
 import io.miniredis.server.value.Value;
-import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.hash.HashValue;
 import io.miniredis.server.value.table.PackedRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,13 +77,27 @@ public final class Databases {
   }
 
   /**
-   * The value that a key holds, under a name that need not be an argument; null if the key does not
-   * exist or holds another type.
+   * Points {@code into} at a field of the hash that a key holds; false if there is none. Deletes
+   * the field if it has expired, as HGET does.
    */
-  public <T extends Value> @Nullable T find(int database, Slice key, long now, ValueType<T> type) {
+  public boolean findField(int database, Slice key, Slice field, long now, Slice into) {
     DatabaseShard k = shardOf(database, key);
-    Value value = k.records.value(locate(k, database, key, now));
-    return type.valueClass().isInstance(value) ? type.valueClass().cast(value) : null;
+    int address = locate(k, database, key, now);
+    if (!(k.records.value(address) instanceof HashValue hash)) {
+      return false;
+    }
+    if (hash.nextExpiry() <= now && !listener.isPaused()) {
+      DatabaseShard.ElementExpiry expiry =
+          (value, gone) -> {
+            if (!value.removeIfExpired(field, now)) {
+              return 0;
+            }
+            gone.accept(field);
+            return 1;
+          };
+      k.expireElements(address, Hashing.hash(key), expiry, LastElement.DELETES_KEY_SILENTLY);
+    }
+    return hash.get(field, now, into);
   }
 
   private DatabaseShard shardOf(int database, Slice key) {

@@ -17,9 +17,11 @@ public interface KeyspaceListener {
   /** An element of a key (a hash field or a set member) has expired. */
   void elementExpires(int database, byte[] key, ValueType<?> type, Slice element);
 
-  /** Elements of a key have expired; {@code emptied}: the key was deleted with the last one. */
-  void elementsExpired(
-      int database, byte[] key, ValueType<?> type, boolean emptied, Subkeys subkeys);
+  /** Elements of a key have expired. */
+  void elementsExpired(int database, byte[] key, ValueType<?> type, Subkeys subkeys);
+
+  /** A key was deleted, since its last element has expired. */
+  void emptied(int database, byte[] key);
 
   /**
    * A key was evicted.

@@ -133,7 +133,10 @@ public final class LocalWrites {
     Value value = address < 0 ? null : keys.records.objectValue(address);
     if (value != null && value.nextExpiry() <= now) {
       keys.expireElements(
-          address, due.hash, (each, gone) -> each.expireElements(now, ELEMENTS_PER_STEP, gone));
+          address,
+          due.hash,
+          (each, gone) -> each.expireElements(now, ELEMENTS_PER_STEP, gone),
+          LastElement.DELETES_KEY);
     }
     changed(keys, due.name.database, Slice.of(key));
   }
