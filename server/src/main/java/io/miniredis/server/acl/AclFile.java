@@ -12,7 +12,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The ACL file (setting {@code aclfile}): one user per line, {@code user NAME rule...}. */
+/**
+ * The ACL file (setting {@code aclfile}): one user per line, {@code user NAME rule...}. A line that
+ * starts with # is a comment.
+ */
 public final class AclFile {
   /**
    * The parsed file.
@@ -41,7 +44,8 @@ public final class AclFile {
     }
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i).strip();
-      String error = line.isEmpty() ? "" : parse(List.of(line.split("\\s+")), parsed);
+      boolean isBlank = line.isEmpty() || line.startsWith("#");
+      String error = isBlank ? "" : parse(List.of(line.split("\\s+")), parsed);
       if (!error.isEmpty()) {
         errors.add(file + ":" + (i + 1) + error);
       }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -50,6 +51,8 @@ final class AclSelectorParser {
   }
 
   AclSelector toSelector() {
+    // Patterns may follow %RW~*, but not ~*, which is how it is written.
+    keys.sort(Comparator.comparing(key -> key.toString().equals("~*")));
     return new AclSelector(
         commands,
         Map.copyOf(firstArguments),
@@ -122,19 +125,12 @@ final class AclSelectorParser {
     if (allKeys) {
       throw new AclRuleException(AFTER_ALL_KEYS); // before the syntax check, as in Redis
     }
-    int tilde = rule.indexOf('~');
-    String uses = tilde < 0 ? "" : rule.substring(1, tilde).toUpperCase(Locale.ROOT);
-    if (!uses.matches("[RW]+")) {
+    int tilde = rule.indexOf('~'); // without it, the pattern is empty
+    String uses = rule.substring(1, tilde < 0 ? rule.length() : tilde).toUpperCase(Locale.ROOT);
+    if (!uses.matches("R|W|RW|WR")) {
       throw new AclRuleException(SYNTAX_ERROR);
     }
-    boolean read = uses.contains("R");
-    boolean write = uses.contains("W");
-    String pattern = rule.substring(tilde + 1);
-    if (read && write && pattern.equals("*")) {
-      allKeys();
-    } else {
-      addKeys(pattern, read, write);
-    }
+    addKeys(tilde < 0 ? "" : rule.substring(tilde + 1), uses.contains("R"), uses.contains("W"));
   }
 
   private void addKeys(String pattern, boolean read, boolean write) throws AclRuleException {

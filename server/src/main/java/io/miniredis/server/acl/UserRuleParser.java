@@ -139,10 +139,11 @@ final class UserRuleParser {
     AclSelectorParser selector = new AclSelectorParser(catalog, keepsUnknown, fresh());
     String inside = rule.substring(1, rule.length() - 1).strip();
     for (String each : inside.isEmpty() ? new String[0] : inside.split("\\s+")) {
-      if (each.endsWith(")")) { // in a file, this word would end the selector
+      String word = each.matches("([\"']).*\\1") ? each.substring(1, each.length() - 1) : each;
+      if (word.endsWith(")")) { // in a file, this word would end the selector
         throw new AclRuleException(AclSelectorParser.SYNTAX_ERROR);
       }
-      selector.apply(each);
+      selector.apply(word);
     }
     others.add(selector.toSelector());
   }

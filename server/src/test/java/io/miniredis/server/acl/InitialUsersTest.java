@@ -155,6 +155,17 @@ class InitialUsersTest {
   }
 
   @Test
+  void anAclFileMayHaveCommentsAndLoadsWhatWasSaved() throws IOException {
+    Path file = directory.resolve("users.acl");
+    Files.writeString(file, "# the application\n  #indented\nuser app on %RW~* ~a %R +@all\n");
+    try (MiniRedis server = start(Map.of(), "--aclfile", file.toString());
+        TestClient client = new TestClient("127.0.0.1", server.port())) {
+      assertThat(client.pipeline("ACL SAVE", "ACL LOAD", "ACL DRYRUN app SET k v"))
+          .containsOnly("+OK");
+    }
+  }
+
+  @Test
   void anAclFileThatIsGoneGivesAnErrorWithItsPathAndKeepsTheUsers() throws IOException {
     Path folder = Files.createDirectory(directory.resolve("acl"));
     Path file = Files.writeString(folder.resolve("users.acl"), "user alice on nopass +@all\n");

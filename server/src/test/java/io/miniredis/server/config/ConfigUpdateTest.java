@@ -176,7 +176,7 @@ class ConfigUpdateTest {
             + " allkeys-random, allkeys-lrm, noeviction",
         "appendfsync|x|argument(s) must be one of the following: everysec, always, no",
         "repl-diskless-load|x"
-            + "|argument(s) must be one of the following: disabled, on-empty-db, swapdb",
+            + "|argument(s) must be one of the following: disabled, on-empty-db, swapdb, flushdb",
         "oom-score-adj|x|argument(s) must be one of the following: no, yes, relative, absolute",
         "acl-pubsub-default|x|argument(s) must be one of the following: allchannels, resetchannels",
         "sanitize-dump-payload|x|argument(s) must be one of the following: no, yes, clients",

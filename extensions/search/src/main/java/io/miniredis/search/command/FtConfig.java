@@ -166,6 +166,9 @@ final class FtConfig {
             .filter(each -> call.argIs(2, each.name))
             .findFirst()
             .orElseThrow(() -> SearchError.OPTION_INVALID.of("Invalid option"));
+    if (!option.setting.mutable()) {
+      throw SearchError.OPTION_INVALID.of("Not modifiable at runtime");
+    }
     OptionReader args = SearchOptions.reader(call, 3);
     String value = option.read(args);
     try {

@@ -1,6 +1,8 @@
 package io.miniredis.search.config;
 
 import static io.miniredis.server.config.table.Setting.Trait.EFFECTIVE;
+import static io.miniredis.server.config.table.Setting.Trait.HIDDEN;
+import static io.miniredis.server.config.table.Setting.Trait.IMMUTABLE;
 
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.SettingTable;
@@ -175,6 +177,7 @@ public interface SearchSettings {
   Setting<Long> SEARCH_MAX_DOCTABLESIZE =
       SEARCH
           .number("search-max-doctablesize", 1_000_000, 0)
+          .with(IMMUTABLE, HIDDEN)
           .ignoredSilently("it tunes a data structure that only Redis has");
 
   /** Worker threads during a load. */

@@ -350,7 +350,7 @@ public final class SlotRouter implements ClusterRouting {
 
   @Override
   public boolean countsUsage() {
-    return config.isOn(Settings.CLUSTER_SLOT_STATS_ENABLED);
+    return !config.get(Settings.CLUSTER_SLOT_STATS_ENABLED).get(0).equals("no");
   }
 
   @Override

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class ElementPredicate {
   static final Kind[] KINDS = Kind.values();
 
+  private static final int MAX_REGEX_BYTES = 2048;
   private static final CommandError EMPTY_REGEX =
       CommandError.of("ERR regular expression is empty");
   private static final CommandError BACK_REFERENCE =
@@ -33,6 +34,10 @@ final class ElementPredicate {
   private @Nullable RegexPattern regex;
 
   ElementPredicate(Kind kind, Slice text) {
+    if (kind == Kind.RE && text.length() > MAX_REGEX_BYTES) {
+      throw CommandError.of(
+          "ERR regular expression is too long, maximum is " + MAX_REGEX_BYTES + " bytes");
+    }
     this.kind = kind;
     this.text = text;
     word = text.toBytes();

@@ -117,11 +117,17 @@ final class SlotQueries {
     Map<String, IntToLongFunction> metrics = new LinkedHashMap<>();
     long[] counts = node.keys().counts();
     metrics.put("key-count", slot -> counts[slot]);
-    if (config.isOn(Settings.CLUSTER_SLOT_STATS_ENABLED)) {
+    List<String> kinds = config.get(Settings.CLUSTER_SLOT_STATS_ENABLED);
+    boolean all = kinds.contains("yes");
+    SlotUsage usage = node.usage();
+    if (all || kinds.contains("mem")) {
       long[] bytes = node.keys().heapBytes();
-      SlotUsage usage = node.usage();
       metrics.put("memory-bytes", slot -> bytes[slot]);
+    }
+    if (all || kinds.contains("cpu")) {
       metrics.put("cpu-usec", usage::micros);
+    }
+    if (all || kinds.contains("net")) {
       metrics.put("network-bytes-in", usage::bytesIn);
       metrics.put("network-bytes-out", usage::bytesOut);
     }

@@ -151,9 +151,28 @@ interface ClusterSettings {
   Setting<Long> CLUSTER_SLOT_MIGRATION_WRITE_PAUSE_TIMEOUT =
       CLUSTER.number("cluster-slot-migration-write-pause-timeout", 10_000, 0).with(EFFECTIVE);
 
-  /** Count the use of each slot. */
-  Setting<Boolean> CLUSTER_SLOT_STATS_ENABLED =
-      CLUSTER.bool("cluster-slot-stats-enabled", false).with(EFFECTIVE);
+  /** Milliseconds for which the target of a slot may apply the writes that it has buffered. */
+  Setting<Long> CLUSTER_SLOT_MIGRATION_SYNC_BUFFER_DRAIN_TIMEOUT =
+      CLUSTER
+          .number("cluster-slot-migration-sync-buffer-drain-timeout", 60_000, 0)
+          .with(HIDDEN)
+          .ignored("the target of a slot applies writes as they arrive");
+
+  /** Finished migrations that CLUSTER MIGRATION STATUS lists. */
+  Setting<Integer> CLUSTER_SLOT_MIGRATION_MAX_ARCHIVED_TASKS =
+      CLUSTER
+          .integer("cluster-slot-migration-max-archived-tasks", 32, 1, Integer.MAX_VALUE)
+          .with(HIDDEN)
+          .ignored("their number is fixed");
+
+  /** Count the use of each slot: all of it, or only CPU time, network traffic or memory. */
+  Setting<List<String>> CLUSTER_SLOT_STATS_ENABLED =
+      CLUSTER
+          .row(
+              "cluster-slot-stats-enabled",
+              new StringListType("yes, no, or some of cpu, net, mem", SettingValidators::slotStats),
+              List.of("no"))
+          .with(EFFECTIVE);
 
   /** Milliseconds between heartbeats to other nodes; 0 is 1000. */
   Setting<Long> CLUSTER_PING_INTERVAL =

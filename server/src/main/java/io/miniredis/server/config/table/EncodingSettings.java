@@ -2,6 +2,8 @@ package io.miniredis.server.config.table;
 
 import static io.miniredis.server.config.table.Setting.Trait.EFFECTIVE;
 
+import io.miniredis.server.config.type.SettingTypes;
+
 /** Rows of {@link Settings}: limits of the compact encodings. */
 public interface EncodingSettings {
   SettingTable ENCODING = new SettingTable("Encodings of values");
@@ -82,19 +84,19 @@ public interface EncodingSettings {
   /** Elements of one part of a large array. */
   Setting<Integer> ARRAY_SLICE_SIZE =
       ENCODING
-          .integer("array-slice-size", 4096, 256, 65_536)
+          .row("array-slice-size", SettingTypes.powerOfTwo("array-slice-size", 256, 65_536), 4096)
           .ignored("arrays have a fixed layout in memory");
 
   /** Elements up to which a part of an array is stored with their indexes. */
   Setting<Integer> ARRAY_SPARSE_KMAX =
       ENCODING
-          .integer("array-sparse-kmax", 10, 0, Integer.MAX_VALUE)
+          .integer("array-sparse-kmax", 10, 0, 256)
           .ignored("arrays have a fixed layout in memory");
 
   /** Elements below which a part of an array is stored with their indexes again. */
   Setting<Integer> ARRAY_SPARSE_KMIN =
       ENCODING
-          .integer("array-sparse-kmin", 5, 0, Integer.MAX_VALUE)
+          .integer("array-sparse-kmin", 5, 0, 256)
           .ignored("arrays have a fixed layout in memory");
 
   /** Minimum fields of a hash that shares its field names (Redis 8.10). */

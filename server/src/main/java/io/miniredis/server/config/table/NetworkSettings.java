@@ -106,7 +106,7 @@ public interface NetworkSettings {
   Setting<Long> TRACKING_TABLE_MAX_KEYS =
       NETWORK.number("tracking-table-max-keys", 1_000_000, 0).with(EFFECTIVE);
 
-  /** Event loops that serve clients; 0 is up to one per core, as the heap and the load allow. */
+  /** Event loops; 0 is up to one per core, as heap and load allow. Embedded, the default is 1. */
   Setting<Integer> IO_THREADS = NETWORK.integer("io-threads", 0, 0, 128).with(IMMUTABLE, EFFECTIVE);
 
   /** Whether I/O threads also read. */

@@ -2,6 +2,7 @@ package io.miniredis.server.config.table;
 
 import static io.miniredis.server.config.table.Setting.Trait.DENY_LOADING;
 import static io.miniredis.server.config.table.Setting.Trait.EFFECTIVE;
+import static io.miniredis.server.config.table.Setting.Trait.HIDDEN;
 import static io.miniredis.server.config.table.Setting.Trait.IMMUTABLE;
 import static io.miniredis.server.config.table.Setting.Trait.SECRET;
 
@@ -106,10 +107,17 @@ public interface ReplicationSettings {
   /** Load the master's snapshot without writing a file. */
   Setting<String> REPL_DISKLESS_LOAD =
       REPLICATION
-          .choice("repl-diskless-load", "disabled", "disabled", "on-empty-db", "swapdb")
+          .choice("repl-diskless-load", "disabled", "disabled", "on-empty-db", "swapdb", "flushdb")
           .with(DENY_LOADING)
           .ignored(
               "a replica always checks the snapshot in a temporary file, and keeps its data if that fails");
+
+  /** Send the snapshot for a replica on a second connection. */
+  Setting<Boolean> REPL_RDB_CHANNEL =
+      REPLICATION
+          .bool("repl-rdb-channel", true)
+          .with(HIDDEN)
+          .ignoredSilently("the snapshot and the stream always share one connection");
 
   /** Seconds between pings to replicas. */
   Setting<Integer> REPL_PING_REPLICA_PERIOD =

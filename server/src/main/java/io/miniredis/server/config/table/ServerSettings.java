@@ -143,6 +143,20 @@ public interface ServerSettings {
   Setting<Long> BUSY_REPLY_THRESHOLD =
       SERVER.number("busy-reply-threshold", 5000, 0).alias("lua-time-limit").with(EFFECTIVE);
 
+  /** Give scripts the functions getfenv, setfenv and newproxy. */
+  Setting<Boolean> LUA_ENABLE_DEPRECATED_API =
+      SERVER
+          .bool("lua-enable-deprecated-api", false)
+          .with(IMMUTABLE, HIDDEN)
+          .ignored("they can break the sandbox, so a script that calls them always gets an error");
+
+  /** Let SCAN and RANDOMKEY delete expired keys in a transaction or script. */
+  Setting<Boolean> LAZYEXPIRE_NESTED_ARBITRARY_KEYS =
+      SERVER
+          .bool("lazyexpire-nested-arbitrary-keys", true)
+          .with(HIDDEN)
+          .ignored("keys are deleted when they expire, and no command returns an expired one");
+
   /** Run the commands of vector sets in the main thread. */
   Setting<Boolean> VSET_FORCE_SINGLE_THREADED_EXECUTION =
       SERVER

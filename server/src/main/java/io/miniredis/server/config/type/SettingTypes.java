@@ -43,6 +43,20 @@ public final class SettingTypes {
     return type(range(min, max), text -> SettingNumbers.within(text, min, max), String::valueOf);
   }
 
+  /** A power of two in a range; the error has the setting's name, as in Redis. */
+  public static SettingType<Integer> powerOfTwo(String name, int min, int max) {
+    return type(
+        "a power of two, " + range(min, max),
+        text -> {
+          int value = (int) SettingNumbers.within(text, min, max);
+          if (Integer.bitCount(value) != 1) {
+            throw new ConfigException(name + " must be a power of two");
+          }
+          return value;
+        },
+        String::valueOf);
+  }
+
   /** An int from 0 on that is clamped to a range. */
   public static SettingType<Integer> clampedInteger(int min, int max) {
     return type(

@@ -187,6 +187,19 @@ public final class SettingValidators {
     return sorted;
   }
 
+  /** Checks the kinds of statistics of a slot, and sorts them; all of them are {@code yes}. */
+  public static List<String> slotStats(List<String> words) {
+    List<String> given = words.stream().map(word -> word.toLowerCase(Locale.ROOT)).toList();
+    if (given.isEmpty() || !List.of("no", "yes", "cpu", "net", "mem").containsAll(given)) {
+      throw new ConfigException("argument(s) must be one of the following: no, yes, cpu, net, mem");
+    }
+    List<String> kinds = new ArrayList<>(List.of("cpu", "net", "mem"));
+    if (given.contains("yes") || !kinds.retainAll(given)) {
+      return List.of("yes");
+    }
+    return kinds.isEmpty() ? List.of("no") : kinds;
+  }
+
   /**
    * An IPv4 or IPv6 address, or nothing. A name is refused, since event loops cannot look it up.
    */

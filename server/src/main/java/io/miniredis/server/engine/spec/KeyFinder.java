@@ -62,7 +62,8 @@ public final class KeyFinder {
     int begin = begin(key, args);
     int argc = args.argc();
     if (begin <= 0 || begin >= argc) {
-      fits &= begin < argc;
+      boolean isEmptyRest = key.find() == KeySpec.Find.RANGE && key.lastKey() == -1 && count > 0;
+      fits &= begin < argc || isEmptyRest; // PFMERGE without sources
       return;
     }
     switch (key.find()) {

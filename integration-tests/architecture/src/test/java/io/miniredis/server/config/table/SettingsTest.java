@@ -130,6 +130,7 @@ class SettingsTest {
           "metrics-bind",
           "metrics-port",
           "transport",
+          "search-max-doctablesize",
           "aof-disable-auto-gc");
 
   /**
@@ -219,6 +220,12 @@ class SettingsTest {
             "aof-disable-auto-gc",
             "io-threads-do-reads",
             "key-load-delay",
+            "repl-rdb-channel",
+            "lua-enable-deprecated-api",
+            "lazyexpire-nested-arbitrary-keys",
+            "cluster-slot-migration-max-archived-tasks",
+            "cluster-slot-migration-sync-buffer-drain-timeout",
+            "search-max-doctablesize",
             "cluster-ping-interval",
             "cluster-secret",
             "cluster-previous-secret",
