@@ -49,6 +49,8 @@ public final class Persistence {
   private volatile @Nullable AppendOnlyFile appendOnly;
   private volatile RdbLoader.Outcome lastLoad = new RdbLoader.Outcome(0, 0, 0);
   private final boolean appendsAtStart; // CONFIG SET must not change which file is loaded
+  private volatile boolean
+      appends; // once CONFIG SET has begun its rewrite: a tick must not race it
   private volatile boolean inMemory;
   private volatile boolean running;
   private volatile boolean savesAtEnd;
@@ -279,6 +281,7 @@ public final class Persistence {
         rewriteNow();
       }
       backups.enable(disk, jobs, bases());
+      appends = engine.config().get(Settings.APPENDONLY);
       engine.config().onChange(Settings.APPENDONLY, this::append);
       misconfGuard.followSettings();
       savesAtEnd = true;
@@ -351,7 +354,9 @@ public final class Persistence {
       if (!jobs.start(PersistenceJobs.Kind.REWRITE, this::rewriteNow)) {
         jobs.schedule(PersistenceJobs.Kind.REWRITE);
       }
+      appends = true;
     } else {
+      appends = false;
       jobs.unschedule(PersistenceJobs.Kind.REWRITE);
       jobs.cancel(PersistenceJobs.Kind.REWRITE);
       if (!jobs.start(PersistenceJobs.Kind.END, this::endAppending)) {
@@ -592,7 +597,7 @@ public final class Persistence {
   /** Whether the append-only file has grown enough, or a failed one can be retried. */
   private boolean isTimeToRewrite(AppendOnlyFile aof) {
     boolean failed = aof.failure() != null || !aof.isOn();
-    return engine.config().get(Settings.APPENDONLY)
+    return appends
         && jobs.current() == PersistenceJobs.Kind.NONE
         && (failed
             ? saveStatus.shouldRetryAppending()
