@@ -329,6 +329,12 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
 
     Builder() {
       settings.put(Settings.PORT, 0);
+      useOneEventLoop(settings);
+    }
+
+    /** The default of an embedded server: tests rely on the order that Redis's one thread gives. */
+    private static void useOneEventLoop(Config defaults) {
+      defaults.put(Settings.IO_THREADS, 1);
     }
 
     @Override
@@ -400,6 +406,7 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
                 + " there");
       }
       Config read = new Config(file.toAbsolutePath());
+      useOneEventLoop(read);
       read.load(ConfigFile.read(file));
       directives.forEach(directive -> read.load(List.of(directive)));
       settings = read;

@@ -55,7 +55,7 @@ final class NodeOptions {
     this.ports = ports;
     checkSettings(options);
     checkPorts();
-    common.config("io-threads", "1").config("cluster-snapshot-log-size", "4mb");
+    common.config("cluster-snapshot-log-size", "4mb");
     options.copyTo(common);
     common.config("cluster-enabled", hasSlots ? "yes" : "no");
   }

@@ -95,6 +95,12 @@ public final class CallMemory {
         .admitClientState(keys.args.bytes() + (long) bytesPerArgument * keys.args.argc());
   }
 
+  /** As {@link #admitClientState}, for subscriptions, which also count for {@code maxmemory}. */
+  public void admitSubscriptions(int bytesPerArgument) {
+    limiter.admission().admitSubscriptions(keys.args);
+    admitClientState(bytesPerArgument);
+  }
+
   /**
    * Admits a wait for so many keys, before any change. A client may always wait for a few keys, so
    * that consumers can empty a full server.

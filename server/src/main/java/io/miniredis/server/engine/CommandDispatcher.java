@@ -24,6 +24,7 @@ import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.stats.CommandTimer;
 import io.miniredis.server.engine.stats.MonitorClients;
 import io.miniredis.server.engine.stats.SlowCommandRecorder;
+import io.miniredis.server.pubsub.Outbox;
 import io.miniredis.server.value.bytes.Hashing;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -60,6 +61,7 @@ public final class CommandDispatcher {
   private final VersionGate version;
   private final SlowCommandRecorder slowCommandRecorder;
   private final PipelineBatch batch;
+  private final Outbox outbox;
   private final Prefetcher prefetcher;
 
   private long batchNanos; // when the batch began
@@ -105,6 +107,7 @@ public final class CommandDispatcher {
     journal = parts.journal();
     version = parts.version();
     call = new Call(parts, loop, reply, CallMode.DIRECT);
+    outbox = new Outbox(pushMessages.mailbox());
     batch = new PipelineBatch(table);
     prefetcher = new Prefetcher(shards);
   }
@@ -124,6 +127,7 @@ public final class CommandDispatcher {
    * statistics.
    */
   public CommandDispatcher nestedDispatcher() {
+    outbox.close(); // the script may never end
     if (nestedDispatcher == null) {
       nestedDispatcher = nestedFactory.get();
     }
@@ -146,6 +150,9 @@ public final class CommandDispatcher {
     session.lastMillis(loop.millis);
     batchNanos = timer.nanos();
     loop.stats.reads++;
+    if (conditions.has(ServerConditions.SUBSCRIBED)) {
+      pushMessages.follow(); // messages from other loops are older than these commands
+    }
   }
 
   /** Must be called after the last command of a read. */
@@ -175,6 +182,13 @@ public final class CommandDispatcher {
       batch.prefetch(prefetcher, session.database());
     }
     return at;
+  }
+
+  /** Adds batches and their commands; negative numbers take back those that did not run. */
+  public void countBatches(Session session, int batches, int commands) {
+    session.counters().countBatches(batches, commands);
+    loop.stats.batches += batches;
+    loop.stats.batchedCommands += commands;
   }
 
   /** The number of commands that {@link #decode} found. */
@@ -302,7 +316,6 @@ public final class CommandDispatcher {
     timer.flush(row.id, loop.stats);
     loop.advanceTime();
     session.lastCommand(spec);
-    session.counters().countCommand();
     call.begin(session, spec, loop.millis);
     long own = sole > 0 ? call.keys.declareSole(sole, hash) : locks.declare(call, spec);
     long locked = own;
@@ -312,7 +325,11 @@ public final class CommandDispatcher {
     Outcome outcome = Outcome.DONE;
     boolean observed = shards.areObserved(own);
     boolean monitored = conditions.has(ServerConditions.MONITORED);
+    boolean sendsMail = conditions.has(ServerConditions.SUBSCRIBED | ServerConditions.TRACKED);
     try {
+      if (sendsMail) {
+        outbox.open();
+      }
       if (observed && observedKeys.needsMoreShards(own) && locks.mayServe(call, spec)) {
         locked = observedKeys.extendToWaiters(own);
         if (locked == 0) {
@@ -335,15 +352,21 @@ public final class CommandDispatcher {
       }
     } finally {
       credit.ran(spec, bytes);
-      locks.unlock(locked);
+      if (sendsMail) {
+        closeOutboxAndUnlock(locked);
+      } else {
+        locks.unlock(locked);
+      }
       call.end();
     }
     if (observed) {
       blockedClientRunner.serveRest(loop.millis);
     }
     if (outcome == Outcome.HELD) {
-      session.counters().uncountCommand();
       return retries.takeRetry() ? retryWithMemory(row, session, index, bytes) : outcome;
+    }
+    if (outcome != Outcome.BLOCKED) {
+      session.counters().countCommand();
     }
     long replied = reply.sizeSince(mark);
     if (bytes + replied + MAX_OVERHEAD * (call.argc() + 1) >= slowCommandRecorder.large) {
@@ -359,6 +382,14 @@ public final class CommandDispatcher {
       slowCommandRecorder.ran(session, spec, call, took, timer);
     }
     return outcome;
+  }
+
+  private void closeOutboxAndUnlock(long locked) {
+    try {
+      outbox.close();
+    } finally {
+      locks.unlock(locked);
+    }
   }
 
   /** Runs a write again that lacked memory: after the next tick, or after an eviction. */
@@ -384,6 +415,7 @@ public final class CommandDispatcher {
   /** Must be called when a blocked client has got its reply. */
   public void answered(Session session) {
     session.waiter(null);
+    session.counters().countCommand();
     loop.readClock();
     TrackingState tracking = session.tracking();
     if (tracking != null) {
@@ -400,7 +432,6 @@ public final class CommandDispatcher {
   }
 
   private Outcome rejectAsBusy(Session session, CommandTable.Row row) {
-    session.counters().uncountCommand();
     return refusals.reject(session, row, busy.reply());
   }
 

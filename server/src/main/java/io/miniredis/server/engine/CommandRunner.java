@@ -254,6 +254,7 @@ public final class CommandRunner {
       journal.ranQueued(session, reply, mark);
       slowCommandRecorder.sized(session, row.spec, nested, nested.bytes(), reply.sizeSince(mark));
       nested.end();
+      session.counters().countCommand();
       long took = clock.nanos() - begin;
       loop.stats.ran(row.id, took, settings.latencyTracking);
       if (slowCommandRecorder.isLong(took)) {
@@ -299,6 +300,7 @@ public final class CommandRunner {
       monitorClients.ranByScript(session.database(), row.spec, call);
     }
     call.end();
+    session.counters().countCommand();
     long took = clock.nanos() - begin;
     loop.stats.ran(row.id, took, settings.latencyTracking);
     if (slowCommandRecorder.isLong(took)) {

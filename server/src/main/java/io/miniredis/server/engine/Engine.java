@@ -209,6 +209,7 @@ public final class Engine {
     monitorClients = new MonitorClients(clock, conditions, memory::room);
     memory.include(clientSideCaching::heapBytes);
     memory.include(users::heapBytes);
+    memory.includeSubscriptions(pubsub);
     memory.includeWorking(changeLog::heapBytes);
     memory.includeWorking(pubsub::undeliveredBytes);
     clientSideCaching.limitTo(memory::isBeyondGrowth);

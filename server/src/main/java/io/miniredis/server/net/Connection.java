@@ -474,6 +474,7 @@ final class Connection extends ChannelInboundHandlerAdapter
       at = execute(d, dispatcher, buffer, from, to);
       dispatcher.endBatch();
       size = reply.size();
+      loop().closeKilled(); // before the reply to CLIENT KILL
       write(reply);
     } catch (RuntimeException | Error e) {
       reply.clear(); // otherwise the loop's next client would get it
@@ -496,7 +497,7 @@ final class Connection extends ChannelInboundHandlerAdapter
       at = dispatcher.decode(session, d, buffer, at, to);
       int n = dispatcher.decoded();
       more = n > 0;
-      session.counters().countBatches(more ? 1 : 0, n);
+      dispatcher.countBatches(session, more ? 1 : 0, n);
       int ran = 0;
 
       for (int i = 0; more && i < n; i++) {
@@ -513,7 +514,7 @@ final class Connection extends ChannelInboundHandlerAdapter
       loop().load.count(ran);
       if (!more && n > 0) {
         d.reset(); // the command will be decoded again
-        session.counters().countBatches(ran == 0 ? -1 : 0, ran - n);
+        dispatcher.countBatches(session, ran == 0 ? -1 : 0, ran - n);
       }
       ProtocolException failure = dispatcher.failure();
       if (failure != null && (more || n == 0)) {
@@ -847,8 +848,7 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public void close() {
-    // With unsent replies it does not move to another loop.
-    if (session.buffers().unread() > 0 || output.hasPacedReplies()) {
+    if (isIdleHere() || hasUnreadReplies()) { // with them it does not move to another loop
       loop().killed(this);
     }
     try {
@@ -866,10 +866,21 @@ final class Connection extends ChannelInboundHandlerAdapter
     }
   }
 
+  private boolean isIdleHere() {
+    return isOnThisLoop() && !running;
+  }
+
+  private boolean hasUnreadReplies() {
+    return session.buffers().unread() > 0 || output.hasPacedReplies();
+  }
+
   /** Closes a killed connection ahead of its task, and frees its unread replies. */
   void discardReplies() {
-    if (isOnThisLoop() && !running && !removed) {
+    if (isIdleHere() && !removed) {
       stopped = true;
+      if (unflushed && !hasUnreadReplies()) { // the replies of this turn
+        durableReplies.flush();
+      }
       channel.close();
       if (!channel.isOpen()) { // TLS closes later
         output.dropPaced();
@@ -896,7 +907,11 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public void lastError(String line) {
-    executeIfOpen(() -> sendLastError(line));
+    if (isIdleHere()) {
+      sendLastError(line); // the close may not wait for a task
+    } else {
+      executeIfOpen(() -> sendLastError(line));
+    }
   }
 
   @Override
@@ -912,7 +927,12 @@ final class Connection extends ChannelInboundHandlerAdapter
   public boolean answer(DetachedReply reply, Runnable undelivered) {
     engine.journal().replied(session, reply);
     try {
-      execute(() -> takeAnswer(reply, undelivered));
+      Runnable delivery = () -> takeAnswer(reply, undelivered);
+      if (isOnThisLoop()) {
+        loop().beforeFlush(delivery);
+      } else {
+        execute(delivery);
+      }
       return true;
     } catch (RejectedExecutionException e) {
       return false;
@@ -942,8 +962,12 @@ final class Connection extends ChannelInboundHandlerAdapter
       fail(e);
       return;
     }
-    resumeExecution();
     flushEarly(); // a popped element must not wait behind the loop's other tasks
+    if (input.size() > 0 || inputClosed) {
+      executeIfOpen(this::resumeExecution);
+    } else {
+      loop().flushSoon(this);
+    }
   }
 
   @Override

@@ -12,8 +12,13 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.PendingWriteQueue;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.unix.IntegerUnixChannelOption;
+import io.netty.channel.unix.UnixChannel;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.internal.PlatformDependent;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -132,9 +137,30 @@ final class ConnectionOutput {
     backlog.add(message, promise);
   }
 
-  /** Closes the connection after all writes. */
+  /**
+   * Closes the connection after all writes. Where the transport allows it, the last reply and the
+   * FIN share a segment: a pool that has read the reply to QUIT cannot find the connection open.
+   */
   void writeEnd() {
-    send(Unpooled.EMPTY_BUFFER, channel.newPromise().addListener(ChannelFutureListener.CLOSE));
+    ChannelPromise written = channel.newPromise();
+    if (channel instanceof UnixChannel
+        && channel instanceof SocketChannel socket
+        && channel.isActive()
+        && channel.pipeline().get(SslHandler.class) == null) {
+      channel.config().setOption(Cork.TCP_CORK, 1);
+      // With unread input, a close alone would reset the connection, and discard the reply.
+      written.addListener(done -> socket.shutdownOutput());
+    }
+    send(Unpooled.EMPTY_BUFFER, written.addListener(ChannelFutureListener.CLOSE));
+  }
+
+  /** Loaded only with a native transport. */
+  private static final class Cork {
+    private static final int LINUX_SOL_TCP = 6;
+    private static final int LINUX_TCP_CORK = 3;
+
+    static final ChannelOption<Integer> TCP_CORK =
+        new IntegerUnixChannelOption("TCP_CORK", LINUX_SOL_TCP, LINUX_TCP_CORK);
   }
 
   /** Writes the collected replies of this size, and clears them. */

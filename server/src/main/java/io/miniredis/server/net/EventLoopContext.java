@@ -38,6 +38,7 @@ final class EventLoopContext {
   private @Nullable QueryBuffer spareBacklog;
   private final Queue<Connection> unflushed = new ArrayDeque<>();
   private final Queue<Connection> killed = new ConcurrentLinkedQueue<>();
+  private final Queue<Runnable> answers = new ArrayDeque<>();
   private final Runnable flush = this::flush;
   private final Runnable endTurn = () -> active().state().timer().endTurn(flush);
   private boolean flushScheduled;
@@ -187,6 +188,19 @@ final class EventLoopContext {
       connection.unflushed = true;
       unflushed.add(connection);
     }
+    scheduleFlush();
+  }
+
+  /**
+   * Answers a blocked client right before the next flush. As in Redis, it has its reply before the
+   * client whose command has woken it.
+   */
+  void beforeFlush(Runnable answer) {
+    scheduleFlush();
+    answers.add(answer);
+  }
+
+  private void scheduleFlush() {
     if (!flushScheduled) {
       flushScheduled = true;
       loop.execute(active().state().timer().timesTurns ? endTurn : flush);
@@ -230,14 +244,15 @@ final class EventLoopContext {
     closeKilled();
   }
 
-  /** Notes a connection with unread replies that a later task will close. For any thread. */
+  /** Notes a connection that a later task will close. For any thread. */
   void killed(Connection connection) {
     killed.add(connection);
   }
 
   /**
-   * Closes these connections now. A client is evicted to free its memory, and the loop may create
-   * large replies for hundreds of others before it runs its tasks.
+   * Closes these connections now. The reply to CLIENT KILL promises that. And a client is evicted
+   * to free its memory, while the loop may create large replies for hundreds of others before it
+   * runs its tasks.
    */
   void closeKilled() {
     for (Connection connection = killed.poll(); connection != null; connection = killed.poll()) {
@@ -246,6 +261,16 @@ final class EventLoopContext {
   }
 
   private void flush() {
+    try {
+      for (Runnable answer = answers.poll(); answer != null; answer = answers.poll()) {
+        answer.run();
+      }
+    } finally {
+      flushConnections();
+    }
+  }
+
+  private void flushConnections() {
     flushScheduled = false;
     flushFollowsReads = false;
     unflushedMessages = 0;

@@ -74,8 +74,14 @@ public final class Mailbox {
     return heapBytes.get();
   }
 
-  /** Adds mail. Never blocks. */
+  /** Adds mail, through the thread's {@link Outbox} if that is open. Never blocks. */
   public void put(Mail mail) {
+    if (!Outbox.takes(this, mail)) {
+      enqueue(mail);
+    }
+  }
+
+  void enqueue(Mail mail) {
     if (heapBytes.addAndGet(mail.heapBytes()) > CONGESTION_BYTES
         && congested.compareAndSet(false, true)) {
       backpressure.loopCongested();
@@ -101,16 +107,20 @@ public final class Mailbox {
     queue.add(END);
     for (Mail mail = queue.poll(); mail != END && mail != null; mail = queue.poll()) {
       heapBytes.addAndGet(-mail.heapBytes());
-      try {
-        mail.deliver();
-      } catch (RuntimeException | OutOfMemoryError e) {
-        LOG.error("a message was not delivered", e);
-      }
+      deliverOrLog(mail);
     }
     if (congested.get()
         && heapBytes.get() < CONGESTION_BYTES / 2
         && congested.compareAndSet(true, false)) {
       backpressure.loopRelieved();
+    }
+  }
+
+  static void deliverOrLog(Mail mail) {
+    try {
+      mail.deliver();
+    } catch (RuntimeException | OutOfMemoryError e) {
+      LOG.error("a message was not delivered", e);
     }
   }
 }

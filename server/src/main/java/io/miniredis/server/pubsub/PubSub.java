@@ -7,6 +7,7 @@ import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ public final class PubSub {
   private volatile MessageGate eventGate = MessageGate.OPEN;
   private volatile Runnable changed = () -> {};
   private final AtomicInteger subscribers = new AtomicInteger();
+  private final AtomicLong subscriptionBytes = new AtomicLong();
 
   /** Weak: a thread of the embedding program must not keep the server's class loader. */
   private final ThreadLocal<Reference<Search>> searches =
@@ -52,6 +54,15 @@ public final class PubSub {
       bytes += mailboxes.get(i).heapBytes();
     }
     return bytes;
+  }
+
+  /** The heap of the subscriptions of all clients. */
+  public long subscriptionBytes() {
+    return subscriptionBytes.get();
+  }
+
+  void countSubscription(long bytes) {
+    subscriptionBytes.addAndGet(bytes);
   }
 
   /** Creates the subscriptions of a new client. */

@@ -65,6 +65,7 @@ public final class Subscriptions {
     some.put(subscription.topic.name, subscription);
     total++;
     nameBytes += HeapSize.ofContent(name.length());
+    pubsub.countSubscription(ONE_BYTES + HeapSize.ofContent(name.length()));
     if (total == 1) {
       pubsub.subscriberAdded();
     }
@@ -123,7 +124,9 @@ public final class Subscriptions {
   private void left(ChannelKind kind, Subscription subscription) {
     pubsub.topics(kind).leave(subscription);
     total--;
-    nameBytes -= HeapSize.ofContent(subscription.topic.name.length());
+    long name = HeapSize.ofContent(subscription.topic.name.length());
+    nameBytes -= name;
+    pubsub.countSubscription(-ONE_BYTES - name);
     if (total == 0) {
       pubsub.subscriberRemoved();
     }

@@ -2,6 +2,7 @@ package io.miniredis.server.cluster.group;
 
 import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.pubsub.MessageGate;
+import io.miniredis.server.pubsub.Outbox;
 import io.miniredis.server.pubsub.PubSub;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -79,7 +80,9 @@ public final class UncommittedMessages implements MessageGate {
     if (!queue.isEmpty()) {
       member.exclusively(() -> queue.drainTo(batch));
     }
+    Outbox outbox = new Outbox(null);
     try {
+      outbox.open();
       Map<Leadership, Boolean> outcomes = new HashMap<>();
       for (Message message : batch) {
         if (outcomes.computeIfAbsent(
@@ -88,6 +91,7 @@ public final class UncommittedMessages implements MessageGate {
         }
       }
     } finally {
+      outbox.close();
       long left = heapBytes.addAndGet(-batch.stream().mapToLong(Message::bytes).sum());
       if (left <= congestionBytes && congested.compareAndSet(true, false)) {
         pubsub.gateCongested(false);

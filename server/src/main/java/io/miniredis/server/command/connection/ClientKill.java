@@ -13,8 +13,8 @@ import io.miniredis.server.engine.spec.CommandSpec;
 /**
  * Disconnects the client with an address (reply OK), or all clients that match every filter (reply:
  * their number). Unsent replies are dropped, except the reply to a client that kills itself.
- * Outside of a transaction the reply waits for the event loops of the killed clients: after it they
- * execute no command and receive no message.
+ * Outside of a transaction the reply waits for the event loops of the killed clients: after it
+ * their sockets are closed.
  *
  * <p>Checked: each filter's name and value in turn.
  */
@@ -43,7 +43,7 @@ final class ClientKill implements Command {
   public void execute(Call call) {
     boolean filtered = call.argc() > 3;
     if (call.isResumed()) {
-      answer(call, filtered, call.offload(ClientKill::neverAgain));
+      answer(call, filtered, call.offloaded());
       return;
     }
     ClientFilter filter =
@@ -60,26 +60,24 @@ final class ClientKill implements Command {
         termination.kill(session);
       }
     }
-    if (itself) {
-      call.session().closeAfterReply(); // otherwise this reply would be dropped
-      answer(call, filtered, termination.killed() + 1);
-    } else if (termination.isOver() || call.isNested()) {
-      answer(call, filtered, termination.killed());
-    } else {
-      answer(call, filtered, call.offload(() -> awaited(termination)));
+    Victims victims = new Victims(termination, itself);
+    boolean isOver = termination.isOver() || call.isNested();
+    answer(call, filtered, isOver ? victims : call.offload(victims::await));
+  }
+
+  private record Victims(SessionTermination others, boolean itself) {
+    Victims await() throws InterruptedException {
+      others.await();
+      return this;
     }
   }
 
-  private static int awaited(SessionTermination termination) throws InterruptedException {
-    termination.await();
-    return termination.killed();
-  }
-
-  private static int neverAgain() {
-    throw new IllegalStateException("they are killed already");
-  }
-
-  private static void answer(Call call, boolean filtered, int killed) {
+  private static void answer(Call call, boolean filtered, Victims victims) {
+    int killed = victims.others.killed();
+    if (victims.itself) {
+      call.session().closeAfterReply(); // otherwise this reply would be dropped
+      killed++;
+    }
     if (filtered) {
       call.reply().integer(killed);
     } else if (killed > 0) {

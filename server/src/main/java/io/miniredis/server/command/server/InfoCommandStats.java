@@ -4,6 +4,7 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.stats.CommandStats;
+import io.miniredis.server.engine.stats.SlowCommandRecorder;
 import io.miniredis.server.metrics.LatencyHistogram;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -11,6 +12,7 @@ import java.util.stream.Collectors;
 /** INFO commandstats, errorstats and latencystats: calls, failures and latency of commands. */
 final class InfoCommandStats {
   private static final double MICRO = 1000;
+  private static final double MILLI = 1_000_000;
 
   private InfoCommandStats() {}
 
@@ -33,9 +35,21 @@ final class InfoCommandStats {
                 + ",rejected_calls="
                 + stats.rejectedCalls(id)
                 + ",failed_calls="
-                + stats.failedCalls(id));
+                + stats.failedCalls(id)
+                + slowCalls(engine.slowCommandRecorder().logged(row.spec())));
       }
     }
+  }
+
+  private static String slowCalls(SlowCommandRecorder.Totals slow) {
+    return slow.count() == 0
+        ? ""
+        : ",slowlog_count="
+            + slow.count()
+            + ",slowlog_time_ms_sum="
+            + InfoText.fixed(slow.nanos() / MILLI, 2)
+            + ",slowlog_time_ms_max="
+            + InfoText.fixed(slow.maxNanos() / MILLI, 2);
   }
 
   static void writeErrors(InfoText text, Engine engine) {

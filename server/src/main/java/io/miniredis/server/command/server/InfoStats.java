@@ -21,7 +21,7 @@ final class InfoStats {
   static void write(InfoText text, Engine engine, RespConnectionCache outbound) {
     ServerStats stats = engine.stats();
     CommandStats commands = engine.commandStats();
-    SlowCommandRecorder slow = engine.slowCommandRecorder();
+    SlowCommandRecorder.Totals slow = engine.slowCommandRecorder().logged();
     long nanos = engine.clock().nanos();
     text.section("Stats")
         .put("total_connections_received", stats.connectionsReceived.sum())
@@ -93,9 +93,15 @@ final class InfoStats {
             Math.round(stats.nanosPerBatch() / NANOS_PER_MICRO))
         .put("eventloop_cycles_with_clients_processing", commands.reads())
         .put("total_client_processing_events", commands.reads())
-        .put("slowlog_commands_count", slow.loggedCommands())
-        .put("slowlog_commands_time_ms_max", (double) slow.slowestNanos() / NANOS_PER_MILLI, 2)
-        .put("slowlog_commands_time_ms_sum", (double) slow.loggedNanos() / NANOS_PER_MILLI, 2)
+        .put("avg_pipeline_length_sum", commands.batchedCommands)
+        .put("avg_pipeline_length_cnt", commands.batches)
+        .put(
+            "avg_pipeline_length",
+            (double) commands.batchedCommands / Math.max(1, commands.batches),
+            2)
+        .put("slowlog_commands_count", slow.count())
+        .put("slowlog_commands_time_ms_max", (double) slow.maxNanos() / NANOS_PER_MILLI, 2)
+        .put("slowlog_commands_time_ms_sum", (double) slow.nanos() / NANOS_PER_MILLI, 2)
         .put("acl_access_denied_auth", stats.authenticationsFailed.sum())
         .put("acl_access_denied_cmd", stats.commandsDenied.sum())
         .put("acl_access_denied_key", stats.keysDenied.sum())

@@ -7,7 +7,7 @@ public final class ClientCounters {
   private long batches;
   private long batchedCommands;
 
-  /** The commands that have begun to run. */
+  /** The commands that have ended, also those of its scripts and transactions. */
   public long commands() {
     return commands;
   }
@@ -29,11 +29,6 @@ public final class ClientCounters {
 
   public void countCommand() {
     commands++;
-  }
-
-  /** Takes back {@link #countCommand} for a command that did not run. */
-  public void uncountCommand() {
-    commands--;
   }
 
   public void countRead() {

@@ -192,6 +192,17 @@ public final class CommandAdmission {
   }
 
   /**
+   * Refuses subscriptions whose names alone would exceed {@code maxmemory}. A cache evicts instead.
+   *
+   * @throws CommandError OOM
+   */
+  public void admitSubscriptions(Arguments args) {
+    if (isLarge(args) && budget.maxmemory > 0 && !budget.isCache() && args.bytes() > -budget.excess()) {
+      throw CommandError.of(budget.excessError());
+    }
+  }
+
+  /**
    * Whether a command may be queued in a transaction. Evicts to make room for the arguments of the
    * whole transaction, so that EXEC does not fail half-way. No shard may be locked.
    *

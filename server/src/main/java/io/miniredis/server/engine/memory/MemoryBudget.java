@@ -8,6 +8,7 @@ import io.miniredis.server.engine.client.SessionRegistry;
 import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.server.engine.keyspace.Shard;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.pubsub.PubSub;
 import io.miniredis.server.value.HeapReservation;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +62,8 @@ public final class MemoryBudget {
   final AtomicLong leased = new AtomicLong();
   private final AtomicLong relayed = new AtomicLong();
   private @Nullable SnapshotLimiter snapshots; // set before any command runs
+
+  private @Nullable PubSub pubsub; // set before any command runs
 
   private final AtomicBoolean evictionDue = new AtomicBoolean();
 
@@ -123,6 +126,11 @@ public final class MemoryBudget {
    */
   public void includeWorking(LongSupplier bytes) {
     workingParts.add(bytes);
+  }
+
+  /** Tells the subscriptions from the other memory of clients: they do not pass, as buffers do. */
+  public void includeSubscriptions(PubSub pubsub) {
+    this.pubsub = pubsub;
   }
 
   /** Counts the copies of snapshots, which yield to a command that lacks room. */
@@ -210,15 +218,18 @@ public final class MemoryBudget {
   /**
    * The bytes that are used beyond {@code maxmemory} or {@link #heapLimit}; negative below both.
    * Buffers of clients count up to a quarter of {@code maxmemory}, so that a burst of large values
-   * neither empties a cache nor fills an empty server.
+   * neither empties a cache nor fills an empty server. Subscriptions count in full.
    */
   public long excess() {
     long stored = stored();
     long beyondHeap = stored - limits.data();
     long max = maxmemory;
-    return max == 0
-        ? beyondHeap
-        : Math.max(beyondHeap, stored + Math.min(buffered(), max / 4) - max);
+    if (max == 0) {
+      return beyondHeap;
+    }
+    long lasting = pubsub == null ? 0 : pubsub.subscriptionBytes();
+    long buffers = Math.min(Math.max(0, buffered() - lasting), max / 4);
+    return Math.max(beyondHeap, stored + lasting + buffers - max);
   }
 
   /**

@@ -19,6 +19,8 @@ public final class CommandStats {
   public long reads;
   public long writes;
   public long workedNanos;
+  public long batches; // of commands that were decoded together
+  public long batchedCommands;
 
   public CommandStats(int commands) {
     calls = new long[commands];
@@ -47,6 +49,8 @@ public final class CommandStats {
     reads += other.reads;
     writes += other.writes;
     workedNanos += other.workedNanos;
+    batches += other.batches;
+    batchedCommands += other.batchedCommands;
   }
 
   /** Counts a command that ran, with or without an error. */

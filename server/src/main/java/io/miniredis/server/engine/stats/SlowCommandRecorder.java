@@ -13,8 +13,8 @@ import io.miniredis.server.metrics.SlowLog;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.LongAccumulator;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Records slow and large commands and other slow events, for SLOWLOG, COMMANDLOG and LATENCY. A
@@ -37,9 +37,7 @@ public final class SlowCommandRecorder {
   private final SlowLog largeReplies = new SlowLog();
   private final LatencyMonitor latencies = new LatencyMonitor();
   private final LatencyMonitor stalls = new LatencyMonitor();
-  private final LongAdder loggedCommands = new LongAdder();
-  private final LongAdder loggedNanos = new LongAdder();
-  private final LongAccumulator slowestNanos = new LongAccumulator(Math::max, 0);
+  private final Map<CommandSpec, Totals> logged = new ConcurrentHashMap<>();
   private volatile long slowNanos = Long.MAX_VALUE; // SLOWLOG records commands from here on
   private volatile long latencyNanos = Long.MAX_VALUE; // LATENCY records events from here on
   private volatile long stallNanos = Long.MAX_VALUE; // INFO history does from here on
@@ -87,26 +85,29 @@ public final class SlowCommandRecorder {
     return slowLog;
   }
 
-  /** The number of commands that have entered the slow log. */
-  public long loggedCommands() {
-    return loggedCommands.sum();
+  /** The commands that have entered the slow log: their number, total and maximum duration. */
+  public record Totals(long count, long nanos, long maxNanos) {
+    static final Totals NONE = new Totals(0, 0, 0);
+
+    Totals plus(Totals other) {
+      return new Totals(
+          count + other.count, nanos + other.nanos, Math.max(maxNanos, other.maxNanos));
+    }
   }
 
-  /** Their total duration. */
-  public long loggedNanos() {
-    return loggedNanos.sum();
+  /** The totals of all commands. */
+  public Totals logged() {
+    return logged.values().stream().reduce(Totals.NONE, Totals::plus);
   }
 
-  /** Their maximum duration. */
-  public long slowestNanos() {
-    return slowestNanos.get();
+  /** The totals of one command. */
+  public Totals logged(CommandSpec spec) {
+    return logged.getOrDefault(spec, Totals.NONE);
   }
 
   /** Resets the counters (CONFIG RESETSTAT). The logs stay. */
   public void resetStats() {
-    loggedCommands.reset();
-    loggedNanos.reset();
-    slowestNanos.reset();
+    logged.clear();
   }
 
   /** The last large commands. */
@@ -240,9 +241,7 @@ public final class SlowCommandRecorder {
   private void log(
       String address, String name, CommandSpec spec, Arguments args, long nanos, long cpuNanos) {
     if (nanos >= slowNanos && !spec.is(CommandFlag.SKIP_SLOWLOG)) {
-      loggedCommands.increment();
-      loggedNanos.add(nanos);
-      slowestNanos.accumulate(nanos);
+      logged.merge(spec, new Totals(1, nanos, nanos), Totals::plus);
       slowLog.add(
           clock.millis() / MILLIS_PER_SECOND,
           nanos / NANOS_PER_MICRO,
