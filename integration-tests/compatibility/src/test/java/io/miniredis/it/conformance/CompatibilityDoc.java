@@ -116,14 +116,14 @@ final class CompatibilityDoc {
 
         ## Redis's test suite
 
-        `integration-tests/redis-suite` runs the suite of October 2024 against this server and against the suite's own `redis-server`, without the tests
-        that need a cluster, those tagged `slow`, and the fuzzer. It also leaves out the units `psync2*`, `replication-buffer` and `failover`.
-        A test is not counted if Redis 8.8 itself does not give the expected reply. The second row excludes the tests that read the replication stream.
+        `integration-tests/redis-suite` runs the suite of Redis 8.8 against Redis 8.8 and against this server, with its default settings. It leaves out the tests that are tagged
+        `slow`, `cluster` or `defrag`, the fuzzer, and the units `psync2*`, `replication-buffer` and `failover`. A test that is not run counts as a failure.
 
-        | mode | `redis-server` passes | counted | this server passes |
-        | --- | --- | --- | --- |
-        | `servers`: the suite starts and stops the servers | 3,097 | 3,069 | 2,979 (97.1 %) |
-        | `external`: one running server | 2,149 | 2,140 | 2,135 (99.8 %) |
+        | units | Redis 8.8 passes | this server passes |
+        | --- | --- | --- |
+        | 61 of 81 | 3,476 | 3,316 (95.4 %) |
+
+        These units have not been run to their end with this suite yet. Failures that the list gives for them are from the suite of October 2024, or from partial runs: `integration/aof`, `integration/aof-multi-part`, `integration/block-repl`, `integration/corrupt-dump`, `integration/rdb`, `integration/redis-cli`, `integration/replication`, `integration/replication-2`, `integration/replication-3`, `integration/replication-4`, `integration/replication-psync`, `integration/replication-rdbchannel`, `unit/aofrw`, `unit/auth`, `unit/bitops`, `unit/client-eviction`, `unit/dump`, `unit/geo`, `unit/hotkeys`, `unit/hyperloglog`.
 
         These tests fail (timing-dependent ones only intermittently):
 

@@ -1,6 +1,5 @@
 package io.miniredis.server.command.string;
 
-import static io.miniredis.server.engine.spec.KeySpec.Use.ACCESS;
 import static io.miniredis.server.engine.spec.KeySpec.Use.DELETE;
 import static io.miniredis.server.engine.spec.KeySpec.Use.VARIABLE_FLAGS;
 import static io.miniredis.server.engine.spec.KeySpec.readWrite;

@@ -197,7 +197,10 @@ public final class CommandAdmission {
    * @throws CommandError OOM
    */
   public void admitSubscriptions(Arguments args) {
-    if (isLarge(args) && budget.maxmemory > 0 && !budget.isCache() && args.bytes() > -budget.excess()) {
+    if (isLarge(args)
+        && budget.maxmemory > 0
+        && !budget.isCache()
+        && args.bytes() > -budget.excess()) {
       throw CommandError.of(budget.excessError());
     }
   }
