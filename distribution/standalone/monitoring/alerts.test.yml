@@ -355,6 +355,19 @@ tests:
             exp_annotations:
               summary: All nodes around bad support a newer feature version than the active one.
               runbook: docs/reference/alerts.md#miniredisupgradenotfinalized
+  - name: MiniRedisConfigDrift
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_cluster_config_drift{job="mini-redis", instance="bad"}', values: 2x70 }
+      - { series: 'miniredis_cluster_config_drift{job="mini-redis", instance="good"}', values: 1x20 0x50 }
+    alert_rule_test:
+      - eval_time: 65m
+        alertname: MiniRedisConfigDrift
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: The files of bad differ from the users or settings in force.
+              runbook: docs/reference/alerts.md#miniredisconfigdrift
   - name: MiniRedisSecretRotationUnfinished
     interval: 1m
     input_series:

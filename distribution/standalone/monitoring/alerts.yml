@@ -177,6 +177,13 @@ groups:
         annotations:
           summary: "All nodes around {{ $labels.instance }} support a newer feature version than the active one."
           runbook: docs/reference/alerts.md#miniredisupgradenotfinalized
+      - alert: MiniRedisConfigDrift
+        expr: miniredis_cluster_config_drift > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "The files of {{ $labels.instance }} differ from the users or settings in force."
+          runbook: docs/reference/alerts.md#miniredisconfigdrift
       - alert: MiniRedisSecretRotationUnfinished
         expr: miniredis_cluster_bus_previous_secret == 1
         for: 1d

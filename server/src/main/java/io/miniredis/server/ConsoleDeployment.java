@@ -147,7 +147,15 @@ record ConsoleDeployment(ServerParts server, NetworkServer network, BooleanSuppl
         : new ConsoleTunnel(node.rpc(), address(node, name), browser);
   }
 
+  /** The console filters keys by the users of this node, so they must be those of the group. */
+  private static void requireUsers(@Nullable ClusterNode node) throws IOException {
+    if (node != null && !node.hasUsers()) {
+      throw new IOException("this node does not have the users of its group yet");
+    }
+  }
+
   private static NodeAddress address(ClusterNode node, String name) throws IOException {
+    requireUsers(node);
     return node.topology().nodes().stream()
         .filter(each -> each.endpoint().equals(name))
         .findFirst()
@@ -157,6 +165,7 @@ record ConsoleDeployment(ServerParts server, NetworkServer network, BooleanSuppl
   @Override
   public List<String> queues(String name, int database) throws IOException {
     ClusterNode node = server.cluster().node();
+    requireUsers(node);
     if (node == null || name.equals(self())) {
       return ownQueues(server, database);
     }

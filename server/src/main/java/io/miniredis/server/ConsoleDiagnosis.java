@@ -51,6 +51,7 @@ final class ConsoleDiagnosis {
     diagnosis.checkDisk();
     diagnosis.checkReplication();
     diagnosis.checkAlarms();
+    diagnosis.checkDrift();
     diagnosis.checkBackups();
     return diagnosis.found;
   }
@@ -188,6 +189,17 @@ final class ConsoleDiagnosis {
                       alarm == Alarm.DISK_STALLED ? "disk" : "alarm",
                       "A member has the alarm " + alarm,
                       Character.toUpperCase(reason.charAt(0)) + reason.substring(1) + "."));
+    }
+  }
+
+  private void checkDrift() {
+    ClusterNode node = server.cluster().node();
+    if (node != null && node.configDrift().count() > 0) {
+      warning(
+          "config",
+          "The files of a member differ from the users or settings in force",
+          "CLUSTER CONFIG-DIFF on that member shows how. Change the files, or return to them with"
+              + " CLUSTER CONFIG-REVERT.");
     }
   }
 

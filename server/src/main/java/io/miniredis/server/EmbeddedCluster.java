@@ -613,7 +613,8 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   private static void reset(MiniRedis node, Runnable reset) {
-    clusterNode(node).reset(reset);
+    reset.run();
+    clusterNode(node).usage().reset();
     clusterNode(node).sync();
   }
 

@@ -1,6 +1,7 @@
 package io.miniredis.server;
 
 import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.config.ConfigCommands;
 import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.host.ClockAdvancer;
@@ -95,6 +96,10 @@ final class ServerReset {
       MiniRedis.Connections connections, ServerState state, Runnable dataChange) {
     engineReset.check();
     interruptibly(() -> endClientWork(connections));
+    ConfigCommands group = cluster.configCommands();
+    if (group != null) {
+      group.replace(state.users(), state.settings());
+    }
     time.restore();
     AofReplacement replacement =
         replaceState(

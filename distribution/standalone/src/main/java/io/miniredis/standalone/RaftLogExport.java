@@ -1,6 +1,5 @@
 package io.miniredis.standalone;
 
-import io.miniredis.server.acl.InitialUsers;
 import io.miniredis.server.cluster.local.ReplayedLog;
 import io.miniredis.server.cluster.spi.ClusterProvider;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -24,20 +23,19 @@ final class RaftLogExport {
   private RaftLogExport() {}
 
   /**
-   * @param config of that member, since the log has only the users and settings that commands have
-   *     changed
+   * @param config of that member
    */
   static StoredBackup write(Path raft, Config config, BackupWriter files) throws IOException {
     ServerParts server = Commands.offline(config.copy(), HeapLimits.ofWholeHeap());
     try {
-      InitialUsers.load(config, server.engine().users());
+
       NodeAddress self = new NodeAddress("127.0.0.1", 1);
       ClusterLayout layout =
           config.isOn(Settings.CLUSTER_ENABLED)
               ? ClusterLayout.founding(self, List.of(List.of(self)), null)
               : ClusterLayout.withoutSlots(self, List.of(self), null);
       ClusterProvider provider = ServiceLoader.load(ClusterProvider.class).iterator().next();
-      server.join(layout, ReplayedLog.provider(provider, raft));
+      server.join(layout, ReplayedLog.provider(provider, raft)).enforceReplayed();
       if (server.backupSource().origin().lineage().isEmpty()) {
         throw new DataException(raft, "this member has never received the data of its group");
       }

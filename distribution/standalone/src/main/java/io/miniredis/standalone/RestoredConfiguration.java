@@ -26,6 +26,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,6 +44,7 @@ final class RestoredConfiguration {
 
   private final Config config;
   private final Map<String, String> users;
+  private final Set<String> differing; // the names of users
   private final boolean usersDiffer;
   private final boolean restrictsAccess;
   private final Map<Setting<?>, String> settings; // those that differ
@@ -51,8 +55,12 @@ final class RestoredConfiguration {
     if (aclFile() == null || Files.exists(aclFile())) {
       InitialUsers.load(config, configured);
     }
-    users = PendingRestore.usersAfter(backup.users(), configured);
-    usersDiffer = !users.equals(PendingRestore.linesOf(configured));
+    Map<String, String> inFiles = PendingRestore.linesOf(configured);
+    users = PendingRestore.usersAfter(backup.users(), inFiles);
+    differing = new TreeSet<>(users.keySet());
+    differing.addAll(inFiles.keySet());
+    differing.removeIf(name -> Objects.equals(users.get(name), inFiles.get(name)));
+    usersDiffer = !differing.isEmpty();
     for (String line : users.values()) {
       try {
         configured.copyOf(line);
@@ -60,9 +68,7 @@ final class RestoredConfiguration {
         throw new IOException("a user of the backup is invalid here: " + e.getMessage(), e);
       }
     }
-    restrictsAccess =
-        users.entrySet().stream()
-            .anyMatch(it -> !configured.isUnconfigured(it.getKey(), it.getValue()));
+    restrictsAccess = !users.values().stream().allMatch(configured.unconfiguredLine()::equals);
     settings = new LinkedHashMap<>(backup.settings());
     settings.entrySet().removeIf(each -> each.getValue().equals(config.text(each.getKey())));
   }
@@ -75,7 +81,7 @@ final class RestoredConfiguration {
   /** Says what will be other than in the server's configuration. */
   void describe(Consumer<String> out) {
     if (usersDiffer) {
-      out.accept("The backup's users replace the configured ones: " + users.keySet());
+      out.accept("The backup's users replace the configured ones. These differ: " + differing);
     }
     if (!settings.isEmpty()) {
       out.accept("The backup's settings replace the configured ones: " + options(settings));

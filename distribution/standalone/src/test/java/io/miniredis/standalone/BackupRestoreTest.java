@@ -249,7 +249,7 @@ class BackupRestoreTest {
     old.start();
     other.start();
     kept.start();
-    Await.patiently("the old member tells of a user", () -> knowsLater(kept));
+    assertThat(old.send("ACL USERS")).contains("later");
     added.memberOf(next).start().assertIsFilled();
     Await.patiently(
         "the old group ends", () -> !old.running.isRunning() || !other.running.isRunning());
@@ -353,6 +353,7 @@ class BackupRestoreTest {
     }
     first.send("SET b moved"); // slot 3300
     first.send("SET f stays"); // slot 3168
+    first.send("ACL SETUSER revoked on nopass");
     String beforeMove = first.send("BACKUP CREATE");
     first.send("CLUSTER SETSLOT 1 MIGRATING " + second.address.id());
     assertThat(first.send("BACKUP CREATE")).contains("has split a slot");
@@ -372,11 +373,14 @@ class BackupRestoreTest {
 
     // one shard, from before the move, while the other lives on
     second.send("ACL SETUSER later on nopass");
+    second.send("ACL DELUSER revoked");
     first.stop();
     first.restore(beforeMove, "--replace");
     assertThat(first.start().send("GET f")).isEqualTo("stays");
     Await.patiently("the later owner wins", () -> first.send("GET b").startsWith("-MOVED"));
-    Await.patiently("the users arrive", () -> knowsLater(first));
+    for (Server shard : List.of(first, second)) { // although the restored shard has slot 0
+      assertThat(shard.send("ACL USERS")).isEqualTo("[default later]");
+    }
 
     // all shards
     first.stop();

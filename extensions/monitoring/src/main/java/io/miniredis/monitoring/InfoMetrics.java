@@ -79,6 +79,7 @@ final class InfoMetrics {
       gauge cluster_log_bytes cluster_raft_log_bytes Size of the files of the Raft log.
       gauge cluster_snapshot_threshold_bytes cluster_snapshot_threshold_bytes Changes after which a snapshot compacts the Raft log.
       gauge cluster_disk_free_bytes cluster_raft_disk_free_bytes Usable space on the disk of the Raft log.
+      gauge cluster_config_drift cluster_config_drift Users and shared settings in which the files of this member differ from what is in force.
       counter cluster_disk_stalls_total cluster_disk_stalls Times that the disk has exceeded cluster-disk-timeout.
       histogram cluster_fsync_duration_seconds cluster_fsync_duration Time of an fsync of the Raft log.
       histogram cluster_commit_duration_seconds cluster_commit_duration Time from the proposal of a batch of writes to its commit, on the leader.

@@ -10,8 +10,6 @@ import io.miniredis.server.MiniRedis;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.spi.NodeAddress;
-import io.miniredis.server.cluster.topology.ClusterMetadata;
-import io.miniredis.server.cluster.topology.ClusterMetadata.Change;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.spec.CommandError;
@@ -22,8 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -36,7 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BusGuardTest {
   private static final String NEEDS_SECRET = "needs cluster-secret";
   private static final String MUST_DIFFER = "must differ from the password";
-  private static final String INTRUDER = "user intruder on nopass ~* &* +@all";
 
   @TempDir Path directory;
   private final NodeAddress self = Addresses.next();
@@ -140,7 +135,7 @@ class BusGuardTest {
   @Test
   void aStrangerCreatesNoUserAndAPasswordOpensNoBus() throws IOException {
     MiniRedis node = start(node(self));
-    sendIntruder("");
+    assertThatThrownBy(() -> sendIntruder("")).hasMessageContaining(NEEDS_SECRET);
     assertThat(send(node, "SET key value")).isEqualTo("+OK");
 
     assertThat(send(node, "CONFIG SET requirepass pw cluster-secret bus")).contains("first");
@@ -165,7 +160,8 @@ class BusGuardTest {
     running.add(open);
     MiniRedis closed = start(node(self, "cluster-secret bus"));
 
-    assertThat(send(closed, "ACL SETUSER app")).contains(other.endpoint() + " is open");
+    assertThat(send(closed, "ACL SETUSER app")) // by whichever of them leads
+        .containsAnyOf(other.endpoint() + " is open", "keeps the bus open");
 
     open.execute("CONFIG", "SET", "cluster-previous-secret", "");
     patiently("the user is accepted", () -> send(closed, "ACL SETUSER app").equals("+OK"));
@@ -183,19 +179,19 @@ class BusGuardTest {
     assertThat(send(node, "AUTH good")).isEqualTo("+OK");
   }
 
-  /** Sends a heartbeat that names an administrator, and has the node commit what it knows. */
+  /** Asks the node to commit an administrator, as a member would. */
   private void sendIntruder(String secret) throws IOException {
     Config config = new Config();
     config.put(Settings.CLUSTER_SECRET, secret);
-    ClusterMetadata news =
-        new ClusterMetadata(
-            Map.of(), Set.of(), Map.of("intruder", new Change(1, INTRUDER)), Map.of());
+    List<String> words = List.of("intruder", "on", "nopass", "~*", "+@all");
     ClusterThreads threads = new ClusterThreads();
     try (TcpBus bus = new TcpBus(config, Addresses.next())) {
       bus.endQuarantine();
       ClusterRpc rpc = new ClusterRpc(bus, threads);
-      rpc.call(self, ClusterRpc.Request.HEARTBEAT, news::write);
-      rpc.call(self, ClusterRpc.Request.COMMIT_METADATA, news::write);
+      rpc.call(
+          self,
+          ClusterRpc.Request.CHANGE_CONFIG,
+          out -> out.text("SET_USER").list(words, out::text));
     } finally {
       threads.close();
     }

@@ -154,16 +154,17 @@ class MembersOnRaftTest {
   }
 
   @Test
-  void aNodeWithoutThePasswordOfTheMembersIsNotAdded() throws IOException {
+  void aNodeWithoutThePasswordOfTheMembersGetsItFromTheLog() throws IOException {
     start(a, nodes(a), "cluster-secret", "bus", "requirepass", "pw");
     try (TestClient client = new TestClient(a.port())) {
       client.send("AUTH", "pw");
       patiently("it serves", () -> client.send("SET", "k", "v").equals("+OK"));
       start(b, nodes(a, b), "cluster-secret", "bus");
 
-      assertThat(client.send(meeting(b).split(" "))).contains("without a password");
       assertThat(client.send("CLUSTER", "MEET", a.host(), "1", "" + a.busPort()))
           .contains("that bus port belongs to the member");
+      assertThat(client.send(meeting(b).split(" "))).isEqualTo("+OK");
+      patiently("it asks for the password", () -> send(b, "GET k").startsWith("-NOAUTH"));
     }
   }
 

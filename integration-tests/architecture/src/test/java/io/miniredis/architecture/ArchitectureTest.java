@@ -233,7 +233,8 @@ class ArchitectureTest {
     mayUseIn(cluster, "topology", "rpc", "spi");
     mayUseIn(cluster, "gossip", "topology", "group", "rpc", "spi");
     mayUseIn(cluster, "sentinel", "gossip", "topology", "group", "rpc", "spi");
-    mayUseIn(cluster, "slots", "gossip", "topology", "group", "rpc", "spi");
+    mayUseIn(cluster, "config", "gossip", "topology", "group", "rpc", "spi");
+    mayUseIn(cluster, "slots", "config", "gossip", "topology", "group", "rpc", "spi");
     mayUseIn(cluster, "gather", "gossip", "topology", "group", "rpc", "spi");
   }
 

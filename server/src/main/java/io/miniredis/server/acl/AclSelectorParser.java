@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -31,7 +32,7 @@ final class AclSelectorParser {
   private final Map<Integer, List<String>> firstArguments;
   private final List<String> commandRules;
   private boolean allKeys;
-  private final List<KeyPermission> keys;
+  private final Map<String, KeyPermission> keys = new LinkedHashMap<>(); // by their patterns
   private boolean allChannels;
   private final List<Slice> channels;
 
@@ -45,20 +46,21 @@ final class AclSelectorParser {
     firstArguments = new HashMap<>(from.firstArguments());
     commandRules = new ArrayList<>(from.commandRules());
     allKeys = from.allKeys();
-    keys = new ArrayList<>(from.keys());
+    from.keys().forEach(key -> keys.put(key.pattern().toString(), key));
     allChannels = from.allChannels();
     channels = new ArrayList<>(from.channels());
   }
 
   AclSelector toSelector() {
     // Patterns may follow %RW~*, but not ~*, which is how it is written.
-    keys.sort(Comparator.comparing(key -> key.toString().equals("~*")));
+    List<KeyPermission> sorted = new ArrayList<>(keys.values());
+    sorted.sort(Comparator.comparing(key -> key.toString().equals("~*")));
     return new AclSelector(
         commands,
         Map.copyOf(firstArguments),
         List.copyOf(commandRules),
         allKeys,
-        List.copyOf(keys),
+        List.copyOf(sorted),
         allChannels,
         List.copyOf(channels));
   }
@@ -137,16 +139,11 @@ final class AclSelectorParser {
     if (allKeys) {
       throw new AclRuleException(AFTER_ALL_KEYS);
     }
-    KeyPermission added = new KeyPermission(slice(checkPattern(pattern)), read, write);
-    for (int i = 0; i < keys.size(); i++) {
-      KeyPermission known = keys.get(i);
-      if (known.isSamePattern(added)) {
-        keys.set(
-            i, new KeyPermission(known.pattern(), read || known.read(), write || known.write()));
-        return;
-      }
-    }
-    keys.add(added);
+    keys.merge(
+        pattern,
+        new KeyPermission(slice(checkPattern(pattern)), read, write),
+        (known, added) ->
+            new KeyPermission(known.pattern(), read || known.read(), write || known.write()));
   }
 
   private void addChannels(String pattern) throws AclRuleException {

@@ -54,8 +54,9 @@ public final class InitialUsers {
         throw new ConfigException(String.join("; ", contents.errors()));
       }
       users.replace(contents);
-    } catch (AclRuleException e) {
-      throw new ConfigException("aclfile: " + e.reason());
+      if (contents.users().stream().anyMatch(user -> user.name().equals(Users.DEFAULT))) {
+        users.defaultIsDefined();
+      }
     } catch (IOException e) {
       throw new ConfigException("aclfile cannot be read: " + FileErrors.describe(e));
     }
@@ -82,7 +83,9 @@ public final class InitialUsers {
       }
       List<String> rules = new ArrayList<>(words);
       rules.set(0, "reset");
-      users.change(name, rules);
+      if (users.change(name, rules) == users.defaultUser()) {
+        users.defaultIsDefined();
+      }
     } catch (AclRuleException e) {
       String where = directive.where().isEmpty() ? "" : directive.where() + ": ";
       throw new ConfigException(where + "user: " + e.reason());

@@ -22,10 +22,6 @@ record KeyPermission(Slice pattern, boolean read, boolean write) {
     return openEnded && allows(prefix, true, writes);
   }
 
-  boolean isSamePattern(KeyPermission other) {
-    return pattern.contentEquals(other.pattern);
-  }
-
   /** The rule, such as {@code %R~pattern}. */
   @Override
   public String toString() {

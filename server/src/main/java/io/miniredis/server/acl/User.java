@@ -49,6 +49,11 @@ public final class User {
     return r.on() && r.noPassword();
   }
 
+  /** Whether the user has the rule {@code nopass}, enabled or not. */
+  public boolean acceptsAnyPassword() {
+    return userPermissions().noPassword();
+  }
+
   /** Returns a test for users, enabled or not, that have one of these passwords. */
   public static Predicate<User> hasPasswordAmong(List<byte[]> passwords) {
     List<String> hashes = passwords.stream().map(PasswordHash::hash).toList();

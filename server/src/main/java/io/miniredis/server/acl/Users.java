@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.SurrogateEscape;
-import io.miniredis.server.settings.ConfigException;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,20 +28,14 @@ public final class Users {
 
   private static final List<String> ALL = List.of("on", "nopass", "~*", "&*", "+@all");
 
-  /** Decides whether a command may change the users. */
-  @FunctionalInterface
-  public interface Guard {
-    /** Returns why the server must not have just these users, or null if it may. */
-    @Nullable String refusal(Collection<User> users);
-  }
-
   private final Config config;
   private final AclCommandCatalog catalog;
   private final ConcurrentSkipListMap<String, User> byName = new ConcurrentSkipListMap<>();
   private final User defaultUser;
   private final UserPermissions all;
   private volatile long heapBytes;
-  private volatile @Nullable Guard guard;
+  private volatile boolean followsRequirepass = true;
+  private volatile boolean isDefaultDefined;
 
   public Users(Config config, AclCommandCatalog catalog) {
     this.config = config;
@@ -59,43 +52,52 @@ public final class Users {
   }
 
   private void defaultPassword(String password) {
-    String bytes = new String(SurrogateEscape.encode(password), ISO_8859_1);
-    try {
-      List<String> rules =
-          password.isEmpty() ? List.of("nopass") : List.of("resetpass", ">" + bytes);
-      change(DEFAULT, rules);
-    } catch (AclRuleException e) {
-      throw new ConfigException(e.reason());
+    if (!followsRequirepass) {
+      return;
     }
+    try {
+      change(
+          DEFAULT,
+          password.isEmpty()
+              ? List.of("nopass")
+              : List.of("resetpass", ruleOfRequirepass(password)));
+    } catch (AclRuleException e) {
+      throw new IllegalStateException("the rules of requirepass", e);
+    }
+  }
+
+  /** Stops {@code requirepass} from changing the default user: on a member, only the log does. */
+  public void ignoreRequirepass() {
+    followsRequirepass = false;
+  }
+
+  /** The rule that adds the hash of a value of {@code requirepass}. */
+  public static String ruleOfRequirepass(String password) {
+    return "#" + PasswordHash.hash(SurrogateEscape.encode(password));
+  }
+
+  /** Replaces the password in a rule such as {@code >secret} by its hash. */
+  public static String withoutPassword(String rule) {
+    if (!rule.startsWith(">") && !rule.startsWith("<")) {
+      return rule;
+    }
+    return (rule.startsWith(">") ? "#" : "!")
+        + PasswordHash.hash(rule.substring(1).getBytes(ISO_8859_1));
   }
 
   /**
-   * Gives the default user the password of {@code requirepass} again.
-   *
-   * @throws ConfigException if the guard refuses
+   * The value of {@code requirepass} if it is in force. Otherwise it is empty if the default user
+   * needs no password, and else a placeholder, since only hashes are known.
    */
-  public void reapplyRequirepass() {
-    defaultPassword(config.get(Settings.REQUIREPASS));
-  }
-
-  /** Sets the guard of {@link #change}, {@link #replace} and {@code requirepass}. */
-  public void guard(Guard next) {
-    guard = next;
-  }
-
-  /** Asks the guard about some changed users, together with those that stay. */
-  private void requireAllowed(Collection<User> changed, Collection<User> others)
-      throws AclRuleException {
-    Guard current = guard;
-    if (current != null) {
-      Map<String, User> next = new HashMap<>();
-      others.forEach(user -> next.put(user.name(), user));
-      changed.forEach(user -> next.put(user.name(), user));
-      String refusal = current.refusal(next.values());
-      if (refusal != null) {
-        throw new AclRuleException(refusal);
-      }
+  public String requirepassInForce() {
+    String password = config.get(Settings.REQUIREPASS);
+    UserPermissions permissions = defaultUser.userPermissions();
+    if (defaultUser.needsNoPassword()) {
+      return "";
     }
+    return permissions.accepts(Slice.of(SurrogateEscape.encode(password))) && !password.isEmpty()
+        ? password
+        : Config.REDACTED;
   }
 
   /** The commands that rules can name. */
@@ -140,30 +142,32 @@ public final class Users {
   /**
    * Applies the rules of ACL SETUSER to a user, which is created if necessary; all rules or none.
    *
-   * @throws AclRuleException if the name or a rule is invalid, or the guard refuses; the message
-   *     contains the first invalid rule
+   * @throws AclRuleException if the name or a rule is invalid; the message contains the first
+   *     invalid rule
    */
   public User change(String name, List<String> rules) throws AclRuleException {
-    UserPermissions next = changed(name, rules, /* keepsUnknown= */ false);
-    requireAllowed(List.of(new User(name, next)), byName.values());
-    return put(name, next);
+    checkName(name);
+    User user = byName.get(name);
+    return put(
+        name, withRules(user == null ? newUserPermissions() : user.userPermissions(), rules));
   }
 
   /**
-   * As {@link #change}, for a change that another node has made, so the guard has no say. That node
-   * may run a newer release: rules for unknown commands and categories are kept, and have no effect
-   * here.
+   * As {@link #change}, for a user as a line of ACL LIST. No user of this server changes.
+   *
+   * @param line empty for a new user
    */
-  public User adopt(String name, List<String> rules) throws AclRuleException {
-    return put(name, changed(name, rules, /* keepsUnknown= */ true));
+  public String changedLine(String name, String line, List<String> rules) throws AclRuleException {
+    checkName(name);
+    UserPermissions from = line.isEmpty() ? newUserPermissions() : parse(line).userPermissions();
+    String changed = new User(name, withRules(from, rules)).toLine();
+    return parse(changed).toLine(); // every member must be able to read it
   }
 
-  private UserPermissions changed(String name, List<String> rules, boolean keepsUnknown)
-      throws AclRuleException {
-    checkName(name);
-    User user = byName.get(name);
-    return withRules(
-        user == null ? newUserPermissions() : user.userPermissions(), rules, keepsUnknown);
+  /** Creates or replaces a user, as {@link #parse} reads it. */
+  public User adopt(String line) throws AclRuleException {
+    User parsed = parse(line);
+    return put(parsed.name(), parsed.userPermissions());
   }
 
   private User put(String name, UserPermissions userPermissions) {
@@ -257,18 +261,28 @@ public final class Users {
   }
 
   /** Whether this is the default user with no other permissions than {@code requirepass} sets. */
-  boolean isAsConfigured(User user) {
+  public boolean isAsConfigured(User user) {
     return user == defaultUser && user.userPermissions().toString().equals(configured().toString());
   }
 
   /** Whether this is the default user, with all permissions and no password. */
   public boolean isUnconfigured(User user) {
-    return user.name().equals(DEFAULT) && isUnconfigured(DEFAULT, user.toLine());
+    return user.toLine().equals(unconfiguredLine());
   }
 
-  /** The same for a user as a line of ACL LIST. */
-  public boolean isUnconfigured(String name, String line) {
-    return name.equals(DEFAULT) && line.equals(new User(DEFAULT, all).toLine());
+  /** That user as a line of ACL LIST. */
+  public String unconfiguredLine() {
+    return new User(DEFAULT, all).toLine();
+  }
+
+  /** Notes that the configuration has a line for the default user. */
+  void defaultIsDefined() {
+    isDefaultDefined = true;
+  }
+
+  /** The users without a default user that only {@code requirepass} has configured. */
+  public List<User> defined() {
+    return all().stream().filter(user -> isDefaultDefined || !isAsConfigured(user)).toList();
   }
 
   /** The default user's permissions if only {@code requirepass} is set. */
@@ -331,10 +345,8 @@ public final class Users {
    * requirepass} if the file does not define it.
    *
    * @return the removed users
-   * @throws AclRuleException if the guard refuses; then nothing changes
    */
-  public List<User> replace(AclFile.Contents contents) throws AclRuleException {
-    requireAllowed(contents.users(), List.of(new User(DEFAULT, configured())));
+  public List<User> replace(AclFile.Contents contents) {
     return replace(contents.users());
   }
 
@@ -360,11 +372,24 @@ public final class Users {
 
   /** Makes a copy of a user from {@link User#toLine}, which no name finds. */
   public User copyOf(String line) throws AclRuleException {
+    return copyOf(line, /* keepsUnknown= */ false);
+  }
+
+  /**
+   * As {@link #copyOf}, for a line from a node that may run a newer release: rules for unknown
+   * commands and categories are kept, and have no effect here.
+   */
+  public User parse(String line) throws AclRuleException {
+    return copyOf(line, /* keepsUnknown= */ true);
+  }
+
+  private User copyOf(String line, boolean keepsUnknown) throws AclRuleException {
     List<String> words = List.of(line.split(" "));
     return new User(
         words.get(1),
         withRules(
             UserPermissions.NONE,
-            Stream.concat(Stream.of("reset"), words.stream().skip(2)).toList()));
+            Stream.concat(Stream.of("reset"), words.stream().skip(2)).toList(),
+            keepsUnknown));
   }
 }

@@ -1,6 +1,13 @@
 package io.miniredis.server.cluster;
 
-import io.miniredis.server.acl.User;
+import io.miniredis.server.cluster.config.ClusterUsers;
+import io.miniredis.server.cluster.config.ConfigCommands;
+import io.miniredis.server.cluster.config.ConfigDrift;
+import io.miniredis.server.cluster.config.ConfigEditor;
+import io.miniredis.server.cluster.config.ConfigFiles;
+import io.miniredis.server.cluster.config.ConfigLines;
+import io.miniredis.server.cluster.config.EnforcedConfig;
+import io.miniredis.server.cluster.config.MetadataFile;
 import io.miniredis.server.cluster.gather.Coordinator;
 import io.miniredis.server.cluster.gather.RequestRunner;
 import io.miniredis.server.cluster.gather.SharedDefinitions;
@@ -12,7 +19,6 @@ import io.miniredis.server.cluster.gossip.ClientEndpoints;
 import io.miniredis.server.cluster.gossip.ClockSkew;
 import io.miniredis.server.cluster.gossip.ClusterMembership;
 import io.miniredis.server.cluster.gossip.ClusterPubSub;
-import io.miniredis.server.cluster.gossip.ClusterUsers;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.Exclusion;
 import io.miniredis.server.cluster.gossip.FeatureNegotiation;
@@ -26,11 +32,7 @@ import io.miniredis.server.cluster.gossip.MemberChanges;
 import io.miniredis.server.cluster.gossip.MemberList;
 import io.miniredis.server.cluster.gossip.MemberReport;
 import io.miniredis.server.cluster.gossip.MemoryLimits;
-import io.miniredis.server.cluster.gossip.MetadataCommit;
-import io.miniredis.server.cluster.gossip.MetadataFile;
-import io.miniredis.server.cluster.gossip.SharedSettings;
 import io.miniredis.server.cluster.gossip.StartupCheck;
-import io.miniredis.server.cluster.gossip.UserChangeLease;
 import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.Alarms;
 import io.miniredis.server.cluster.group.ConsistencyCheck;
@@ -64,11 +66,9 @@ import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.cluster.topology.Topology;
 import io.miniredis.server.config.Config;
-import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.ServerControl;
-import io.miniredis.server.engine.client.CommitBarrier;
 import io.miniredis.server.engine.client.PausedCommands;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.clock.Clock;
@@ -82,7 +82,6 @@ import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.pubsub.MessageGate;
 import io.miniredis.server.scripting.LazyScripting;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -135,12 +134,15 @@ public final class ClusterNode implements ReplicationRole {
   private final MemberList memberList;
   private final ClusterMembership membership;
   private final ClusterPubSub pubsub;
-  private final ClusterUsers users;
   private final BusGuard busGuard;
-  final SharedSettings settings;
+
+  // users and shared settings
+  private final EnforcedConfig enforced;
+  private final ClusterUsers users;
+  private final ConfigEditor configEditor;
+  private final ConfigCommands configCommands;
+  private final ConfigDrift drift;
   private final MetadataFile metadataFile;
-  private final MetadataCommit metadataCommit;
-  private final UserChangeLease userLease;
 
   // the ways to the leader of a group without slots
   private final LeaderWatch leaderWatch;
@@ -162,6 +164,7 @@ public final class ClusterNode implements ReplicationRole {
   // triggers of work on other threads
   private final Runnable updateClients;
   private final Runnable saveMetadata;
+  private final Runnable maintainConfig;
   private final Runnable maintain;
   private final Runnable raiseFeatureVersion;
   private final Runnable settle;
@@ -184,6 +187,8 @@ public final class ClusterNode implements ReplicationRole {
     MemoryBudget memory = engine.memory();
     rpc = new ClusterRpc(services.bus(), threads);
 
+    ConfigLines syntax = new ConfigLines(engine.users());
+    ConfigFiles files = new ConfigFiles(syntax, engine.users(), config);
     GossipState gossip = new GossipState(this::changed);
     GroupStateCopy state =
         new GroupStateCopy(
@@ -194,7 +199,7 @@ public final class ClusterNode implements ReplicationRole {
             engine.clientSideCaching(),
             this::slotsLost,
             this::changed,
-            this::adoptMetadata);
+            this::enforceConfig);
     keyspace = new ReplicatedKeyspace(engine, persistence, scripting);
     member =
         new GroupMember(
@@ -211,7 +216,7 @@ public final class ClusterNode implements ReplicationRole {
     failover = new Failover(self, member, rpc, engine.busy());
     formerLeader = new FormerLeader(engine.sessionRegistry());
     ReplicaAcknowledgements.respond(member, rpc);
-    readIndex = new ReadIndex(self, member, rpc, threads, pausedCommands::release);
+    readIndex = new ReadIndex(self, member, rpc, threads, this::readIndexPassed);
     messages = new UncommittedMessages(member, engine.pubsub(), threads, memory.workingRoom() / 2);
 
     view = new ClusterView(self, member, state, gossip);
@@ -229,7 +234,8 @@ public final class ClusterNode implements ReplicationRole {
             config,
             clock,
             memory,
-            clocks);
+            clocks,
+            files::id);
     memoryLimits = new MemoryLimits(view, member, heartbeats, memory);
     member.transferSnapshotsBy(
         new SnapshotOffers(self, member, keyspace, rpc, memoryLimits::lackingMemory));
@@ -239,7 +245,7 @@ public final class ClusterNode implements ReplicationRole {
         new FeatureNegotiation(view, member::members, heartbeats, rpc, config, layout.seeds());
     endpoints = new ClientEndpoints(self, heartbeats, config);
     founding =
-        new Founding(layout, member, state, gossip, rpc, keyspace, engine.users(), config, clock);
+        new Founding(layout, member, state, gossip, rpc, keyspace, engine.users(), files.lines());
     editor =
         new GroupStateEditor(
             layout, member, state, gossip, heartbeats, keyspace, founding, memoryLimits, clock);
@@ -253,24 +259,54 @@ public final class ClusterNode implements ReplicationRole {
             view, member, failover, memberList, heartbeats, memoryLimits, rpc, threads);
     membership =
         new ClusterMembership(
-            view,
-            exclusion,
-            member,
-            changes,
-            heartbeats,
-            features,
-            rpc,
-            engine.users(),
-            services.log());
+            view, exclusion, member, changes, heartbeats, features, rpc, services.log());
     pubsub = new ClusterPubSub(view, rpc, threads, engine.pubsub(), engine.sessionRegistry());
-    users = new ClusterUsers(view, heartbeats, engine.users(), engine.access(), config, clock);
-    busGuard = new BusGuard(services.bus().access(), config, engine.users(), gossip, member, clock);
-    settings = new SharedSettings(view, heartbeats, config, clock);
-    metadataFile = new MetadataFile(gossip, services.log());
-    metadataCommit =
-        new MetadataCommit(
-            view, gossip, member, editor, rpc, threads, metadataFile, this::adoptMetadata);
-    userLease = new UserChangeLease(self, member, rpc);
+    busGuard = new BusGuard(services.bus().access(), config, engine.users(), member);
+
+    enforced =
+        new EnforcedConfig(
+            view,
+            member,
+            readIndex,
+            syntax,
+            engine.users(),
+            engine.access(),
+            config,
+            this::changed);
+    users = new ClusterUsers(view, enforced, busGuard, rpc, layout.seeds(), this::changed);
+    configEditor =
+        new ConfigEditor(
+            view,
+            member,
+            editor,
+            heartbeats,
+            rpc,
+            syntax,
+            files,
+            enforced,
+            users,
+            busGuard,
+            config,
+            clock);
+    metadataFile = new MetadataFile(gossip, enforced, services.log());
+    configCommands =
+        new ConfigCommands(
+            view,
+            member,
+            heartbeats,
+            rpc,
+            threads,
+            syntax,
+            files,
+            enforced,
+            users,
+            configEditor,
+            metadataFile,
+            this::requireCurrent,
+            engine.users(),
+            engine.access(),
+            config);
+    drift = new ConfigDrift(view, syntax, files, enforced, users, config);
 
     longRequests = new LongRequests(self, rpc, threads, memory);
     consistency =
@@ -306,6 +342,7 @@ public final class ClusterNode implements ReplicationRole {
             endpoints,
             member,
             readIndex,
+            users,
             keys,
             migrations,
             usage,
@@ -352,7 +389,11 @@ public final class ClusterNode implements ReplicationRole {
     updateClients = threads.coalescing(this::updateClients);
     saveMetadata = threads.coalescing(metadataFile::save);
     maintain = threads.coalescing(member::maintain);
-    raiseFeatureVersion = threads.coalescing(features::raiseIfReported);
+    maintainConfig = threads.coalescing(this::maintainConfig);
+    raiseFeatureVersion =
+        threads.coalescing(
+            () ->
+                features.raiseIfReported(() -> !hasLogOnDisk() || configEditor.hasCountedFiles()));
     settle = threads.coalescing(exporter::settle);
     trim = threads.coalescing(trimmer::trim);
   }
@@ -378,11 +419,11 @@ public final class ClusterNode implements ReplicationRole {
     node.busGuard.start();
     onBuilt.accept(node);
     engine.joinCluster(node.router, node.coordinator);
-    engine.settingReplication().join(node::settingsChanged);
+    engine.settingReplication().join(node.configCommands::set);
     engine.follow(node.member);
     engine.pubsub().eventGate(node.messages);
     node.metadataFile.load();
-    node.member.exclusively(node::adoptMetadata);
+
     node.busGuard.checkStoredUsers();
     node.consistency.start();
     services.bus().start(node.rpc::receive);
@@ -395,38 +436,22 @@ public final class ClusterNode implements ReplicationRole {
     return node;
   }
 
-  /** Announces that a command has changed or deleted users. Returns the barrier for its reply. */
-  public CommitBarrier usersChanged(Collection<User> changed) {
-    users.announce(changed.stream().map(User::name).toList());
-    return (batching, result) ->
-        metadataCommit.await(
-            batching,
-            committed -> {
-              userLease.release();
-              result.accept(committed);
-            });
+  public ConfigCommands configCommands() {
+    return configCommands;
   }
 
-  /**
-   * Waits until this node may change users, and has all earlier changes of its group.
-   *
-   * @return false if that has not happened within seconds
-   */
-  public boolean awaitUserLease() {
-    return !router.lacksMajority() && userLease.acquire() && readIndex.awaitCurrent();
+  /** Whether this node has the users of its group, and not only those of its own files. */
+  public boolean hasUsers() {
+    return users.areKnown();
   }
 
-  /** Announces that a command has changed shared settings. Returns the barrier for its reply. */
-  private CommitBarrier settingsChanged(List<Setting<?>> changed) {
-    settings.announce(changed);
-    return metadataCommit;
+  public ConfigDrift configDrift() {
+    return drift;
   }
 
-  /** Throws a {@link CommandError} unless this node leads, or keeps up with a leader. */
-  public void requireCurrent() {
-    if (!readIndex.isCaughtUp()) {
-      throw CommandError.of(hasLeader() ? LoadingState.REPLY : router.noLeader());
-    }
+  /** Takes the users of a log that this node has only replayed. */
+  public void enforceReplayed() {
+    enforced.updateOffline();
   }
 
   /**
@@ -448,7 +473,9 @@ public final class ClusterNode implements ReplicationRole {
    * seconds.
    */
   public boolean isCaughtUp() {
-    return readIndex.isCaughtUp() && (leads() || (alarms().isEmpty() && !alarms().arePending()));
+    return readIndex.isCaughtUp()
+        && users.areKnown()
+        && (leads() || (alarms().isEmpty() && !alarms().arePending()));
   }
 
   public Alarms alarms() {
@@ -623,6 +650,7 @@ public final class ClusterNode implements ReplicationRole {
     fields.put(
         "cluster_slot_migration_active_trim_running", migrations.garbage().isEmpty() ? 0L : 1L);
     features.addStatistics(fields);
+    fields.put("cluster_config_drift", (long) drift.count());
     fields.put("cluster_reloads", member.reloads());
     health.addStatistics(fields);
     fields.put("cluster_memory_limit", view.state().smallestMemoryLimit());
@@ -661,34 +689,26 @@ public final class ClusterNode implements ReplicationRole {
     if (hasLeader()) {
       readIndex.awaitCurrent();
     }
+    catchUpUsers();
   }
 
-  /** Waits a while until this node leads or has all writes so far, and returns whether it does. */
-  public boolean awaitCurrent() {
-    return !router.lacksMajority() && readIndex.awaitCurrent();
+  /** Waits a while until this node leads or has all writes so far; throws if it does not. */
+  private void requireCurrent() {
+    if (router.lacksMajority() || !readIndex.awaitCurrent()) {
+      throw CommandError.of(hasLeader() ? LoadingState.REPLY : router.noLeader());
+    }
   }
 
   /** Exchanges heartbeats with all nodes, and waits until the Sentinel port reports the result. */
   public void refresh() {
     heartbeats.refresh();
+    catchUpUsers();
     ClusterThreads.await(CompletableFuture.runAsync(this::reportLeader, threads::onTimer));
   }
 
   /** Waits until the keys of slots that have moved away are deleted; false after a minute. */
   public boolean awaitTrimmed() {
     return ClusterThreads.await(() -> !migrations.isExporting() && hiddenSlots().isEmpty(), 60_000);
-  }
-
-  /** Resets the server, and makes its restored users and settings those of the cluster. */
-  public void reset(Runnable resetServer) {
-    member.exclusively(this::adoptMetadata);
-    resetServer.run();
-    usage.reset();
-    member.exclusively(
-        () -> {
-          users.announce(view.metadata().users().keySet());
-          settings.announce(settings.changed());
-        });
   }
 
   /**
@@ -744,8 +764,7 @@ public final class ClusterNode implements ReplicationRole {
     public void beforeServing() throws IOException {
       formerLeader.electionEnded();
       router.restartBlockedClients();
-      editor.recordLeader();
-      adoptMetadata();
+      editor.recordLeader(configEditor::bootstrap);
     }
 
     @Override
@@ -813,6 +832,7 @@ public final class ClusterNode implements ReplicationRole {
     threads.onTimer(readIndex::tick);
     updateClients.run();
     saveMetadata.run();
+    maintainConfig.run();
     if (!hiddenSlots().isEmpty()) {
       trim.run();
     }
@@ -832,6 +852,8 @@ public final class ClusterNode implements ReplicationRole {
   private void beforeTakeover(SlotSet taken) {
     if (taken.contains(SharedDefinitions.HOME_SLOT)) {
       definitions.catchUp();
+      users.catchUpWithHome();
+      configEditor.commitUsers();
     }
   }
 
@@ -846,14 +868,33 @@ public final class ClusterNode implements ReplicationRole {
             formerLeader.electionEnded();
           }
           router.redirectBlockedClients();
-          adoptMetadata();
         });
   }
 
-  /** Applies the users and settings that other nodes have changed. All shards are locked. */
-  private void adoptMetadata() {
-    users.update(readIndex.isStarting());
-    settings.update();
+  private void enforceConfig() {
+    enforced.update();
+  }
+
+  private void readIndexPassed() {
+    pausedCommands.release();
+    if (enforced.isOutOfDate()) {
+      maintainConfig.run();
+    }
+  }
+
+  private void catchUpUsers() {
+    users.catchUp();
+    configEditor.commitUsers();
+  }
+
+  private void maintainConfig() {
+    catchUpUsers();
+    if (hasLogOnDisk()) { // the nodes of a test have no files
+      configEditor.commitFiles();
+      if (readIndex.isCaughtUp()) {
+        drift.update();
+      }
+    }
   }
 
   private void tick() {
@@ -874,8 +915,10 @@ public final class ClusterNode implements ReplicationRole {
     keys.tick();
     longRequests.tick();
     definitions.tick();
+    users.tick();
     consistency.tick();
     maintain.run();
+    maintainConfig.run();
     if (migrations.isExporting()) {
       settle.run();
     }

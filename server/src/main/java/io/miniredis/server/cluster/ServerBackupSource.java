@@ -48,6 +48,6 @@ public record ServerBackupSource(ReplicationRole single, Supplier<@Nullable Clus
   @Override
   public List<Setting<?>> changedSettings() {
     ClusterNode node = member.get();
-    return node == null ? List.of() : node.settings.changed();
+    return node == null ? List.of() : node.configDrift().settings();
   }
 }

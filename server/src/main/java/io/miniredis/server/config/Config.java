@@ -64,6 +64,7 @@ public final class Config {
   private volatile List<ConfigDirective> users = List.of();
   private volatile @Nullable Supplier<List<String>> userLines;
   private volatile List<String> warnings = List.of();
+  private volatile List<ConfigDirective> outsideFile = List.of();
   private volatile Map<Setting<?>, ConfigDirective> secretsFromFiles = Map.of();
 
   /** All settings at their defaults, without a file. */
@@ -135,6 +136,10 @@ public final class Config {
     return values.text(setting);
   }
 
+  public boolean isDefault(Setting<?> setting) {
+    return values.isDefault(setting);
+  }
+
   /**
    * Returns the reply of {@code CONFIG GET}: each setting that matches a pattern, once. Hidden
    * settings match only by their full name. An alias counts as a setting of its own.
@@ -169,6 +174,20 @@ public final class Config {
     secretsFromFiles = joined(secretsFromFiles, loader.secretsFromFiles());
     users = Stream.concat(users.stream(), loader.users().stream()).toList();
     warnings = loader.warnings();
+    if (file != null) {
+      outsideFile =
+          Stream.concat(outsideFile.stream(), directives.stream().filter(this::isOutsideFile))
+              .toList();
+    }
+  }
+
+  private boolean isOutsideFile(ConfigDirective directive) {
+    return !directive.where().contains(":") || !String.valueOf(file).endsWith(directive.source());
+  }
+
+  /** The directives of variables, options and included files, which {@link #rewrite()} leaves. */
+  public List<ConfigDirective> directivesOutsideFile() {
+    return outsideFile;
   }
 
   private static <K, V> Map<K, V> joined(Map<K, V> a, Map<K, V> b) {
@@ -304,6 +323,7 @@ public final class Config {
     copy.renamedCommands = renamedCommands;
     copy.users = users;
     copy.warnings = warnings;
+    copy.outsideFile = outsideFile;
     copy.secretsFromFiles = secretsFromFiles;
     return copy;
   }

@@ -15,6 +15,8 @@ import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.stats.ServerStats;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Applies ACL changes to connected clients, and logs denials for ACL LOG. */
@@ -120,15 +122,28 @@ public final class AccessControl implements LinkPermissions.Authority {
    * reply.
    */
   public void endClientsOf(User user, @Nullable Session self) {
+    endOtherClientsOf(user, self);
+    if (self != null && self.user() == user) {
+      self.closeAfterReply();
+    }
+  }
+
+  /** Disconnects the clients of a user, but for one. */
+  public void endOtherClientsOf(User user, @Nullable Session spared) {
     for (Session session : sessions.all()) {
-      if (session.user() == user) {
-        if (session == self) {
-          session.closeAfterReply();
-        } else {
-          sessions.kill(session);
-        }
+      if (session.user() == user && session != spared) {
+        sessions.kill(session);
       }
     }
+  }
+
+  /** Returns a test of whether the client's user still may run this call. Any thread may run it. */
+  public BooleanSupplier permissionOf(Call call) {
+    User user = call.session().user();
+    CommandTable.Row row = rowOf(call.spec());
+    Arguments args =
+        Arguments.of(IntStream.range(0, call.argc()).mapToObj(i -> call.arg(i).toBytes()).toList());
+    return () -> user.isUnlimited() || new PermissionCheck().check(user, row, args) == null;
   }
 
   /** Disconnects clients whose user may no longer use the channels that they subscribe to. */

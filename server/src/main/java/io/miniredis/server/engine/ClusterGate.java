@@ -59,6 +59,8 @@ public final class ClusterGate {
   private boolean usesData;
   private boolean onlyChannels;
   private boolean privileged; // uses channels, or administers the node
+  private boolean reachesOthers; // uses channels, or changes the cluster
+  private @Nullable CommandSpec changesConfig;
   private boolean queues; // does not run before EXEC
   private boolean fetches; // may block on keys
   private boolean asking;
@@ -267,6 +269,14 @@ public final class ClusterGate {
 
   /** As {@link #route}; a command of a client also waits until this node is current enough. */
   private @Nullable String admit(Session session) {
+    if (changesConfig != null && queues) {
+      return "ERR '"
+          + changesConfig.fullName()
+          + "' cannot be part of a transaction here, since the Raft log orders changes of users and shared settings. Send it on its own";
+    }
+    if (changesConfig != null && session.slowWork() != null) {
+      return null; // only its reply is left
+    }
     String refusal = route();
     if (refusal != null && session.closing()) {
       return ClusterRouting.WAIT; // a former leader has dismissed it after this command began
@@ -276,6 +286,10 @@ public final class ClusterGate {
     }
     if (refusal != null || queues) {
       return refusal;
+    }
+    String withoutUsers = usesData || reachesOthers ? cluster.refusalWithoutUsers() : null;
+    if (withoutUsers != null) {
+      return withoutUsers;
     }
     if (fetches && cluster.drainsWorkers()) {
       return ClusterRouting.WAIT;
@@ -324,6 +338,8 @@ public final class ClusterGate {
     usesData = writes;
     onlyChannels = !writes;
     privileged = false;
+    reachesOthers = false;
+    changesConfig = null;
     unavailable = null;
     queues = session.isInTransaction() && !spec.neverQueued;
     asking = session.cluster().isAsking() || spec.is(CommandFlag.ASKING);
@@ -378,7 +394,14 @@ public final class ClusterGate {
         && spec.featureVersion() > cluster.featureVersion()) {
       unavailable = spec;
     }
-    privileged |= spec.is(CommandFlag.ADMIN) || spec.is(CommandFlag.PUBSUB);
+    if (spec.is(CommandFlag.ADMIN) || spec.is(CommandFlag.PUBSUB)) {
+      privileged = true;
+      reachesOthers |= spec.is(CommandFlag.PUBSUB) || (spec.group() == CommandGroup.CLUSTER);
+    }
+    if (spec.changesConfig(args)) {
+      changesConfig = spec;
+      reachesOthers = true;
+    }
     if (spec.singleKey > 0) {
       addKey(args, spec.singleKey);
     } else if (spec.keySpecs.length > 0) {

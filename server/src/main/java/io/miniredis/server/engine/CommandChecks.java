@@ -115,6 +115,9 @@ public final class CommandChecks {
     if (!spec.acceptsCount(call.argc())) {
       return CommandError.arity(spec).line();
     }
+    if (session.slowWork() != null && spec.changesConfig(call) && gate() != null) {
+      return null; // its change is committed, and may have revoked this very client
+    }
     if (!session.authenticated() && !spec.is(CommandFlag.NO_AUTH) && users.needPassword()) {
       return NO_PASSWORD_YET;
     }

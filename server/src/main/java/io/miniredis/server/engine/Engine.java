@@ -111,7 +111,7 @@ public final class Engine {
   private @Nullable Snapshot<?> snapshot; // both guarded by the locks of all shards
   private volatile @Nullable ClusterRouting cluster;
   private final AcrossGroups acrossGroups = new AcrossGroups();
-  private final SettingReplication settingReplication = new SettingReplication();
+  private final SettingReplication settingReplication;
   private final MonotonicMillis monotonicMillis;
   private final TimerQueue timerQueue = new TimerQueue();
   private final BlockedClients blockedClients;
@@ -164,6 +164,7 @@ public final class Engine {
     this.loading = new LoadingState(conditions, downtime);
     this.busy = new BusyScript(timerQueue, clock, conditions);
     this.identity = new ServerIdentity(clock.millis());
+    this.settingReplication = new SettingReplication(config);
     this.users = new Users(config, new CommandTableCatalog(commands));
     this.outputBufferLimiter = new OutputBufferLimiter(config);
     this.pubsub = new PubSub(eventLoops);

@@ -1,32 +1,65 @@
 package io.miniredis.server.engine;
 
+import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
-import io.miniredis.server.engine.client.CommitBarrier;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Passes the settings that a command has changed to the other members of a group. */
+/** Changes settings for a command: on this server, or by the log of its group. */
 public final class SettingReplication {
-  private volatile @Nullable Function<List<Setting<?>>, CommitBarrier> group;
+  private static final Logger LOG = LoggerFactory.getLogger(SettingReplication.class);
 
-  /** Sets the function that announces a change, and returns the barrier for its commit. */
-  public void join(Function<List<Setting<?>>, CommitBarrier> announce) {
-    group = announce;
+  /** Commits a change that has a {@linkplain Settings#isReplicated replicated} setting. */
+  public interface Group {
+    /**
+     * @param set changes settings of a {@link Config}, as on a single server
+     */
+    void set(Call call, List<Config.Pair> pairs, BiConsumer<Config, List<Config.Pair>> set);
   }
 
-  /** Whether this server is a member of a group, and the setting is equal on all members. */
-  public boolean covers(Setting<?> setting) {
-    return group != null && Settings.isShared(setting);
+  private final Config config;
+  private volatile @Nullable Group group;
+
+  SettingReplication(Config config) {
+    this.config = config;
   }
 
-  /** Announces the changes that it {@link #covers}. The reply waits for their commit. */
-  public void changed(Call call, List<Setting<?>> settings) {
-    List<Setting<?>> shared = settings.stream().filter(this::covers).toList();
-    var announce = group;
-    if (announce != null && !shared.isEmpty()) {
-      call.session().cluster().awaitMetadata(announce.apply(shared));
+  public void join(Group joined) {
+    group = joined;
+  }
+
+  /** Whether a group orders the changes of the setting with this name by its log. */
+  public static boolean covers(String name) {
+    Setting<?> setting = Settings.find(name);
+    return setting != null && Settings.isReplicated(setting);
+  }
+
+  /**
+   * Sets all pairs or none. The command may run again from its beginning, as with {@link
+   * Call#offload}, and must declare that it {@code changesConfig}.
+   *
+   * @param loading whether a dataset is being loaded
+   * @throws ConfigException as {@link Config#set} does
+   */
+  public void set(Call call, List<Config.Pair> pairs, boolean loading) {
+    boolean local = call.session().clientConnection().isLocal();
+    BiConsumer<Config, List<Config.Pair>> set =
+        (target, some) -> {
+          List<String> warnings = target.set(some, local, loading);
+          if (target == config) {
+            warnings.forEach(LOG::warn);
+          }
+        };
+    Group joined = group;
+    if (joined != null
+        && pairs.stream().map(Config.Pair::name).anyMatch(SettingReplication::covers)) {
+      joined.set(call, pairs, set);
+    } else {
+      set.accept(config, pairs);
     }
   }
 }

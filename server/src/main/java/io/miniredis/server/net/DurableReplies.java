@@ -57,7 +57,7 @@ final class DurableReplies {
     if (holding) {
       return false;
     }
-    CommitBarrier barrier = session.cluster().awaited();
+    CommitBarrier barrier = session.cluster().barrier();
     if (barrier != null && output.isUnflushed() && channel.isActive()) {
       awaitCommit(barrier);
       return false;
@@ -80,7 +80,7 @@ final class DurableReplies {
     holding = true;
     output.separate();
     if (!session.isBlocked()) {
-      session.cluster().clearBarriers();
+      session.cluster().barrier(null);
     }
     barrier.await(
         this::execute,

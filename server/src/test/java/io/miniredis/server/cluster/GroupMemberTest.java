@@ -257,9 +257,6 @@ class GroupMemberTest {
       })
   void aChangeOfUsersOrSettingsIsAnsweredAfterItsCommit(String line) {
     TestClient admin = begin(line.split(" "));
-    if (!line.contains("notify")) {
-      log.nextQuestion().accept(true); // a deposed leader would change users that are out of date
-    }
     byte[] entry = log.nextProposal();
     assertThat(admin.hasInput()).isFalse();
     log.commit(member, entry);

@@ -158,8 +158,8 @@ class ReadIndexTest {
     intruder.write("SUBSCRIBE", "secrets");
     Await.until("it waits", () -> second.engine().pausedCommands().held() == 1);
     write("ACL SETUSER default resetpass >secret");
-    assertThat(intruder.read()).isEqualTo("closed"); // a heartbeat has brought the password
     catchUp();
+    assertThat(intruder.read()).isEqualTo("closed");
     assertThat(second.client().send("PING")).startsWith("-NOAUTH");
   }
 

@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
+import io.miniredis.testkit.ConcurrentChanges;
+import io.miniredis.testkit.TestClient;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SharedSettingsTest {
   @RegisterExtension final ReplicationGroupFixture nodes = new ReplicationGroupFixture();
@@ -112,6 +116,137 @@ class SharedSettingsTest {
         .allMatch(reply -> reply.startsWith("-MASTERDOWN"));
     assertThat(nodes.client(lonely).pipeline("ACL USERS")).containsExactly("[bob default]");
     assertThat(nodes.client(lonely).send("ROLE")).startsWith("[slave");
+  }
+
+  @Test
+  void everyOneOfAThousandConcurrentChangesOfAUserIsInForce() {
+    EmbeddedReplicationGroup group = nodes.start();
+
+    List<String> replies =
+        ConcurrentChanges.send(group.nodes().stream().map(MiniRedis::port).toList());
+
+    assertThat(replies).hasSize(1000).containsOnly("+OK");
+    for (MiniRedis node : group.nodes()) {
+      assertThat(nodes.client(node).send("ACL", "GETUSER", "app").split("~k")).hasSize(1001);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ACL SETUSER app on",
+        "ACL DELUSER app",
+        "ACL LOAD",
+        "ACL SAVE",
+        "CONFIG SET requirepass pw",
+        "CONFIG SET maxclients 77 maxmemory 1gb",
+        "CONFIG REWRITE",
+        "CLUSTER CONFIG-REVERT"
+      })
+  void aTransactionWithAChangeIsRefusedBeforeAnythingRuns(String change) {
+    TestClient client = nodes.client(nodes.start().leader());
+
+    assertThat(client.pipeline("MULTI", "SET key value", change, "EXEC", "EXISTS key"))
+        .satisfiesExactly(
+            reply -> assertThat(reply).isEqualTo("+OK"),
+            reply -> assertThat(reply).isEqualTo("+QUEUED"),
+            reply -> assertThat(reply).contains("cannot be part of a transaction"),
+            reply -> assertThat(reply).startsWith("-EXECABORT"),
+            reply -> assertThat(reply).isEqualTo(":0"));
+    assertThat(client.pipeline("MULTI", "CONFIG SET maxclients 77", "EXEC")).endsWith("[+OK]");
+  }
+
+  @Test
+  void aClientThatRevokesItselfGetsItsReply() {
+    EmbeddedReplicationGroup group = nodes.start();
+    group.execute("ACL", "SETUSER", "one", "on", "nopass", "+@all");
+    group.execute("ACL", "SETUSER", "two", "on", "nopass", "+@all");
+    TestClient one = nodes.client(group.node(1));
+    TestClient two = nodes.client(group.node(2));
+
+    assertThat(one.pipeline("AUTH one any", "ACL SETUSER one -acl", "ACL USERS"))
+        .extracting(reply -> reply.split(" ")[0])
+        .containsExactly("+OK", "+OK", "-NOPERM");
+    assertThat(two.pipeline("AUTH two any", "ACL DELUSER two")).containsExactly("+OK", ":1");
+    assertThat(two.read()).isEqualTo("closed");
+  }
+
+  @Test
+  void aMemberThatWasCutOffDisconnectsWhoeverUsedTheRevokedPassword() {
+    EmbeddedReplicationGroup group = nodes.start();
+    group.execute("ACL", "SETUSER", "app", "on", ">leaked", "+@all");
+    MiniRedis lonely = group.node(2);
+    group.partition(lonely);
+    group.execute("ACL", "SETUSER", "app", "resetpass", ">fresh");
+    TestClient thief = nodes.client(lonely);
+    assertThat(thief.send("AUTH", "app", "leaked")).isEqualTo("+OK");
+    assertThat(thief.send("ACL", "SETUSER", "evil")).startsWith("-MASTERDOWN");
+
+    group.heal();
+
+    assertThat(thief.read()).isEqualTo("closed");
+  }
+
+  @Test
+  void configGetShowsNoPasswordThatIsNotInForce() {
+    EmbeddedReplicationGroup group = nodes.start("requirepass first");
+
+    group.node(1).execute("CONFIG", "SET", "requirepass", "second");
+    assertThat(group.nodes().stream().map(node -> get(node, "requirepass")))
+        .containsExactly("(redacted)", "second", "(redacted)");
+
+    group.node(2).execute("ACL", "SETUSER", "default", "nopass");
+    assertThat(group.nodes().stream().map(node -> get(node, "requirepass"))).containsOnly("");
+  }
+
+  @Test
+  void aFailedChangeLeavesAllItsSettingsAsTheyWere() {
+    EmbeddedReplicationGroup group = nodes.start();
+    MiniRedis lonely = group.node(2);
+    TestClient client = nodes.client(lonely);
+    assertThat(client.pipeline("CONFIG SET maxclients 77 maxmemory much").get(0))
+        .startsWith("-ERR");
+    assertThat(client.send("ACL", "SETUSER", "app", "on", "<unknown")).contains("'<unknown'");
+    group.partition(lonely);
+
+    assertThat(client.pipeline("CONFIG SET maxclients 77 timeout 5").get(0))
+        .startsWith("-MASTERDOWN");
+
+    assertThat(get(lonely, "maxclients")).isNotEqualTo("77");
+    assertThat(get(lonely, "timeout")).isEqualTo("0");
+    assertThat(client.send("ACL", "USERS")).isEqualTo("[default]");
+  }
+
+  @Test
+  void usersSurviveWhenSlot0MovesOrHasNoOwner() {
+    EmbeddedCluster cluster = shards.start(2, 1, "cluster-require-full-coverage no");
+    assertThat(shards.send(3, "ACL SETUSER app on >pw ~a")).isEqualTo("+OK");
+
+    assertThat(shards.send(0, "CLUSTER DELSLOTS 0")).isEqualTo("+OK");
+    assertThat(shards.send(0, "ACL SETUSER app ~b")).contains("no shard has slot 0");
+    assertThat(shards.send(1, "AUTH app pw")).isEqualTo("+OK");
+    shards.awaitReply(1, "CLUSTER INFO", "cluster_slots_assigned:16383");
+    assertThat(shards.send(1, "CLUSTER ADDSLOTS 0")).isEqualTo("+OK");
+    shards.awaitReply(2, "CLUSTER INFO", "cluster_slots_assigned:16384");
+    assertThat(shards.send(2, "ACL SETUSER app ~c")).isEqualTo("+OK");
+    cluster.moveSlots(0, 0, cluster.node(0));
+    assertThat(shards.send(1, "ACL SETUSER app ~d")).isEqualTo("+OK");
+
+    for (int node = 0; node < 4; node++) {
+      assertThat(shards.send(node, "ACL GETUSER app")).contains("~a ~c ~d");
+    }
+  }
+
+  @Test
+  void clientsSignInWhileTheShardWithSlot0IsDownButChangeNoUser() {
+    EmbeddedCluster cluster = shards.start(2, 0, "cluster-require-full-coverage no");
+    shards.send(1, "ACL SETUSER app on >pw ~* +@all");
+    cluster.node(0).takeDown();
+    cluster.node(1).takeDown();
+    cluster.node(1).bringUp();
+
+    assertThat(shards.client(1).pipeline("AUTH app pw", "SET a 1")).containsOnly("+OK");
+    assertThat(shards.send(1, "ACL DELUSER app")).contains("the shard with slot 0 is down");
   }
 
   private static String get(MiniRedis node, String name) {

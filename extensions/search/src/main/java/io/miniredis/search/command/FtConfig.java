@@ -157,7 +157,7 @@ final class FtConfig {
 
   private static final CommandSpec FT_CONFIG_SET =
       spec(
-          SearchCommands.writing("FT.CONFIG SET", -3, "option value"),
+          SearchCommands.writing("FT.CONFIG SET", -3, "option value").changesConfig(),
           "Changes a setting of search.");
 
   private void set(Call call) {
@@ -172,7 +172,7 @@ final class FtConfig {
     OptionReader args = SearchOptions.reader(call, 3);
     String value = option.read(args);
     try {
-      config.set(List.of(new Config.Pair(option.setting.name(), value)), false, false);
+      replication.set(call, List.of(new Config.Pair(option.setting.name(), value)), false);
     } catch (ConfigException e) {
       throw SearchError.PARSE_ARGS.of(
           option.name
@@ -182,7 +182,7 @@ final class FtConfig {
                   .takes()
                   .replaceAll("^(\\d+) to (\\d+)$", "between $1 and $2 inclusive"));
     }
-    replication.changed(call, List.of(option.setting));
+
     call.reply().simple(args.hasNext() ? "EXCESSARGS" : "OK");
   }
 }

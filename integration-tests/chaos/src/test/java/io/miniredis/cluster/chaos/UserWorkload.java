@@ -51,6 +51,9 @@ final class UserWorkload implements FeatureWorkload {
               next.equals(DELETED)
                   ? "ACL DELUSER u" + user
                   : "ACL SETUSER u" + user + " reset " + next);
+      if (reply.contains("the outcome is unknown")) {
+        throw new IOException(reply);
+      }
       if (isError(reply)) {
         return reply;
       }

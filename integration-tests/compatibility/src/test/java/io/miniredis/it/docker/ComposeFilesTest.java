@@ -86,6 +86,27 @@ class ComposeFilesTest {
   }
 
   @Test
+  void thePasswordOfAGroupChangesAsThePageSays() throws IOException {
+    List<String> steps = DocPage.of("guides/passwords.md").blocks("Compose");
+    project = new ComposeProject("docker-compose.replication-group.yml", image, directory);
+    try (ComposeProject running = project) {
+      running.runPage(
+          """
+          old=first new=second
+          export MINI_REDIS_REQUIREPASS=$old MINI_REDIS_CLUSTER_SECRET=bus
+          docker compose -f distribution/standalone/docker-compose.replication-group.yml up -d
+          until REDISCLI_AUTH=$old redis-cli -e -p 7100 SET key value; do sleep 1; done
+          """
+              + String.join("", steps));
+
+      for (int node : NODES) {
+        await(PORT + node, "AUTH first", "-WRONGPASS");
+        await(PORT + node, "AUTH second", "+OK");
+      }
+    }
+  }
+
+  @Test
   void aClusterSurvivesTheLossOfItsLeader() throws IOException {
     with(
         "docker-compose.cluster.yml",

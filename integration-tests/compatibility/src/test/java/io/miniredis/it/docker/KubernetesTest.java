@@ -46,6 +46,7 @@ class KubernetesTest {
         aFailedJobDeletesNothing();
         anUploadedBackupIsRestored();
         aSurvivorIsRestored();
+        thePasswordChanges();
       }
     }
   }
@@ -92,6 +93,16 @@ class KubernetesTest {
 
     await(0, "MGET key later", "value\n1");
     await(0, "ACL USERS", "app");
+  }
+
+  private void thePasswordChanges() {
+    shell.run("new=second");
+    DocPage.of("guides/passwords.md").blocks("Kubernetes").forEach(shell::run);
+
+    for (int pod = 0; pod < 3; pod++) {
+      await(pod, "GET key", "value");
+      shell.await(cli(pod, "AUTH ..."), "WRONGPASS");
+    }
   }
 
   /** Sends a command to the single endpoint of a pod. */

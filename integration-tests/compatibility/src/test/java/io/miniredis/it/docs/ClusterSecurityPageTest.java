@@ -41,7 +41,7 @@ class ClusterSecurityPageTest {
       shell.run("touch secret");
       follow(shell, "Encrypt the bus");
       follow(shell, "Set a secret");
-      assertThat(shell.logs()).contains("user 'default': the change arrived by the cluster bus");
+      assertThat(shell.logs()).contains("The Raft log has changed the user 'default'");
 
       shell.run(START_WRITER);
       follow(shell, "Rotate the secret");

@@ -5,22 +5,14 @@ import io.miniredis.server.acl.Users;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.spi.BusAccess;
 import io.miniredis.server.cluster.spi.BusSecrets;
-import io.miniredis.server.cluster.topology.ClusterMetadata;
-import io.miniredis.server.cluster.topology.ClusterMetadata.Change;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.SurrogateEscape;
-import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.settings.ConfigException;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the cluster bus from bypassing passwords and ACL. A peer on the bus can read all data and
@@ -28,45 +20,34 @@ import org.slf4j.LoggerFactory;
  * client's password may be that secret.
  *
  * <p>Whatever would break this rule is refused: the start, a change of users or of the secrets, and
- * users in a heartbeat. Only the Raft log cannot be refused. A node that replays it may pass
+ * the users of another shard. Only the Raft log cannot be refused. A node that replays it may pass
  * through passwords that were removed later, so it is judged once it has caught up, and then exits.
  *
  * <p>The rule extends to the peers, since an open node passes on what a stranger tells it. The
  * first password is refused while a connected peer is open, and afterwards such a peer is refused.
  */
 public final class BusGuard {
-  private static final Logger LOG = LoggerFactory.getLogger(BusGuard.class);
-  private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
-
   private final @Nullable BusAccess bus;
   private final Config config;
   private final Users users;
-  private final GossipState gossip;
+
   private final GroupMember member;
-  private final Clock clock;
+
   private volatile BusSecrets secrets;
   private volatile Predicate<User> hasSecretAsPassword;
-  private volatile long warnedNanos;
 
   /**
    * @param bus null for a bus within one JVM, which needs no guard
    */
-  public BusGuard(
-      @Nullable BusAccess bus,
-      Config config,
-      Users users,
-      GossipState gossip,
-      GroupMember member,
-      Clock clock) {
+  public BusGuard(@Nullable BusAccess bus, Config config, Users users, GroupMember member) {
     this.bus = bus;
     this.config = config;
     this.users = users;
-    this.gossip = gossip;
+
     this.member = member;
-    this.clock = clock;
+
     secrets = BusSecrets.of(config);
     hasSecretAsPassword = hasPasswordAmong(secrets);
-    warnedNanos = clock.nanos() - WARNING_NANOS;
   }
 
   /**
@@ -83,8 +64,7 @@ public final class BusGuard {
     Config.Listener<Object> listener = value -> changeSecrets(access);
     config.onChange(Settings.CLUSTER_SECRET, listener);
     config.onChange(Settings.CLUSTER_PREVIOUS_SECRET, listener);
-    users.guard(next -> refusal(next, access));
-    gossip.screen(this::screen);
+
     access.refuseOpenPeersWhile(() -> !secrets.isOpen() && restricts(users.all()));
   }
 
@@ -132,9 +112,13 @@ public final class BusGuard {
     }
   }
 
-  private @Nullable String refusal(Collection<User> next, BusAccess access) {
-    BusSecrets configured = BusSecrets.of(config); // the same CONFIG SET may change them
-    String violation = violation(configured, hasPasswordAmong(configured), next);
+  /** Why the group must not create or change these users; null if it may. */
+  public @Nullable String refusal(Collection<User> next) {
+    BusAccess access = bus;
+    if (access == null) {
+      return null;
+    }
+    String violation = violation(secrets, hasSecretAsPassword, next);
     if (violation != null || !restricts(next) || restricts(users.all())) {
       return violation;
     }
@@ -182,34 +166,10 @@ public final class BusGuard {
         || !all.stream().allMatch(users::isUnconfigured);
   }
 
-  /** Drops the users that arrive by an open bus: no node sends them, so a stranger has. */
-  private ClusterMetadata screen(ClusterMetadata news) {
-    if (!secrets.isOpen() || news.users().isEmpty()) {
-      return news;
-    }
-    Map<String, Change> known = gossip.metadata().users();
-    Map<String, Change> harmless = new HashMap<>();
-    news.users()
-        .forEach(
-            (name, change) -> {
-              Change last = known.get(name);
-              if (change.line().isEmpty() || users.isUnconfigured(name, change.line())) {
-                harmless.put(name, change);
-              } else if (last == null
-                  || (!change.equals(last) && change.version() >= last.version())) {
-                warnOfUser(name);
-              }
-            });
-    return new ClusterMetadata(news.groups(), news.forgotten(), harmless, news.settings());
-  }
-
-  private void warnOfUser(String name) {
-    if (clock.nanos() - warnedNanos >= WARNING_NANOS) {
-      warnedNanos = clock.nanos();
-      LOG.warn(
-          "Refused the user '{}', which arrived by the cluster bus while it is open. Find the"
-              + " program that sent it, and set cluster-secret",
-          ClusterUsers.loggable(config, name));
-    }
+  /** Whether the bus is open, although these lines of ACL LIST would need a secret. */
+  public boolean isOpenDespite(Collection<String> lines) {
+    return bus != null
+        && secrets.isOpen()
+        && !lines.stream().allMatch(users.unconfiguredLine()::equals);
   }
 }

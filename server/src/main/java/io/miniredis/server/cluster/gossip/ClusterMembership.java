@@ -1,6 +1,5 @@
 package io.miniredis.server.cluster.gossip;
 
-import io.miniredis.server.acl.Users;
 import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
@@ -10,6 +9,7 @@ import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
+import io.miniredis.server.cluster.topology.ConfigVersion;
 import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.cluster.topology.Topology;
@@ -17,7 +17,6 @@ import io.miniredis.server.engine.spec.CommandError;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -48,8 +47,7 @@ public final class ClusterMembership {
       ClusterMetadata metadata,
       String form,
       String obstacle,
-      String alarm,
-      boolean needsPassword) {
+      String alarm) {
     static Description read(WireReader in) {
       return new Description(
           in.address(),
@@ -58,8 +56,7 @@ public final class ClusterMembership {
           ClusterMetadata.read(in),
           in.text(),
           in.text(),
-          in.text(),
-          in.flag());
+          in.text());
     }
   }
 
@@ -70,7 +67,6 @@ public final class ClusterMembership {
   private final Heartbeats heartbeats;
   private final FeatureNegotiation features;
   private final ClusterRpc rpc;
-  private final Users users;
 
   public ClusterMembership(
       ClusterView view,
@@ -80,9 +76,8 @@ public final class ClusterMembership {
       Heartbeats heartbeats,
       FeatureNegotiation features,
       ClusterRpc rpc,
-      Users users,
       GroupLog log) {
-    this.users = users;
+
     this.view = view;
     this.exclusion = exclusion;
     this.member = member;
@@ -103,7 +98,6 @@ public final class ClusterMembership {
             .map(alarm -> alarm.getKey() + ": " + alarm.getValue())
             .findFirst()
             .orElse(""));
-    out.flag(users.needPassword());
   }
 
   /** The command that adds a node. */
@@ -142,8 +136,24 @@ public final class ClusterMembership {
               + other.address.endpoint()
               + " belongs to another cluster that serves the same slots; start a new shard with cluster-join");
     }
+    requireUsersKept(other);
     heartbeats.exchange(other.address);
     LOG.info("Met {}", other.address.endpoint());
+  }
+
+  /** A shard that once had slot 0 on its own must not replace the users of a later cluster. */
+  private void requireUsersKept(Description other) {
+    ConfigVersion ours = view.state().users.version();
+    ConfigVersion theirs = other.group.usersVersion();
+    boolean winsWithoutSlots =
+        ours.isNewerThan(theirs) ? view.topology().assigned().isEmpty() : other.assigned.isEmpty();
+    if (!ours.isProvisional()
+        && !theirs.isProvisional()
+        && !ours.origin().equals(theirs.origin())
+        && winsWithoutSlots) {
+      throw CommandError.of(
+          "ERR The shard without slots has the users of another cluster. Start it with empty directories");
+    }
   }
 
   private boolean isForgotten(String id) {
@@ -223,13 +233,6 @@ public final class ClusterMembership {
     }
     if (!other.group.id().isEmpty() && !other.group.id().equals(group.id())) {
       throw refusal(other, "it has the data of another group. Start it with an empty directory");
-    }
-    boolean logHasPassword = view.metadata().users().containsKey(Users.DEFAULT);
-    if (users.needPassword() && !other.needsPassword && !logHasPassword) {
-      throw refusal(
-          other,
-          "it would serve the data without a password. Start it with the requirepass or the users"
-              + " of the members");
     }
     Description started = other;
     for (int i = 0; i < ADMISSION_POLLS && !started.obstacle.isEmpty(); i++) {
@@ -312,6 +315,6 @@ public final class ClusterMembership {
     Set<String> ids = new HashSet<>(List.of(group.id()));
     group.members().forEach(each -> ids.add(each.id()));
     LOG.info("Forgetting the shard of {}", group.members());
-    heartbeats.announce(new ClusterMetadata(Map.of(), ids, Map.of(), Map.of()));
+    heartbeats.announce(ClusterMetadata.ofForgotten(ids));
   }
 }

@@ -39,6 +39,11 @@ public final class ClusterView {
     return copy.get();
   }
 
+  /** As {@link #state}, without the changes of this leader that are not committed yet. */
+  public GroupState committedState() {
+    return copy.lastCommitted();
+  }
+
   /**
    * A number that grows when the {@linkplain GroupState#servedSlots served slots} change, or the
    * {@linkplain GroupState#copiedSlots copied slots} get more. It grows after the {@link #state}

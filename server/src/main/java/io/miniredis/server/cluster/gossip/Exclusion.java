@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Finds out whether this node is outside its group: removed, or not added yet.
  *
  * <p>Its own log cannot tell, since a leader stops replicating to a member that it removes. The
- * heartbeats bring the committed members, and the {@link MetadataFile} keeps them over a restart.
+ * heartbeats bring the committed members, and the {@code MetadataFile} keeps them over a restart.
  * Thread-safe.
  */
 public final class Exclusion {

@@ -5,14 +5,13 @@ import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.Topology;
 import io.miniredis.server.config.Config;
-import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.FeatureVersion;
-import io.miniredis.server.settings.ConfigException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
@@ -61,26 +60,34 @@ public final class FeatureNegotiation {
           requireAllowed((int) in.number());
           own().write(out);
         });
-    config.onChange(Settings.CLUSTER_MAX_FEATURE_VERSION, this::checkLimit);
   }
 
   private FeatureSupport own() {
     return FeatureSupport.of(config, view.metadata());
   }
 
-  private void checkLimit(int limit) {
-    int active = own().active();
-    if (limit != 0 && limit < active) {
-      throw new ConfigException(
-          "feature version " + active + " is active already, and cannot be lowered");
+  /** Refuses a value of {@code cluster-max-feature-version} below the active version. */
+  public static void checkLimit(String value, ClusterMetadata known) {
+    int limit = Integer.parseInt(value);
+    if (limit != 0 && limit < known.featureVersion()) {
+      throw CommandError.of(
+          "ERR CONFIG SET failed (possibly related to argument 'cluster-max-feature-version') -"
+              + " feature version "
+              + known.featureVersion()
+              + " is active already, and cannot be lowered");
     }
   }
 
-  /** Calls {@link #raise} if the heartbeats say that it would succeed. */
-  public void raiseIfReported() {
+  /**
+   * Calls {@link #raise} if the heartbeats say that it would succeed.
+   *
+   * @param hasCountedFiles whether a limit that is new in the files of the members is in force
+   */
+  public void raiseIfReported(BooleanSupplier hasCountedFiles) {
     FeatureSupport own = own();
     if (own.allowed() > own.active()
-        && lowestReported(nodes(), FeatureSupport::allowed) > own.active()) {
+        && lowestReported(nodes(), FeatureSupport::allowed) > own.active()
+        && hasCountedFiles.getAsBoolean()) {
       raise();
     }
   }

@@ -14,6 +14,7 @@ import java.util.Map;
  * @param fingerprints of all its data files
  * @param problem why it cannot choose a file, or empty
  * @param users those of its configuration, as lines of ACL LIST by name
+ * @param files what its configuration says about users and shared settings
  */
 record Founder(
     NodeAddress address,
@@ -21,7 +22,8 @@ record Founder(
     String fingerprint,
     List<String> fingerprints,
     String problem,
-    Map<String, String> users) {
+    Map<String, String> users,
+    Map<String, String> files) {
 
   boolean hasData() {
     return !file.isEmpty();
@@ -29,11 +31,11 @@ record Founder(
 
   void write(WireWriter out) {
     out.text(file).text(fingerprint).list(fingerprints, out::text).text(problem);
-    out.map(users, (name, line) -> out.text(name).text(line));
+    out.texts(users).texts(files);
   }
 
   static Founder read(NodeAddress address, WireReader in) {
     return new Founder(
-        address, in.text(), in.text(), in.list(in::text), in.text(), in.map(in::text, in::text));
+        address, in.text(), in.text(), in.list(in::text), in.text(), in.texts(), in.texts());
   }
 }

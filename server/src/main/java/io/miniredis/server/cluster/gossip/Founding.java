@@ -9,11 +9,8 @@ import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
-import io.miniredis.server.cluster.topology.ClusterMetadata.Change;
 import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.cluster.topology.GroupState;
-import io.miniredis.server.config.Config;
-import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.persistence.InitialData;
@@ -23,10 +20,8 @@ import io.miniredis.server.persistence.backup.PendingRestore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -50,24 +45,22 @@ public final class Founding {
   private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long RETRY_MILLIS = 200;
 
-  /** The record is stored as a shared setting of the group, under a name that no setting has. */
-  private static final String RECORD = " initial-data";
-
   private final ClusterLayout layout;
   private final GroupMember member;
   private final GroupStateCopy copy;
   private final GossipState gossip;
   private final ClusterRpc rpc;
   private final ReplicatedKeyspace keyspace;
-  private final Clock clock;
+
   private final Founder self;
-  private final @Nullable RestoredState restored;
+
   private volatile @Nullable FoundingPlan plan;
   private volatile boolean otherShardsHaveFile;
   private volatile long warnedNanos = System.nanoTime() - WARNING_NANOS;
 
   /**
    * @param users those of the configuration, before the node has learned others
+   * @param files see {@link Founder}
    */
   public Founding(
       ClusterLayout layout,
@@ -77,19 +70,15 @@ public final class Founding {
       ClusterRpc rpc,
       ReplicatedKeyspace keyspace,
       Users users,
-      Config config,
-      Clock clock) {
+      Map<String, String> files) {
     this.layout = layout;
     this.member = member;
     this.copy = copy;
     this.gossip = gossip;
     this.rpc = rpc;
     this.keyspace = keyspace;
-    this.clock = clock;
-    self = describe(layout, users);
-    InitialData data = layout.initialData();
-    PendingRestore restore = data == null ? null : data.restore();
-    restored = restore == null ? null : new RestoredState(restore, users, config);
+
+    self = describe(layout, users, files);
     gossip.admitOnly(this::admits);
     rpc.handle(ClusterRpc.Request.DESCRIBE_FOUNDER, (in, out) -> self.write(out));
     rpc.handle(
@@ -101,10 +90,10 @@ public final class Founding {
         });
   }
 
-  private static Founder describe(ClusterLayout layout, Users users) {
+  private static Founder describe(ClusterLayout layout, Users users, Map<String, String> files) {
     InitialData data = layout.initialData();
     if (data == null) {
-      return new Founder(layout.self(), "", "", List.of(), "", Map.of());
+      return new Founder(layout.self(), "", "", List.of(), "", Map.of(), files);
     }
     DataFile source = data.source();
     return new Founder(
@@ -117,7 +106,8 @@ public final class Founding {
             : data.problem(),
         users.all().stream()
             .filter(user -> !users.isUnconfigured(user))
-            .collect(Collectors.toMap(User::name, User::toLine)));
+            .collect(Collectors.toMap(User::name, User::toLine)),
+        files);
   }
 
   /** The line for a node that has data, but joins a cluster without slots. */
@@ -140,7 +130,7 @@ public final class Founding {
 
   /**
    * Keeps a restored group and the one that it replaces apart. Raft refuses the entries of the old
-   * members anyway, but their heartbeats would bring back users and claims to slots. They exit.
+   * members anyway, but their heartbeats would bring back claims to slots. They exit.
    */
   private boolean admits(ClusterMetadata news) {
     ClusterMetadata known = gossip.metadata();
@@ -275,14 +265,14 @@ public final class Founding {
    * Imports the data of this node, if it has any. All shards are locked.
    *
    * @param group the id of the new group
-   * @return what its first state must add: the record of the files, and the users that came along
+   * @return the members that have agreed to it; none if they have no files
    */
-  ClusterMetadata importData(String group) throws IOException {
+  FoundingPlan importData(String group) throws IOException {
     FoundingPlan agreed = plan;
     InitialData data = layout.initialData();
     plan = null;
     if (agreed == null || data == null) {
-      return ClusterMetadata.EMPTY;
+      return new FoundingPlan(List.of());
     }
     if (self.hasData()) {
       try {
@@ -291,22 +281,19 @@ public final class Founding {
         throw new IOException(importFailure(e), e);
       }
     }
-    Map<String, Change> users = new HashMap<>();
-    agreed.users().forEach((name, line) -> users.put(name, new Change(clock.micros(), line)));
-    users.keySet().removeAll(gossip.metadata().users().keySet());
-    ClusterMetadata ofBackup =
-        restored == null ? ClusterMetadata.EMPTY : restored.of(group, gossip.metadata());
-    users.keySet().removeAll(ofBackup.users().keySet());
-    if (!users.isEmpty()) {
-      LOG.warn(
-          "Replicating {} users, which only some members have in their configuration. From now"
-              + " on, change them with ACL SETUSER",
-          users.size());
+    PendingRestore restore = restore();
+    Origin origin = restore == null ? Origin.SINGLE_SERVER : restore.backup().manifest().origin();
+    // shards that split the backup of a replication group would replace each other
+    if (!origin.lineage().isEmpty() && (origin.isShard() || !layout.hasSlots())) {
+      gossip.learn(ClusterMetadata.ofLineage(group, origin.lineage()));
     }
-    Change record = new Change(0, String.join(" ", agreed.fingerprints()));
-    gossip.learnStored(
-        ofBackup); // from the disk: the filter of an open bus must not drop its users
-    return new ClusterMetadata(Map.of(), Set.of(), users, Map.of(group + RECORD, record));
+    return agreed;
+  }
+
+  /** The backup that this member would found its group with, or null. */
+  @Nullable PendingRestore restore() {
+    InitialData data = layout.initialData();
+    return data == null ? null : data.restore();
   }
 
   private void checkKeys() {
@@ -332,16 +319,14 @@ public final class Founding {
    * @throws IOException for a file that it has neither begun with nor written
    */
   static void requireKnown(InitialData data, GroupState state) throws IOException {
-    Change record = state.metadata.settings().get(state.group.id() + RECORD);
+
     for (DataFile file : data.files()) {
-      if (record == null) { // an earlier version has founded the group
-        LOG.warn("Ignoring {}: the Raft log has the data", file.path());
-      } else if (file.group().equals(state.group.id())) {
+      if (file.group().equals(state.group.id())) {
         LOG.info(
             "{} is a backup, and is not loaded: the Raft log has the data. To restore it, start all"
                 + " members without their directory raft",
             file.path());
-      } else if (List.of(record.line().split(" ")).contains(file.fingerprint())) {
+      } else if (state.initialData.contains(file.fingerprint())) {
         LOG.info("{} is no longer needed: the Raft log has the data", file.path());
       } else {
         throw new IOException(

@@ -2,8 +2,6 @@ package io.miniredis.server.cluster.gossip;
 
 import io.miniredis.server.cluster.spi.NodeAddress;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +30,7 @@ record FoundingPlan(List<Founder> founders) {
               .collect(Collectors.joining(", "))
           + ". Keep the files of one member, move the others away, and start all members again";
     }
-    for (String name : users().keySet()) {
+    for (String name : userNames()) {
       List<Founder> defining = defining(name);
       if (defining.stream().map(each -> each.users().get(name)).distinct().count() > 1) {
         return "the founding members have different rules for the user '"
@@ -46,22 +44,12 @@ record FoundingPlan(List<Founder> founders) {
     return null;
   }
 
-  /**
-   * The users that the data brings along: those on which the members do not agree already. Users
-   * that all members have alike stay a matter of their configuration files.
-   */
-  Map<String, String> users() {
-    Map<String, String> users = new TreeMap<>();
-    if (!holders().isEmpty()) {
-      founders.forEach(founder -> users.putAll(founder.users()));
-      users
-          .entrySet()
-          .removeIf(
-              user ->
-                  founders.stream()
-                      .allMatch(each -> user.getValue().equals(each.users().get(user.getKey()))));
-    }
-    return users;
+  private List<String> userNames() {
+    return founders.stream()
+        .flatMap(each -> each.users().keySet().stream())
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   private List<Founder> defining(String user) {

@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,7 +19,7 @@ public final class GossipState {
   private final AtomicReference<ClusterMetadata> metadata =
       new AtomicReference<>(ClusterMetadata.EMPTY);
   private volatile Predicate<ClusterMetadata> admission = news -> true;
-  private volatile UnaryOperator<ClusterMetadata> screen = UnaryOperator.identity();
+
   private volatile Set<NodeAddress> failed = Set.of();
 
   /**
@@ -30,7 +29,7 @@ public final class GossipState {
     this.onChange = onChange;
   }
 
-  ClusterMetadata metadata() {
+  public ClusterMetadata metadata() {
     return requireNonNull(metadata.get());
   }
 
@@ -39,18 +38,8 @@ public final class GossipState {
     return failed;
   }
 
-  /** Sets the filter of {@link #learn}. */
-  void screen(UnaryOperator<ClusterMetadata> filter) {
-    screen = filter;
-  }
-
-  /** Merges metadata, as far as the filter lets it pass; returns whether it had news. */
-  boolean learn(ClusterMetadata news) {
-    return learnStored(screen.apply(news));
-  }
-
-  /** Merges metadata from this node's log or disk, which cannot be refused. */
-  boolean learnStored(ClusterMetadata news) {
+  /** Merges metadata; returns whether it had news. */
+  public boolean learn(ClusterMetadata news) {
     boolean changed = !metadata.getAndAccumulate(news, ClusterMetadata::merge).equals(metadata());
     if (changed) {
       onChange.run();

@@ -26,6 +26,7 @@ public final class GroupStateCopy implements ReplicatedState {
   private final Runnable onCommitted;
   private final AtomicLong slotVersion = new AtomicLong();
   private volatile GroupState state;
+  private volatile GroupState lastCommitted;
   private @Nullable InitialData unchecked;
 
   /**
@@ -52,11 +53,22 @@ public final class GroupStateCopy implements ReplicatedState {
     this.onChange = onChange;
     this.onCommitted = onCommitted;
     state = unfounded;
+    lastCommitted = unfounded;
     unchecked = files;
   }
 
   GroupState get() {
     return state;
+  }
+
+  GroupState lastCommitted() {
+    return lastCommitted;
+  }
+
+  /** Reports the commit of a state that this node has {@link #set} as the leader. */
+  void committed(GroupState next) {
+    lastCommitted = next;
+    onChange.run();
   }
 
   /** See {@link ClusterView#slotVersion}. */
@@ -104,7 +116,8 @@ public final class GroupStateCopy implements ReplicatedState {
       Founding.requireKnown(unchecked, committed);
       unchecked = null;
     }
-    gossip.learnStored(committed.metadata.merge(ClusterMetadata.of(committed.group)));
+    gossip.learn(committed.metadata.merge(ClusterMetadata.of(committed.group)));
+    lastCommitted = committed;
     set(committed);
     onCommitted.run();
   }

@@ -8,14 +8,19 @@ import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.topology.ClusterIds;
 import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
+import io.miniredis.server.cluster.topology.ConfigVersion;
 import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.engine.client.CommitBarrier;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.spec.FeatureVersion;
+import io.miniredis.server.persistence.backup.PendingRestore;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +65,7 @@ public final class GroupStateEditor {
   public void update(Consumer<GroupState> edit) {
     GroupState next = copy.get().copy();
     edit.accept(next);
+    next.group = next.group.withUsers(next.users.version());
     memoryLimits.record(next);
     next.metadata = gossip.metadata().merge(ClusterMetadata.of(next.group));
     CommitBarrier barrier = member.proposeState(next.write(new WireWriter()).toBytes());
@@ -68,17 +74,27 @@ public final class GroupStateEditor {
         Runnable::run,
         committed -> {
           if (committed) {
+            copy.committed(next);
             heartbeats.announce(next.metadata);
           }
         });
   }
 
+  /** Gives a new group its users and settings. */
+  public interface Bootstrap {
+    /**
+     * @param founders the files of each member; empty if they are all alike
+     */
+    void configure(
+        GroupState state, List<Map<String, String>> founders, @Nullable PendingRestore restore);
+  }
+
   /** Records that this node is about to lead. The first leader founds the group. */
-  public void recordLeader() throws IOException {
+  public void recordLeader(Bootstrap bootstrap) throws IOException {
     if (copy.get().isFounded()) {
       recordMembers();
     } else {
-      found();
+      found(bootstrap);
     }
   }
 
@@ -103,21 +119,26 @@ public final class GroupStateEditor {
         : FeatureVersion.oldest();
   }
 
-  private void found() throws IOException {
+  private void found(Bootstrap bootstrap) throws IOException {
     String id = ClusterIds.next(clock);
     if (!layout.slots().isEmpty()) { // otherwise it takes the version of the cluster that it joins
       gossip.learn(ClusterMetadata.ofFeatureVersion(foundingVersion()));
     }
-    gossip.learn(founding.importData(id));
+    FoundingPlan plan = founding.importData(id);
     update(
         state -> {
-          state.group = new GroupInfo(id, 1, 0, SlotSet.EMPTY, layout.self(), member.members());
+          state.group =
+              new GroupInfo(
+                  id, 1, 0, SlotSet.EMPTY, layout.self(), member.members(), ConfigVersion.NONE);
           if (layout.cofounders().isEmpty()) {
             state.addSlots(layout.slots(), layout.epoch());
           } else {
             LOG.info("This shard claims its slots once it has contacted {}", layout.cofounders());
           }
           state.garbage = keyspace.isEmpty() ? SlotSet.EMPTY : SlotSet.ALL.minus(layout.slots());
+          state.initialData = plan.fingerprints();
+          bootstrap.configure(
+              state, plan.founders().stream().map(Founder::files).toList(), founding.restore());
         });
   }
 }

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,6 +77,7 @@ public final class Heartbeats {
   private final Clock clock;
   private final MemoryBudget memory;
   private final ClockSkew clocks;
+  private final LongSupplier filesId;
   private final Map<NodeAddress, Peer> peers = new ConcurrentHashMap<>();
 
   public Heartbeats(
@@ -89,7 +91,8 @@ public final class Heartbeats {
       Config config,
       Clock clock,
       MemoryBudget memory,
-      ClockSkew clocks) {
+      ClockSkew clocks,
+      LongSupplier filesId) {
     this.view = view;
     this.gossip = gossip;
     this.member = member;
@@ -101,6 +104,7 @@ public final class Heartbeats {
     this.clock = clock;
     this.memory = memory;
     this.clocks = clocks;
+    this.filesId = filesId;
     rpc.handle(
         ClusterRpc.Request.HEARTBEAT,
         (in, out) -> {
@@ -192,7 +196,8 @@ public final class Heartbeats {
         clocks.systemMillis(),
         clocks.isConfirmed(),
         readIndex.isCaughtUp(),
-        member.alarms().active().keySet().stream().map(Alarm::toString).toList());
+        member.alarms().active().keySet().stream().map(Alarm::toString).toList(),
+        filesId.getAsLong());
   }
 
   /** Merges metadata that came with another response. */
@@ -262,8 +267,8 @@ public final class Heartbeats {
 
   /** Asks a node, which may be unknown, for its report, and waits for that. */
   MemberReport askForReport(NodeAddress other) {
-    ClusterMetadata noNews = new ClusterMetadata(Map.of(), Set.of(), Map.of(), Map.of());
-    WireReader in = rpc.call(other, ClusterRpc.Request.HEARTBEAT, noNews::write);
+
+    WireReader in = rpc.call(other, ClusterRpc.Request.HEARTBEAT, ClusterMetadata.EMPTY::write);
     ClusterMetadata.read(in);
     in.number(); // its offset
     Announcement.read(in);

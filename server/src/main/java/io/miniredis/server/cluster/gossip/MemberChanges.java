@@ -15,7 +15,6 @@ import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -241,7 +240,7 @@ public final class MemberChanges {
       return Progress.NOT_LEADER;
     }
     // first, so that the node never takes itself for one that is yet to be added
-    heartbeats.announce(new ClusterMetadata(Map.of(), Set.of(node.id()), Map.of(), Map.of()));
+    heartbeats.announce(ClusterMetadata.ofForgotten(Set.of(node.id())));
     member.changeMembers(rows.stream().map(Row::address).filter(it -> !it.equals(node)).toList());
     return Progress.DONE;
   }

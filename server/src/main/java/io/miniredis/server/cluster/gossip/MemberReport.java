@@ -15,6 +15,7 @@ import java.util.List;
  * @param clockConfirmed see {@link ClockSkew}
  * @param caughtUp whether it leads, or has had all writes of its leader within the last seconds
  * @param alarms the names of its active alarms; a newer node may have some that this one lacks
+ * @param filesId changes with the users and settings in its files
  */
 public record MemberReport(
     String release,
@@ -23,10 +24,15 @@ public record MemberReport(
     long timeMillis,
     boolean clockConfirmed,
     boolean caughtUp,
-    List<String> alarms) {
+    List<String> alarms,
+    long filesId) {
   void write(WireWriter out) {
     out.text(release).value(features::write).value(memoryLimit::write);
-    out.number(timeMillis).flag(clockConfirmed).flag(caughtUp).list(alarms, out::text);
+    out.number(timeMillis)
+        .flag(clockConfirmed)
+        .flag(caughtUp)
+        .list(alarms, out::text)
+        .number(filesId);
   }
 
   static MemberReport read(WireReader in) {
@@ -37,6 +43,7 @@ public record MemberReport(
         in.number(),
         in.flag(),
         in.flag(),
-        in.list(in::text));
+        in.list(in::text),
+        in.number());
   }
 }

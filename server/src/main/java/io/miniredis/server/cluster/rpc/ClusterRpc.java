@@ -1,5 +1,7 @@
 package io.miniredis.server.cluster.rpc;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miniredis.server.cluster.spi.ClusterBus;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.spec.CommandError;
@@ -27,9 +29,10 @@ public final class ClusterRpc {
     PUBLISH,
     OFFSET,
     READ_INDEX,
-    COMMIT_METADATA,
-    ACQUIRE_USER_LEASE,
-    RELEASE_USER_LEASE,
+    CHANGE_CONFIG,
+    ENFORCE_CONFIG,
+    FETCH_USERS,
+    DESCRIBE_FILES,
     NEXT_ENTRY,
     SNAPSHOT_PIECE,
     DESCRIBE,
@@ -169,6 +172,12 @@ public final class ClusterRpc {
     WireWriter out = new WireWriter().text(request);
     arguments.accept(out);
     return bus.request(node, out.toBytes()).thenApply(ClusterRpc::open);
+  }
+
+  /** Passes a request to the handler of this node. */
+  public CompletableFuture<WireReader> sendToSelf(Request request, Consumer<WireWriter> arguments) {
+    WireReader in = new WireReader(new WireWriter().value(arguments).toBytes());
+    return requireNonNull(handlers.get(request.name())).apply(in).thenApply(ClusterRpc::open);
   }
 
   /** Sends a request and waits for its response. */

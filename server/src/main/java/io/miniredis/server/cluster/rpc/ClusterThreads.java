@@ -3,7 +3,9 @@ package io.miniredis.server.cluster.rpc;
 import io.miniredis.backport.Threads;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -58,6 +60,25 @@ public final class ClusterThreads implements AutoCloseable {
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(CommandError.of("ERR The node has shut down"));
     }
+  }
+
+  /** Returns an executor that runs its tasks on the workers, one at a time and in order. */
+  public Executor serial() {
+    Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    Runnable drain =
+        () -> {
+          for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+            task.run();
+          }
+        };
+    Runnable trigger = coalescing(drain);
+    return task -> {
+      tasks.add(task);
+      trigger.run();
+      if (workers.isShutdown()) {
+        drain.run(); // the tasks fail, and their callers stop waiting
+      }
+    };
   }
 
   /** Returns a trigger for a task. Runs do not overlap; triggers during a run cause one more. */

@@ -66,6 +66,10 @@ public final class WireReader {
     return map;
   }
 
+  public Map<String, String> texts() {
+    return map(this::text, this::text);
+  }
+
   private int count() {
     return (int) Objects.checkIndex(number(), in.remaining() + 1L);
   }

@@ -52,6 +52,10 @@ public final class WireWriter {
     return this;
   }
 
+  public WireWriter texts(Map<String, String> map) {
+    return map(map, (key, value) -> text(key).text(value));
+  }
+
   public byte[] toBytes() {
     return out.toByteArray();
   }

@@ -3,6 +3,7 @@ package io.miniredis.server.cluster.slots;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.miniredis.server.cluster.config.ClusterUsers;
 import io.miniredis.server.cluster.gossip.ClientEndpoints;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.Exclusion;
@@ -46,6 +47,7 @@ public final class SlotRouter implements ClusterRouting {
   private final ClientEndpoints endpoints;
   private final GroupMember member;
   private final ReadIndex readIndex;
+  private final ClusterUsers users;
   private final SlotKeys keys;
   private final Migrations migrations;
   private final SlotUsage usage;
@@ -70,6 +72,7 @@ public final class SlotRouter implements ClusterRouting {
       ClientEndpoints endpoints,
       GroupMember member,
       ReadIndex readIndex,
+      ClusterUsers users,
       SlotKeys keys,
       Migrations migrations,
       SlotUsage usage,
@@ -81,6 +84,7 @@ public final class SlotRouter implements ClusterRouting {
     this.endpoints = endpoints;
     this.member = member;
     this.readIndex = readIndex;
+    this.users = users;
     this.keys = keys;
     this.migrations = migrations;
     this.usage = usage;
@@ -245,7 +249,24 @@ public final class SlotRouter implements ClusterRouting {
 
   @Override
   public boolean awaitsUsers() {
-    return readIndex.isStarting() && !readIndex.isOverdue() && !lacksMajority();
+    return (readIndex.isStarting() || !users.areKnown())
+        && !readIndex.isOverdue()
+        && !users.areOverdue()
+        && !lacksMajority();
+  }
+
+  @Override
+  public @Nullable String refusalWithoutUsers() {
+    if (users.areKnown()) {
+      return null;
+    }
+    if (awaitsUsers()) {
+      return WAIT;
+    }
+    if (users.areOverdue()) {
+      return "CLUSTERDOWN This shard does not have the users of its cluster yet";
+    }
+    return member.leader() == null ? noLeader() : LoadingState.REPLY;
   }
 
   @Override

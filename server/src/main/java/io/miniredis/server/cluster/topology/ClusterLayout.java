@@ -229,6 +229,6 @@ public record ClusterLayout(
   public GroupState unfounded(int databases) {
     return new GroupState(
         new GroupForm(hasSlots, hasSlots ? 1 : databases),
-        new GroupInfo("", 0, 0, SlotSet.EMPTY, members.get(0), members));
+        new GroupInfo("", 0, 0, SlotSet.EMPTY, members.get(0), members, ConfigVersion.NONE));
   }
 }

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The knowledge that nodes exchange. Merging is commutative and idempotent, so all nodes converge
@@ -15,72 +14,45 @@ import org.jspecify.annotations.Nullable;
  *
  * @param groups by id; committed versions only
  * @param forgotten ids of groups and nodes that CLUSTER FORGET has removed
- * @param users the last change of each ACL user, by name
- * @param settings the last change of each shared setting, by the id of its group, a blank and its
- *     name
+ * @param lineages for each restored group, the id of the first group that it descends from
  * @param featureVersion the highest that a leader has announced. It comes first in the encoding,
  *     which may depend on it
  */
 public record ClusterMetadata(
     Map<String, GroupInfo> groups,
     Set<String> forgotten,
-    Map<String, Change> users,
-    Map<String, Change> settings,
+    Map<String, String> lineages,
     int featureVersion) {
-  public static final ClusterMetadata EMPTY =
-      new ClusterMetadata(Map.of(), Set.of(), Map.of(), Map.of());
 
-  /**
-   * A restored group records its lineage as a shared setting, under this name that no setting has.
-   */
-  public static final String LINEAGE = " restored-from";
-
-  /** News that say nothing about the feature version. */
-  public ClusterMetadata(
-      Map<String, GroupInfo> groups,
-      Set<String> forgotten,
-      Map<String, Change> users,
-      Map<String, Change> settings) {
-    this(groups, forgotten, users, settings, FeatureVersion.NONE);
-  }
-
-  /** The value of a setting, or a user as a line of ACL LIST, which is empty after its deletion. */
-  public record Change(long version, String line) {
-    /** A change that overrides the last one, if there is any, also if clocks differ. */
-    public static Change after(@Nullable Change last, long micros, String line) {
-      return new Change(Math.max(last == null ? 0 : last.version + 1, micros), line);
-    }
-
-    Change newer(Change other) {
-      int order =
-          version == other.version
-              ? line.compareTo(other.line)
-              : Long.compare(version, other.version);
-      return order >= 0 ? this : other;
-    }
-  }
+  public static final ClusterMetadata EMPTY = ofFeatureVersion(FeatureVersion.NONE);
 
   public static ClusterMetadata of(GroupInfo group) {
-    return new ClusterMetadata(Map.of(group.id(), group), Set.of(), Map.of(), Map.of());
+    return new ClusterMetadata(Map.of(group.id(), group), Set.of(), Map.of(), FeatureVersion.NONE);
+  }
+
+  public static ClusterMetadata ofForgotten(Set<String> ids) {
+    return new ClusterMetadata(Map.of(), ids, Map.of(), FeatureVersion.NONE);
+  }
+
+  public static ClusterMetadata ofLineage(String group, String first) {
+    return new ClusterMetadata(Map.of(), Set.of(), Map.of(group, first), FeatureVersion.NONE);
   }
 
   public static ClusterMetadata ofFeatureVersion(int version) {
-    return new ClusterMetadata(Map.of(), Set.of(), Map.of(), Map.of(), version);
+    return new ClusterMetadata(Map.of(), Set.of(), Map.of(), version);
   }
 
   /** The id of the first group that a group descends from by restores; its own without any. */
   public String lineage(String group) {
-    Change first = settings.get(group + LINEAGE);
-    return first == null ? group : first.line;
+    return lineages.getOrDefault(group, group);
   }
 
   /** Whether a later group has been restored from a backup of the same lineage. */
   public boolean isReplaced(String group) {
     String lineage = lineage(group);
-    String own = group + LINEAGE;
-    return settings.entrySet().stream()
-        .filter(entry -> entry.getKey().endsWith(LINEAGE) && entry.getValue().line.equals(lineage))
-        .anyMatch(entry -> lineage.equals(group) || entry.getKey().compareTo(own) > 0);
+    return lineages.entrySet().stream()
+        .filter(entry -> entry.getValue().equals(lineage))
+        .anyMatch(entry -> lineage.equals(group) || entry.getKey().compareTo(group) > 0);
   }
 
   /** Returns this very object if the other has no news. */
@@ -89,13 +61,11 @@ public record ClusterMetadata(
         new ClusterMetadata(
             new HashMap<>(groups),
             new HashSet<>(forgotten),
-            new HashMap<>(users),
-            new HashMap<>(settings),
+            new HashMap<>(lineages),
             Math.max(featureVersion, other.featureVersion));
     other.groups.forEach(
         (id, group) -> sum.groups.merge(id, group, (a, b) -> a.version() >= b.version() ? a : b));
-    other.users.forEach((name, change) -> sum.users.merge(name, change, Change::newer));
-    other.settings.forEach((name, change) -> sum.settings.merge(name, change, Change::newer));
+    sum.lineages.putAll(other.lineages);
     sum.forgotten.addAll(other.forgotten);
     sum.groups.keySet().removeAll(sum.forgotten);
     sum.groups.keySet().removeIf(sum::isReplaced);
@@ -106,8 +76,7 @@ public record ClusterMetadata(
     return out.number(featureVersion)
         .map(groups, (id, group) -> group.write(out.text(id)))
         .list(forgotten, out::text)
-        .map(users, (name, change) -> out.text(name).number(change.version).text(change.line))
-        .map(settings, (name, change) -> out.text(name).number(change.version).text(change.line));
+        .texts(lineages);
   }
 
   /**
@@ -123,12 +92,7 @@ public record ClusterMetadata(
     return new ClusterMetadata(
         in.map(in::text, () -> GroupInfo.read(in)),
         Set.copyOf(in.list(in::text)),
-        readChanges(in),
-        readChanges(in),
+        in.texts(),
         (int) version);
-  }
-
-  private static Map<String, Change> readChanges(WireReader in) {
-    return in.map(in::text, () -> new Change(in.number(), in.text()));
   }
 }

@@ -11,6 +11,7 @@ import java.util.List;
  * @param id 40 hexadecimal digits that begin with the time of its founding; empty before that
  * @param version grows with each change of this record
  * @param epoch exceeds that of the previous owner of each of its slots
+ * @param usersVersion of the users in its log
  */
 public record GroupInfo(
     String id,
@@ -18,7 +19,8 @@ public record GroupInfo(
     long epoch,
     SlotSet slots,
     NodeAddress leader,
-    List<NodeAddress> members) {
+    List<NodeAddress> members,
+    ConfigVersion usersVersion) {
 
   /** The members without the leader. */
   public List<NodeAddress> replicas() {
@@ -26,11 +28,17 @@ public record GroupInfo(
   }
 
   GroupInfo withSlots(SlotSet next, long nextEpoch) {
-    return new GroupInfo(id, version + 1, nextEpoch, next, leader, members);
+    return new GroupInfo(id, version + 1, nextEpoch, next, leader, members, usersVersion);
   }
 
   public GroupInfo withMembers(NodeAddress nextLeader, List<NodeAddress> next) {
-    return new GroupInfo(id, version + 1, epoch, slots, nextLeader, next);
+    return new GroupInfo(id, version + 1, epoch, slots, nextLeader, next, usersVersion);
+  }
+
+  public GroupInfo withUsers(ConfigVersion next) {
+    return next.equals(usersVersion)
+        ? this
+        : new GroupInfo(id, version + 1, epoch, slots, leader, members, next);
   }
 
   public WireWriter write(WireWriter out) {
@@ -39,11 +47,18 @@ public record GroupInfo(
         .number(epoch)
         .value(slots::write)
         .text(leader)
-        .list(members, out::text);
+        .list(members, out::text)
+        .value(usersVersion::write);
   }
 
   public static GroupInfo read(WireReader in) {
     return new GroupInfo(
-        in.text(), in.number(), in.number(), SlotSet.read(in), in.address(), in.list(in::address));
+        in.text(),
+        in.number(),
+        in.number(),
+        SlotSet.read(in),
+        in.address(),
+        in.list(in::address),
+        ConfigVersion.read(in));
   }
 }

@@ -3,6 +3,7 @@ package io.miniredis.server.cluster.topology;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,21 @@ public final class GroupState {
 
   /** For each member, its last memory limit that had room for the data. */
   public Map<NodeAddress, MemoryLimit> memoryLimits = Map.of();
+
+  /** The ACL users. In a cluster, this is a copy unless the group has slot 0. */
+  public ConfigTable users = ConfigTable.NONE;
+
+  /** The shared settings. */
+  public ConfigTable settings = ConfigTable.NONE;
+
+  /** What the files of a majority of the members last said about users and settings. */
+  public Map<String, String> files = Map.of();
+
+  /** For each member, the lines of its files that commands have written or loaded. */
+  public Map<NodeAddress, Map<String, String>> savedFiles = Map.of();
+
+  /** The fingerprints of the data files that the first members had. */
+  public List<String> initialData = List.of();
 
   public GroupState(GroupForm form, GroupInfo group) {
     this.form = form;
@@ -90,14 +106,13 @@ public final class GroupState {
 
   public WireWriter write(WireWriter out) {
     form.write(metadata.write(out));
-    group
-        .write(out)
-        .value(garbage::write)
-        .map(taken, (source, attempt) -> out.text(source).text(attempt));
+    group.write(out).value(garbage::write).texts(taken);
     out.map(migrating, (slot, other) -> out.number(slot).text(other));
     out.map(importing, (slot, other) -> out.number(slot).text(other));
     out.map(memoryLimits, (member, limit) -> limit.write(out.text(member)));
-    out.flag(handoff != null);
+    out.value(users::write).value(settings::write).texts(files);
+    out.map(savedFiles, (member, lines) -> out.text(member).texts(lines));
+    out.list(initialData, out::text).flag(handoff != null);
     return handoff == null
         ? out
         : out.text(handoff.attempt).text(handoff.target).value(handoff.slots::write);
@@ -109,10 +124,15 @@ public final class GroupState {
     GroupState state = new GroupState(GroupForm.read(in), GroupInfo.read(in));
     state.metadata = metadata;
     state.garbage = SlotSet.read(in);
-    state.taken = in.map(in::text, in::text);
+    state.taken = in.texts();
     state.migrating = in.map(() -> SlotSet.readSlot(in), in::text);
     state.importing = in.map(() -> SlotSet.readSlot(in), in::text);
     state.memoryLimits = in.map(in::address, () -> MemoryLimit.read(in));
+    state.users = ConfigTable.read(in);
+    state.settings = ConfigTable.read(in);
+    state.files = in.texts();
+    state.savedFiles = in.map(in::address, in::texts);
+    state.initialData = in.list(in::text);
     state.handoff = in.flag() ? new Handoff(in.text(), in.text(), SlotSet.read(in)) : null;
     return state;
   }

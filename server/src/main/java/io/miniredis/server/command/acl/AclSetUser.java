@@ -2,8 +2,8 @@ package io.miniredis.server.command.acl;
 
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.acl.AclRuleException;
-import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
+import io.miniredis.server.cluster.config.ConfigCommands;
 import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.engine.AccessControl;
 import io.miniredis.server.engine.Call;
@@ -37,6 +37,7 @@ final class AclSetUser implements Command {
       CommandSpec.server("ACL SETUSER", -3, "username [rule [rule ...]]")
           .admin()
           .locksAll()
+          .changesConfig()
           .tips("request_policy:all_nodes", "response_policy:all_succeeded")
           .secrets((index, args) -> index > 1)
           .docs(
@@ -46,8 +47,8 @@ final class AclSetUser implements Command {
 
   @Override
   public void execute(Call call) {
-    cluster.beforeUserChange(call);
-    if (call.bytes() > MAX_REVOCATION_BYTES || users.find(call.arg(2).toString()) == null) {
+    if (!call.isResumed()
+        && (call.bytes() > MAX_REVOCATION_BYTES || users.find(call.arg(2).toString()) == null)) {
       call.memory().admitClientState(Users.RULE_BYTES);
       call.memory().reserveWorking(2L * call.bytes()); // the rules as text, while they are parsed
     }
@@ -56,10 +57,13 @@ final class AclSetUser implements Command {
     for (int i = 3; i < call.argc(); i++) {
       rules.add(call.arg(i).toString());
     }
+    ConfigCommands group = cluster.configCommands();
     try {
-      User user = users.change(name, rules);
-      access.endForbiddenSubscribers(user);
-      cluster.usersChanged(call, List.of(user));
+      if (group == null) {
+        access.endForbiddenSubscribers(users.change(name, rules));
+      } else {
+        group.setUser(call, name, rules);
+      }
     } catch (AclRuleException e) {
       throw AclSubcommands.of(e);
     }

@@ -6,6 +6,7 @@ import io.miniredis.server.acl.AclFile;
 import io.miniredis.server.acl.AclRuleException;
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
+import io.miniredis.server.cluster.config.ConfigCommands;
 import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.command.shared.ContainerErrors;
 import io.miniredis.server.config.Config;
@@ -27,6 +28,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -150,6 +152,7 @@ final class AclSubcommands {
       CommandSpec.server("ACL LOAD", 2, "")
           .admin()
           .locksAll()
+          .changesConfig()
           .docs(
               "6.0.0", "O(N) where N is the number of users", "Loads the users from the ACL file.");
 
@@ -160,31 +163,25 @@ final class AclSubcommands {
    */
   void load(Call call) {
     AclFile file = file();
-    AclFile.Contents contents = call.offload(() -> read(file));
-    if (!contents.errors().isEmpty()) {
-      throw CommandError.of("ERR " + String.join(" ", contents.errors()) + WARNING);
+    ConfigCommands group = cluster.configCommands();
+    if (group == null) {
+      users
+          .replace(call.offload(() -> read(file)))
+          .forEach(user -> access.endClientsOf(user, call.session()));
+      users.all().forEach(access::endForbiddenSubscribers);
+    } else {
+      group.loadUsers(call, () -> read(file).users());
     }
-    cluster.requireCurrent();
-    for (User user : replaceUsers(contents)) {
-      access.endClientsOf(user, call.session());
-      cluster.usersChanged(call, List.of(user));
-    }
-    users.all().forEach(access::endForbiddenSubscribers);
-    cluster.usersChanged(call, users.all());
     call.reply().simple(SharedReplies.OK);
-  }
-
-  private List<User> replaceUsers(AclFile.Contents contents) {
-    try {
-      return users.replace(contents);
-    } catch (AclRuleException e) {
-      throw of(e);
-    }
   }
 
   private static AclFile.Contents read(AclFile file) {
     try {
-      return file.read();
+      AclFile.Contents contents = file.read();
+      if (!contents.errors().isEmpty()) {
+        throw CommandError.of("ERR " + String.join(" ", contents.errors()) + WARNING);
+      }
+      return contents;
     } catch (IOException e) {
       throw CommandError.of("ERR Error loading ACLs, opening file " + FileErrors.describe(e));
     }
@@ -193,6 +190,7 @@ final class AclSubcommands {
   static final CommandSpec ACL_SAVE =
       CommandSpec.server("ACL SAVE", 2, "")
           .admin()
+          .changesConfig()
           .tips("request_policy:all_nodes", "response_policy:all_succeeded")
           .docs("6.0.0", "O(N) where N is the number of users", "Saves the users to the ACL file.");
 
@@ -202,7 +200,12 @@ final class AclSubcommands {
    */
   void save(Call call) {
     AclFile file = file();
-    call.offload(Executors.callable(() -> write(file)));
+    ConfigCommands group = cluster.configCommands();
+    if (group == null) {
+      call.offload(Executors.callable(() -> write(file)));
+    } else {
+      group.saveUsers(call, () -> write(file));
+    }
     call.reply().simple(SharedReplies.OK);
   }
 
@@ -221,6 +224,7 @@ final class AclSubcommands {
       CommandSpec.server("ACL DELUSER", -3, "username [username ...]")
           .admin()
           .locksAll()
+          .changesConfig()
           .tips("request_policy:all_nodes", "response_policy:all_succeeded")
           .secrets((index, args) -> index > 1)
           .docs(
@@ -233,23 +237,25 @@ final class AclSubcommands {
    * cannot be removed: then none is.
    */
   void delete(Call call) {
-    int deleted = 0;
-    for (int i = 2; i < call.argc(); i++) {
-      if (call.arg(i).toString().equals(Users.DEFAULT)) {
-        throw DEFAULT_STAYS;
-      }
+    List<String> names =
+        IntStream.range(2, call.argc()).mapToObj(i -> call.arg(i).toString()).toList();
+    if (names.contains(Users.DEFAULT)) {
+      throw DEFAULT_STAYS;
     }
-    cluster.beforeUserChange(call);
-    cluster.usersChanged(call, List.of()); // an earlier deletion may not be committed yet
-    for (int i = 2; i < call.argc(); i++) {
-      User user = users.find(call.arg(i).toString());
-      if (user != null && users.delete(user.name())) {
+    ConfigCommands group = cluster.configCommands();
+    call.reply().integer(group == null ? deleteHere(call, names) : group.deleteUsers(call, names));
+  }
+
+  private int deleteHere(Call call, List<String> names) {
+    int deleted = 0;
+    for (String name : names) {
+      User user = users.find(name);
+      if (user != null && users.delete(name)) {
         access.endClientsOf(user, call.session());
-        cluster.usersChanged(call, List.of(user));
         deleted++;
       }
     }
-    call.reply().integer(deleted);
+    return deleted;
   }
 
   static CommandError of(AclRuleException e) {

@@ -49,6 +49,12 @@ public final class ClusterCommands {
                   ClusterChanges.CLUSTER_BUMPEPOCH,
                   onNode(ClusterChanges::bumpEpoch, server.cluster())),
               command(
+                  ClusterConfig.CLUSTER_CONFIG_DIFF,
+                  onMember(ClusterConfig::diff, server.cluster())),
+              command(
+                  ClusterConfig.CLUSTER_CONFIG_REVERT,
+                  onMember(ClusterConfig::revert, server.cluster())),
+              command(
                   TopologyReplies.CLUSTER_COUNT_FAILURE_REPORTS,
                   onNode(TopologyReplies::failureReports, server.cluster())),
               command(

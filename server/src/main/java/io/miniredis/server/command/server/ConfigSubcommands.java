@@ -3,8 +3,10 @@ package io.miniredis.server.command.server;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.config.ConfigCommands;
 import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Engine;
@@ -14,6 +16,7 @@ import io.miniredis.server.settings.ConfigException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +52,10 @@ final class ConfigSubcommands {
     reply.map(found.size());
     for (Config.Pair pair : found) {
       reply.bulk(SurrogateEscape.encode(pair.name()));
-      reply.bulk(SurrogateEscape.encode(pair.value()));
+      boolean isHashed =
+          cluster.hasLog() && Settings.REQUIREPASS.equals(Settings.find(pair.name()));
+      reply.bulk(
+          SurrogateEscape.encode(isHashed ? engine.users().requirepassInForce() : pair.value()));
     }
   }
 
@@ -72,6 +78,7 @@ final class ConfigSubcommands {
   static final CommandSpec CONFIG_REWRITE =
       CommandSpec.server("CONFIG REWRITE", 2, "")
           .admin()
+          .changesConfig()
           .tips("request_policy:all_nodes", "response_policy:all_succeeded")
           .docs(
               "2.8.0",
@@ -83,16 +90,18 @@ final class ConfigSubcommands {
    * clients do not wait for it.
    */
   void rewrite(Call call) {
-    rewriteFile(call, false, config);
+    rewriteFile(call, false, config, cluster);
   }
 
-  static void rewriteFile(Call call, boolean withDefaults, Config config) {
+  static void rewriteFile(Call call, boolean withDefaults, Config config, ClusterMode cluster) {
+    ConfigCommands group = cluster.configCommands();
+    Runnable write = () -> config.rewrite(withDefaults);
     try {
-      call.offload(
-          () -> {
-            config.rewrite(withDefaults);
-            return true;
-          });
+      if (group == null || config.file() == null) {
+        call.offload(Executors.callable(write));
+      } else {
+        group.rewrite(call, write);
+      }
     } catch (ConfigException e) {
       LOG.warn("CONFIG REWRITE failed: {}", e.getMessage());
       throw of(e);

@@ -43,7 +43,7 @@ final class DebugServer {
             "CONFIG-REWRITE-FORCE-ALL",
             0,
             0,
-            call -> ConfigSubcommands.rewriteFile(call, true, engine.config())),
+            call -> ConfigSubcommands.rewriteFile(call, true, engine.config(), server.cluster())),
         new DebugSubcommand("ERROR", 1, 1, DebugServer::error),
         new DebugSubcommand("JMAP", 0, 0, DebugServer::jmap),
         new DebugSubcommand("LOG", 1, 1, DebugServer::log),

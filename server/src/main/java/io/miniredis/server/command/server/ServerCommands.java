@@ -48,12 +48,7 @@ public final class ServerCommands {
               command(ConfigSubcommands.CONFIG_REWRITE, configSubcommands::rewrite),
               command(
                   ConfigSet.CONFIG_SET,
-                  new ConfigSet(
-                      engine.config(),
-                      engine.loading(),
-                      engine.users(),
-                      server.cluster(),
-                      engine.settingReplication()))));
+                  new ConfigSet(engine.loading(), server.cluster(), engine.settingReplication()))));
     }
     if (list.wants("DBSIZE")) list.add(DbSize.DBSIZE, new DbSize());
     if (list.wants("DEBUG")) list.add(Debug.DEBUG, new Debug(server, engine.config()));

@@ -1,8 +1,8 @@
 package io.miniredis.server.command.shared;
 
 import io.miniredis.protocol.ReplyWriter;
-import io.miniredis.server.acl.User;
 import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.config.ConfigCommands;
 import io.miniredis.server.cluster.group.ReplicaAcknowledgements;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.engine.Call;
@@ -11,7 +11,6 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.value.bytes.HashSlot;
 import io.miniredis.server.value.bytes.Slice;
-import java.util.Collection;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -49,44 +48,10 @@ public final class ClusterMode {
     return node;
   }
 
-  /**
-   * Prepares a change of shared settings: a replica first gets all earlier changes. The command may
-   * run again from its beginning, as with {@link Call#offload}.
-   *
-   * @throws CommandError if the change could not be committed now
-   */
-  public void beforeSharedChange(Call call) {
+  /** The commands for users and shared settings of a group; null on a single server. */
+  public @Nullable ConfigCommands configCommands() {
     ClusterNode joined = node;
-    if (joined != null && call.mayWait() && (call.isResumed() || !joined.leads())) {
-      call.offload(joined::awaitCurrent);
-    }
-    requireCurrent();
-  }
-
-  /** As {@link #beforeSharedChange}, for users, which one member of a group changes at a time. */
-  public void beforeUserChange(Call call) {
-    ClusterNode joined = node;
-    boolean mayChange = joined == null || !call.mayWait() || call.offload(joined::awaitUserLease);
-    requireCurrent();
-    if (!mayChange) {
-      throw CommandError.of(
-          "TRYAGAIN The leader has not confirmed that this node has the latest users. Nothing has"
-              + " changed");
-    }
-  }
-
-  /** Refuses a change of users or shared settings on a node that is out of touch with its group. */
-  public void requireCurrent() {
-    if (node != null) {
-      node.requireCurrent();
-    }
-  }
-
-  /** Announces that a command has changed or deleted users. Its reply waits for the commit. */
-  public void usersChanged(Call call, Collection<User> users) {
-    if (node != null) {
-      call.session().cluster().awaitMetadata(node.usersChanged(users));
-    }
+    return joined == null ? null : joined.configCommands();
   }
 
   /** Whether keys have hash slots, and there is only one database: in a cluster. */

@@ -56,8 +56,6 @@ public final class Settings
           CLIENT_OUTPUT_BUFFER_LIMIT,
           TRACKING_TABLE_MAX_KEYS,
           SANITIZE_DUMP_PAYLOAD,
-          BACKUP_INTERVAL,
-          BACKUP_KEEP,
           CLUSTER_MAX_FEATURE_VERSION,
           CLUSTER_DIGEST_INTERVAL,
           CLUSTER_REQUIRE_FULL_COVERAGE);
@@ -81,6 +79,11 @@ public final class Settings
         && setting.effective()
         && !setting.secret()
         && (!ofMachine || SHARED_ROWS.contains(setting));
+  }
+
+  /** Whether a group orders its changes by the log: it is shared, or it is {@code requirepass}. */
+  public static boolean isReplicated(Setting<?> setting) {
+    return setting.equals(REQUIREPASS) || isShared(setting);
   }
 
   /** All settings, including hidden ones, in the order of the table. */

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /** The state of one client of a cluster node. For its own event loop. */
 public final class ClientClusterState {
   private @Nullable CommitBarrier barrier;
-  private @Nullable CommitBarrier metadataBarrier;
+
   private long readRound;
   private long readRoundBytes; // of the input that had arrived when the round began
   private boolean readOnly;
@@ -44,25 +44,6 @@ public final class ClientClusterState {
 
   public void gathers(boolean gathers) {
     this.gathers = gathers;
-  }
-
-  /** Makes its unsent replies also wait for the commit of changed users or settings. */
-  public void awaitMetadata(CommitBarrier commit) {
-    metadataBarrier = commit;
-  }
-
-  /** All commits that its unsent replies wait for, or null. */
-  public @Nullable CommitBarrier awaited() {
-    if (metadataBarrier == null) {
-      return barrier;
-    }
-    return barrier == null ? metadataBarrier : barrier.and(metadataBarrier);
-  }
-
-  /** Notes that the replies so far have taken their barriers with them. */
-  public void clearBarriers() {
-    barrier = null;
-    metadataBarrier = null;
   }
 
   /** Whether its last round of the read index began after so many bytes of input had arrived. */

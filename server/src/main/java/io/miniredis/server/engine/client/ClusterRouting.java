@@ -70,6 +70,12 @@ public interface ClusterRouting {
   /** Whether this node has just started, and is about to learn of changed users from its group. */
   boolean awaitsUsers();
 
+  /**
+   * The error line, or {@link #WAIT}, while this node has only the users of its own files. It then
+   * serves no data and passes nothing on. Null once it has the users of its group.
+   */
+  @Nullable String refusalWithoutUsers();
+
   /** Whether blocking commands must wait, since a handover is about to close the connections. */
   boolean drainsWorkers();
 

@@ -20,20 +20,6 @@ public interface CommitBarrier {
     return false;
   }
 
-  /** A barrier that reports true when this one and then the other have done so. */
-  default CommitBarrier and(CommitBarrier other) {
-    return (batching, result) ->
-        await(
-            batching,
-            committed -> {
-              if (committed) {
-                other.await(batching, result);
-              } else {
-                result.accept(false);
-              }
-            });
-  }
-
   /** As {@link #await}, for a caller that is no event loop. */
   default CompletableFuture<Boolean> commit() {
     CompletableFuture<Boolean> result = new CompletableFuture<>();

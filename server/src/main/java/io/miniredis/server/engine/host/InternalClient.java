@@ -147,7 +147,7 @@ public final class InternalClient implements AutoCloseable {
 
   /** Waits until a cluster has committed its commands; false if their outcome is unknown. */
   public boolean awaitCommit() {
-    CommitBarrier barrier = session.cluster().awaited();
+    CommitBarrier barrier = session.cluster().barrier();
     return barrier == null || barrier.commit().join();
   }
 

@@ -100,6 +100,7 @@ public final class CommandSpec {
 
   private final boolean usesData;
   private final @Nullable Predicate<Arguments> usesDataIf;
+  private final @Nullable Predicate<Arguments> changesConfigIf;
   private final int featureVersion;
 
   /** Whether it runs scripts, which may take long. */
@@ -154,6 +155,7 @@ public final class CommandSpec {
     followsLinks = b.followsLinks;
     usesData = b.usesData;
     usesDataIf = b.usesDataIf;
+    changesConfigIf = b.changesConfigIf;
     featureVersion = b.featureVersion;
     refusedOnMisconf = b.refusedOnMisconf;
     readOnly = b.flags.contains(CommandFlag.READONLY);
@@ -331,6 +333,11 @@ public final class CommandSpec {
     return usesDataIf != null && usesDataIf.test(args);
   }
 
+  /** See {@link Builder#changesConfig}. */
+  public boolean changesConfig(Arguments args) {
+    return changesConfigIf != null && changesConfigIf.test(args);
+  }
+
   public Set<AclCategory> categories() {
     return categories;
   }
@@ -486,6 +493,7 @@ public final class CommandSpec {
     private boolean followsLinks;
     private boolean usesData;
     private @Nullable Predicate<Arguments> usesDataIf;
+    private @Nullable Predicate<Arguments> changesConfigIf;
     private boolean mayReplicate;
     private int featureVersion = FeatureVersion.FIRST;
     private Channels channels = Channels.NONE;
@@ -671,6 +679,20 @@ public final class CommandSpec {
      */
     public Builder usesDataIf(Predicate<Arguments> calls) {
       this.usesDataIf = calls;
+      return this;
+    }
+
+    /**
+     * Declares that the command changes users or shared settings, or the files that have them. In a
+     * group it waits for a commit, so a transaction refuses it.
+     */
+    public Builder changesConfig() {
+      return changesConfigIf(args -> true);
+    }
+
+    /** As {@link #changesConfig}, for some calls. */
+    public Builder changesConfigIf(Predicate<Arguments> calls) {
+      this.changesConfigIf = calls;
       return this;
     }
 

@@ -42,13 +42,18 @@ public record PendingRestore(
    * The users after a restore, as lines of ACL LIST by name: those of the backup, if it has any. A
    * default user that needs no password does not replace one that needs it.
    */
-  public static Map<String, String> usersAfter(Map<String, String> ofBackup, Users configured) {
-    Map<String, String> users = new TreeMap<>(ofBackup.isEmpty() ? linesOf(configured) : ofBackup);
-    List<String> rules = List.of(users.getOrDefault(Users.DEFAULT, "").split(" "));
-    if (configured.needPassword() && rules.contains("on") && rules.contains("nopass")) {
-      users.put(Users.DEFAULT, configured.defaultUser().toLine());
+  public static Map<String, String> usersAfter(
+      Map<String, String> ofBackup, Map<String, String> configured) {
+    Map<String, String> users = new TreeMap<>(ofBackup.isEmpty() ? configured : ofBackup);
+    String own = configured.getOrDefault(Users.DEFAULT, "");
+    if (!users.containsKey(Users.DEFAULT) || (isOpen(users.get(Users.DEFAULT)) && !isOpen(own))) {
+      users.put(Users.DEFAULT, own);
     }
     return users;
+  }
+
+  private static boolean isOpen(String line) {
+    return List.of(line.split(" ")).containsAll(List.of("on", "nopass"));
   }
 
   /** The lines of ACL LIST, by name. */

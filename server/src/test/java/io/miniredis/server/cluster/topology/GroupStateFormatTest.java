@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class GroupStateFormatTest {
   private static final NodeAddress NODE = NodeAddress.parse("127.0.0.1:7000@17000");
   private static final GroupInfo GROUP =
-      new GroupInfo("a".repeat(40), 3, 1, SlotSet.EMPTY, NODE, List.of(NODE));
+      new GroupInfo("a".repeat(40), 3, 1, SlotSet.EMPTY, NODE, List.of(NODE), ConfigVersion.NONE);
 
   @Test
   void aStateOfALaterFeatureVersionIsRefusedWhateverFollows() {

@@ -1,0 +1,209 @@
+package io.miniredis.server.cluster.config;
+
+import io.miniredis.server.cluster.gossip.BusGuard;
+import io.miniredis.server.cluster.gossip.ClusterView;
+import io.miniredis.server.cluster.rpc.ClusterRpc;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.topology.ConfigTable;
+import io.miniredis.server.cluster.topology.ConfigVersion;
+import io.miniredis.server.cluster.topology.GroupInfo;
+import io.miniredis.server.cluster.topology.GroupState;
+import io.miniredis.server.cluster.topology.Topology;
+import io.miniredis.server.engine.spec.CommandError;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Knows which shard orders the changes of users, and fetches the result from there.
+ *
+ * <p>The shard that has slot 0 is the <em>home</em>; a replication group is its own. Heartbeats
+ * carry the {@link ConfigVersion} of each shard's copy, never a user. A node that hears of a newer
+ * one fetches it from any member of that shard, and its leader commits it. The home orders a change
+ * only if it has the newest copy, so nothing is lost when slot 0 moves. Thread-safe.
+ */
+public final class ClusterUsers {
+  static final int HOME_SLOT = 0;
+
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterUsers.class);
+  private static final int MAX_WAIT_TICKS = 100;
+
+  private static final CommandError NO_HOME =
+      CommandError.of(
+          "CLUSTERDOWN Users cannot be changed while no shard has slot 0. Nothing has changed");
+
+  private final ClusterView view;
+  private final EnforcedConfig enforced;
+
+  private final BusGuard busGuard;
+  private final ClusterRpc rpc;
+  private final List<NodeAddress> seeds;
+  private final Runnable onOverdue;
+  private volatile int waitedTicks;
+  private volatile ConfigVersion refused = ConfigVersion.NONE;
+
+  /**
+   * @param seeds the nodes of {@code cluster-nodes} or {@code cluster-join}
+   * @param onOverdue runs when {@link #areOverdue} becomes true; it must not block
+   */
+  public ClusterUsers(
+      ClusterView view,
+      EnforcedConfig enforced,
+      BusGuard busGuard,
+      ClusterRpc rpc,
+      List<NodeAddress> seeds,
+      Runnable onOverdue) {
+    this.view = view;
+    this.enforced = enforced;
+
+    this.busGuard = busGuard;
+    this.rpc = rpc;
+    this.seeds = seeds;
+    this.onOverdue = onOverdue;
+    rpc.handle(
+        ClusterRpc.Request.FETCH_USERS,
+        (in, out) -> enforced.users().newer(view.committedState().users).write(out));
+  }
+
+  /** Whether this node has the users of its group or cluster, and so may serve clients. */
+  public boolean areKnown() {
+    ConfigVersion version = enforced.users().version();
+    return !version.isProvisional() || (!version.equals(ConfigVersion.NONE) && !awaitsCluster());
+  }
+
+  /** A restored shard has slots at once, but the cluster may have lived on without it. */
+  private boolean awaitsCluster() {
+    Topology topology = view.topology();
+    return newerCopy(enforced.users().version()) != null
+        || (!topology.own().slots().isEmpty() && !knowsAllShards(topology));
+  }
+
+  private boolean knowsAllShards(Topology topology) {
+    return topology.hasAllSlots() || topology.nodes().containsAll(seeds);
+  }
+
+  /** Whether commands should stop waiting until the users {@link #areKnown}. */
+  public boolean areOverdue() {
+    return waitedTicks >= MAX_WAIT_TICKS;
+  }
+
+  /** For the timer. */
+  public void tick() {
+    boolean awaitsShard = !areKnown() && !enforced.users().version().equals(ConfigVersion.NONE);
+    int waited = awaitsShard ? Math.min(waitedTicks + 1, MAX_WAIT_TICKS + 1) : 0;
+    waitedTicks = waited;
+    if (waited == MAX_WAIT_TICKS) {
+      LOG.warn(
+          "This shard serves no clients until it has the users of its cluster. Start the other"
+              + " shards, or correct cluster-nodes");
+      onOverdue.run();
+    }
+  }
+
+  /**
+   * The shard that orders the changes of users. A shard that is on its own does so without slot 0.
+   *
+   * @throws CommandError if there is none
+   */
+  GroupInfo home() {
+    Topology topology = view.topology();
+    GroupInfo owner = topology.owner(HOME_SLOT);
+    if (owner == null && (topology.groups().size() > 1 || !knowsAllShards(topology))) {
+      throw NO_HOME;
+    }
+    return owner == null ? topology.own() : owner;
+  }
+
+  /** Whether another shard has slot 0. */
+  boolean areOrderedElsewhere() {
+    Topology topology = view.topology();
+    GroupInfo owner = topology.owner(HOME_SLOT);
+    return owner != null && !owner.equals(topology.own());
+  }
+
+  /** Whether this leader may change the users of its state now. All shards are locked. */
+  boolean mayOrder(GroupState state) {
+    Topology topology = view.topology();
+    boolean isHome =
+        topology.own().slots().contains(HOME_SLOT)
+            ? state.serves(HOME_SLOT)
+            : topology.groups().size() == 1;
+    return isHome
+        && newerCopy(state.users.version()) == null
+        && (!state.users.version().isProvisional() || knowsAllShards(topology));
+  }
+
+  /** The shard with the newest users, if they are newer than a version. */
+  private @Nullable GroupInfo newerCopy(ConfigVersion version) {
+    Topology topology = view.topology();
+    GroupInfo newest = null;
+    for (GroupInfo group : view.hasSlots() ? topology.groups() : List.of(topology.own())) {
+      ConfigVersion its = group.usersVersion();
+      if (!its.isProvisional()
+          && its.isNewerThan(newest == null ? version : newest.usersVersion())) {
+        newest = group;
+      }
+    }
+    return newest;
+  }
+
+  /** Whether {@link #catchUp} has something to fetch. An empty member waits for its own log. */
+  public boolean areOutOfDate() {
+    ConfigVersion version = enforced.users().version();
+    return !version.equals(ConfigVersion.NONE) && newerCopy(version) != null;
+  }
+
+  /** Enforces the newest users that this node has heard of, if it can get them. It waits. */
+  public void catchUp() {
+    enforced.update();
+    GroupInfo source = areOutOfDate() ? newerCopy(enforced.users().version()) : null;
+    if (source == null || source.usersVersion().equals(refused)) {
+      return;
+    }
+    for (NodeAddress node :
+        Stream.concat(Stream.of(source.leader()), source.replicas().stream()).toList()) {
+      if (!node.equals(view.self()) && fetch(node, source.usersVersion())) {
+        return;
+      }
+    }
+  }
+
+  /**
+   * Fetches the users of the home, which has stopped changing them to hand slot 0 to this shard.
+   *
+   * @throws CommandError if it does not answer
+   */
+  public void catchUpWithHome() {
+    GroupInfo home = view.topology().owner(HOME_SLOT);
+    if (home != null
+        && !home.usersVersion().isProvisional()
+        && !fetch(home.leader(), home.usersVersion())) {
+      throw CommandError.of("ERR the shard with slot 0 has not sent the users");
+    }
+  }
+
+  private boolean fetch(NodeAddress node, ConfigVersion wanted) {
+    ConfigTable table;
+    try {
+      table = ConfigTable.read(rpc.call(node, ClusterRpc.Request.FETCH_USERS, out -> {}));
+    } catch (CommandError e) {
+      LOG.debug("{} has not sent its users", node, e);
+      return false;
+    }
+    // a node at that address may belong to a group that a restore has replaced
+    if (!table.version().origin().equals(wanted.origin()) || wanted.isNewerThan(table.version())) {
+      return false;
+    }
+    if (busGuard.isOpenDespite(table.lines().values())) { // then a stranger may have sent them
+      refused = wanted;
+      LOG.warn(
+          "Refused the users of {}, since the cluster bus is open. Set cluster-secret",
+          node.endpoint());
+    } else {
+      enforced.enforce(table, ConfigTable.NONE);
+    }
+    return true;
+  }
+}

@@ -1,0 +1,392 @@
+package io.miniredis.server.cluster.config;
+
+import io.miniredis.server.cluster.gossip.BusGuard;
+import io.miniredis.server.cluster.gossip.ClusterView;
+import io.miniredis.server.cluster.gossip.FeatureNegotiation;
+import io.miniredis.server.cluster.gossip.GroupStateEditor;
+import io.miniredis.server.cluster.gossip.Heartbeats;
+import io.miniredis.server.cluster.gossip.MemberReport;
+import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.group.Leadership;
+import io.miniredis.server.cluster.rpc.ClusterRpc;
+import io.miniredis.server.cluster.rpc.ClusterThreads;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.topology.ConfigTable;
+import io.miniredis.server.cluster.topology.ConfigVersion;
+import io.miniredis.server.cluster.topology.GroupState;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.persistence.backup.PendingRestore;
+import io.miniredis.server.settings.ConfigException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Changes users and shared settings as the leader: for commands on any node, and for the files of
+ * the members. A change is applied to the newest {@link GroupState}, under the locks of all shards,
+ * so the log orders concurrent changes and loses none.
+ *
+ * <p>The monitor is held from asking the members for their files until the commit of the result, so
+ * that no ACL SAVE comes in between. It is taken before the locks of the shards.
+ */
+public final class ConfigEditor {
+  /** The refusal of a node that has done nothing, since it cannot order the change now. */
+  static final CommandError NOT_NOW =
+      CommandError.of(
+          "TRYAGAIN The leader is changing, or a shard with newer users does not answer. Nothing has"
+              + " changed");
+
+  private static final Logger LOG = LoggerFactory.getLogger(ConfigEditor.class);
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** What the last look at the files has depended on. */
+  private record Ballot(Leadership leadership, Map<NodeAddress, Long> fileIds) {}
+
+  private final ClusterView view;
+  private final GroupMember member;
+  private final GroupStateEditor editor;
+  private final Heartbeats heartbeats;
+  private final ClusterRpc rpc;
+  private final ConfigLines syntax;
+  private final ConfigFiles files;
+  private final EnforcedConfig enforced;
+  private final ClusterUsers users;
+  private final BusGuard busGuard;
+  private final Config config;
+  private final Clock clock;
+  private volatile @Nullable Ballot counted;
+  private volatile boolean hasPendingLines;
+  private volatile long countedNanos;
+
+  public ConfigEditor(
+      ClusterView view,
+      GroupMember member,
+      GroupStateEditor editor,
+      Heartbeats heartbeats,
+      ClusterRpc rpc,
+      ConfigLines syntax,
+      ConfigFiles files,
+      EnforcedConfig enforced,
+      ClusterUsers users,
+      BusGuard busGuard,
+      Config config,
+      Clock clock) {
+    this.view = view;
+    this.member = member;
+    this.editor = editor;
+    this.heartbeats = heartbeats;
+    this.rpc = rpc;
+    this.syntax = syntax;
+    this.files = files;
+    this.enforced = enforced;
+    this.users = users;
+    this.busGuard = busGuard;
+    this.config = config;
+    this.clock = clock;
+    rpc.handle(ClusterRpc.Request.DESCRIBE_FILES, (in, out) -> out.texts(files.lines()));
+    rpc.handleBlocking(
+        ClusterRpc.Request.CHANGE_CONFIG,
+        (in, out) -> view.metadata().write(out.number(commit(ConfigChange.read(in)))));
+  }
+
+  // ---- the bootstrap
+
+  /**
+   * Gives a new group its users and settings: those of a backup, or else of its first members.
+   *
+   * @param founders the files of each member; empty if they are all alike
+   */
+  public void bootstrap(
+      GroupState state, List<Map<String, String>> founders, @Nullable PendingRestore restore) {
+    Map<String, String> all = new HashMap<>(files.lines());
+    founders.forEach(each -> each.forEach(all::putIfAbsent));
+    state.files = new FilesRule(syntax, founders, founders.size()).majority(all);
+    Map<String, String> firstUsers = syntax.usersOf(all);
+    for (Map<String, String> each : founders) { // they differ only in what some of them lack
+      String line = ConfigLines.get(syntax.usersOf(each), ConfigLines.DEFAULT_USER);
+      if (!syntax.isUnconfigured(line)) {
+        firstUsers.put(ConfigLines.DEFAULT_USER, line);
+      }
+    }
+    Map<String, String> settings = ConfigLines.settingsOf(state.files);
+    if (restore != null) {
+      firstUsers =
+          ConfigLines.ofUserLines(
+              PendingRestore.usersAfter(restore.users(), byName(firstUsers)).values());
+      List<Config.Pair> pairs = new ArrayList<>();
+      restore.settings().forEach((name, value) -> pairs.add(new Config.Pair(name.name(), value)));
+      settings = syntax.changed(settings, pairs);
+    }
+    boolean isHome = state.serves(ClusterUsers.HOME_SLOT) && (restore == null || !view.hasSlots());
+    state.users = new ConfigTable(ConfigVersion.NONE.next(state.group, isHome), firstUsers);
+    state.settings = new ConfigTable(ConfigVersion.NONE.next(state.group, true), settings);
+  }
+
+  private static Map<String, String> byName(Map<String, String> lines) {
+    return lines.values().stream().collect(Collectors.toMap(ConfigLines::nameOf, line -> line));
+  }
+
+  // ---- commands
+
+  /** Commits a change, and returns the number of users that it has deleted. */
+  private long commit(ConfigChange change) {
+    return switch (change.kind()) {
+      case REVERT_USERS, REVERT_SETTINGS, SAVE_FILES -> commitAfterFiles(change);
+      default -> commit(change, null);
+    };
+  }
+
+  private synchronized long commitAfterFiles(ConfigChange change) {
+    return commit(change, askMembers());
+  }
+
+  private long commit(ConfigChange change, @Nullable FilesRule rule) {
+    AtomicLong deleted = new AtomicLong(-1);
+    try {
+      users.catchUp();
+      edit(
+          state -> {
+            deleted.set(0);
+            if (rule != null) {
+              applyFiles(rule, state);
+            }
+            int before = state.users.lines().size();
+            apply(change, state, rule == null ? state.files : rule.majority(state.files));
+            deleted.set(before - state.users.lines().size());
+          });
+    } catch (CommandError e) {
+      throw deleted.get() < 0 ? NOT_NOW : e;
+    }
+    return deleted.get();
+  }
+
+  private void apply(ConfigChange change, GroupState state, Map<String, String> majority) {
+    if (change.kind().isOfUsers && !users.mayOrder(state)) {
+      throw NOT_NOW;
+    }
+    List<String> words = change.words();
+    Map<String, String> next = new HashMap<>(state.users.lines());
+    switch (change.kind()) {
+      case SET_USER -> {
+        String key = ConfigLines.keyOf(words.get(0));
+        List<String> rules = words.subList(1, words.size());
+        next.put(key, syntax.changed(words.get(0), ConfigLines.get(next, key), rules));
+      }
+      case DELETE_USERS -> words.forEach(name -> next.remove(ConfigLines.keyOf(name)));
+      case REPLACE_USERS -> {
+        next.keySet().retainAll(Set.of(ConfigLines.DEFAULT_USER));
+        next.putAll(ConfigLines.ofUserLines(words));
+      }
+      case REVERT_USERS -> revertUsers(syntax.usersOf(majority), next);
+      case SET_SETTINGS -> changeSettings(state, change.pairs(0));
+      case REVERT_SETTINGS -> setSettings(state, ConfigLines.settingsOf(majority));
+      case SAVE_FILES -> {
+        state.savedFiles.keySet().retainAll(member.members());
+        Map<String, String> saved =
+            state.savedFiles.computeIfAbsent(
+                NodeAddress.parse(words.get(0)), node -> new HashMap<>());
+        change.pairs(1).forEach(pair -> saved.put(pair.name(), pair.value()));
+        saved
+            .entrySet()
+            .removeIf(line -> line.getValue().equals(ConfigLines.get(state.files, line.getKey())));
+      }
+    }
+    setUsers(state, next);
+  }
+
+  private void revertUsers(Map<String, String> wanted, Map<String, String> inForce) {
+    for (String key : ConfigLines.differences(inForce, wanted)) {
+      if (FilesRule.opens(syntax, ConfigLines.get(inForce, key), ConfigLines.get(wanted, key))) {
+        throw CommandError.of(
+            "ERR The files would take the password from the user '"
+                + ConfigLines.nameOf(key)
+                + "', or open it. Correct the files, or make that change with ACL SETUSER first."
+                + " Nothing has changed");
+      }
+    }
+    inForce.clear();
+    inForce.putAll(wanted);
+  }
+
+  private void changeSettings(GroupState state, List<Config.Pair> pairs) {
+    try {
+      setSettings(state, syntax.changed(state.settings.lines(), pairs));
+      for (Config.Pair pair : pairs) {
+        if (Settings.CLUSTER_MAX_FEATURE_VERSION.equals(Settings.find(pair.name()))) {
+          FeatureNegotiation.checkLimit(pair.value(), view.metadata());
+        }
+      }
+    } catch (ConfigException e) {
+      throw CommandError.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static void setSettings(GroupState state, Map<String, String> next) {
+    if (!next.equals(state.settings.lines())) {
+      state.settings = new ConfigTable(state.settings.version().next(state.group, true), next);
+    }
+  }
+
+  private void setUsers(GroupState state, Map<String, String> next) {
+    if (!next.equals(state.users.lines())) {
+      String refusal = busRefusal(state, next);
+      if (refusal != null) {
+        throw CommandError.of("ERR " + refusal);
+      }
+      state.users = nextUsers(state, next);
+    }
+  }
+
+  private static ConfigTable nextUsers(GroupState state, Map<String, String> lines) {
+    boolean isHome = state.serves(ClusterUsers.HOME_SLOT);
+    return new ConfigTable(state.users.version().next(state.group, isHome), lines);
+  }
+
+  /** Commits an edit of the state, which has the newest users that this node has fetched. */
+  private void edit(Consumer<GroupState> change) {
+    member.commit(
+        () ->
+            editor.update(
+                state -> {
+                  state.users = state.users.newer(enforced.users());
+                  change.accept(state);
+                }));
+    enforced.update();
+  }
+
+  // ---- the leader's own work
+
+  /** Commits the users that this leader has fetched, or makes its own those of a new cluster. */
+  public void commitUsers() {
+    GroupState state = view.state();
+    if (member.serving() != null
+        && (enforced.users().version().isNewerThan(state.users.version()) || isFirstHome(state))) {
+      edit(
+          next -> {
+            if (isFirstHome(next)) {
+              next.users = nextUsers(next, next.users.lines());
+            }
+          });
+    }
+  }
+
+  private boolean isFirstHome(GroupState state) {
+    return state.users.version().isProvisional()
+        && state.serves(ClusterUsers.HOME_SLOT)
+        && users.mayOrder(state);
+  }
+
+  /** Whether {@link #commitFiles} has seen the files that the heartbeats report. */
+  public boolean hasCountedFiles() {
+    Leadership own = member.serving();
+    return own != null && ballot(own).equals(counted);
+  }
+
+  private Ballot ballot(Leadership own) {
+    Map<NodeAddress, Long> ids = new HashMap<>();
+    for (NodeAddress node : member.members()) {
+      MemberReport report = heartbeats.report(node);
+      ids.put(node, report != null && heartbeats.link(node).connected() ? report.filesId() : 0);
+    }
+    return new Ballot(own, ids);
+  }
+
+  /** Applies the {@link FilesRule} if a member has started or stopped, or has other files. */
+  public synchronized void commitFiles() {
+    Leadership own = member.serving();
+    if (own == null
+        || (hasCountedFiles()
+            && (!hasPendingLines || clock.nanos() - countedNanos < RETRY_NANOS))) {
+      return;
+    }
+    Ballot ballot = ballot(own);
+    FilesRule rule = askMembers();
+    // most often nothing has changed, and that needs no entry
+    if (!rule.majority(view.state().files).equals(view.state().files)) {
+      GroupState trial = view.state().copy();
+      applyFiles(rule, trial);
+      if (!trial.files.equals(view.state().files)) {
+        List<String> changed = new ArrayList<>();
+        edit(state -> changed.addAll(applyFiles(rule, state)));
+        changed.forEach(
+            key ->
+                LOG.info(
+                    "The files of a majority have changed '{}'",
+                    EnforcedConfig.loggable(config, key)));
+      }
+    }
+    hasPendingLines =
+        rule.voters() < ballot.fileIds.values().stream().filter(id -> id != 0).count()
+            || !rule.majority(view.state().files).equals(view.state().files);
+    countedNanos = clock.nanos();
+    counted = ballot;
+  }
+
+  /** Returns the keys whose lines in force have changed. */
+  private List<String> applyFiles(FilesRule rule, GroupState state) {
+    Map<String, String> settings = new HashMap<>(state.settings.lines());
+    rule.apply(state, key -> !ConfigLines.isOfUsers(key), settings);
+    List<String> changed =
+        new ArrayList<>(ConfigLines.differences(settings, state.settings.lines()));
+    setSettings(state, settings);
+
+    Map<String, String> next = new HashMap<>(state.users.lines());
+    if (users.areOrderedElsewhere()) {
+      rule.apply(state, ConfigLines::isOfUsers, next); // so they undo nothing if slot 0 moves here
+    } else if (users.mayOrder(state) && busAllows(rule, state)) {
+      rule.apply(state, ConfigLines::isOfUsers, next);
+      changed.addAll(ConfigLines.differences(next, state.users.lines()));
+      setUsers(state, next);
+    }
+    return changed;
+  }
+
+  /** The first password has to wait until no node has an open bus. */
+  private boolean busAllows(FilesRule rule, GroupState state) {
+    Map<String, String> next = new HashMap<>(state.users.lines());
+    rule.apply(state.copy(), ConfigLines::isOfUsers, next);
+    return busRefusal(state, next) == null;
+  }
+
+  private @Nullable String busRefusal(GroupState state, Map<String, String> next) {
+    return busGuard.refusal(
+        ConfigLines.differences(next, state.users.lines()).stream()
+            .filter(next::containsKey)
+            .map(key -> syntax.user(ConfigLines.get(next, key)))
+            .toList());
+  }
+
+  /** Asks the connected members for their files, and waits for them. */
+  private FilesRule askMembers() {
+    List<NodeAddress> members = member.members();
+    List<CompletableFuture<Optional<Map<String, String>>>> answers =
+        members.stream()
+            .filter(node -> !node.equals(view.self()) && heartbeats.link(node).connected())
+            .map(
+                node ->
+                    rpc.send(node, ClusterRpc.Request.DESCRIBE_FILES, out -> {})
+                        .thenApply(in -> Optional.of(in.texts()))
+                        .exceptionally(failure -> Optional.empty()))
+            .toList();
+    List<Map<String, String>> running = new ArrayList<>();
+    answers.forEach(answer -> ClusterThreads.await(answer).ifPresent(running::add));
+    if (members.contains(view.self())) {
+      running.add(files.lines());
+    }
+    return new FilesRule(syntax, running, members.size());
+  }
+}

@@ -1,0 +1,187 @@
+package io.miniredis.server.cluster.config;
+
+import io.miniredis.server.acl.AclRuleException;
+import io.miniredis.server.acl.User;
+import io.miniredis.server.acl.Users;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Setting;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.settings.ConfigException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Users and shared settings as lines of a configuration file, in maps. The log, the files of a
+ * member and the running server are all compared in this form.
+ *
+ * <p>The key of a line is the name of its setting, or {@code user NAME}. Files may also have the
+ * key {@code requirepass}, with the hash of that password. A line that is absent is empty: the user
+ * does not exist, or the setting has its default. Thread-safe.
+ */
+public final class ConfigLines {
+  static final String REQUIREPASS = "requirepass";
+  static final String DEFAULT_USER = keyOf(Users.DEFAULT);
+
+  private static final String USER = "user ";
+
+  private final Users users;
+  private final List<Setting<?>> shared =
+      Settings.all().stream().filter(Settings::isShared).toList();
+
+  /**
+   * @param users parses the rules; its users do not change
+   */
+  public ConfigLines(Users users) {
+    this.users = users;
+  }
+
+  static String get(Map<String, String> lines, String key) {
+    return lines.getOrDefault(key, "");
+  }
+
+  static void put(Map<String, String> lines, String key, String line) {
+    if (line.isEmpty()) {
+      lines.remove(key);
+    } else {
+      lines.put(key, line);
+    }
+  }
+
+  /** The keys whose lines differ, in order. */
+  static List<String> differences(Map<String, String> a, Map<String, String> b) {
+    return Stream.concat(a.keySet().stream(), b.keySet().stream())
+        .filter(key -> !get(a, key).equals(get(b, key)))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  // ---- users
+
+  static String keyOf(String user) {
+    return USER + user;
+  }
+
+  /** The name in the key or in the line of a user. */
+  static String nameOf(String line) {
+    return line.split(" ", 3)[1];
+  }
+
+  /** Whether a key concerns users, not settings. */
+  static boolean isOfUsers(String key) {
+    return key.startsWith(USER) || key.equals(REQUIREPASS);
+  }
+
+  static Map<String, String> ofUsers(Collection<User> all) {
+    return ofUserLines(all.stream().map(User::toLine).toList());
+  }
+
+  static Map<String, String> ofUserLines(Collection<String> all) {
+    Map<String, String> lines = new HashMap<>();
+    all.forEach(line -> lines.put(keyOf(nameOf(line)), line));
+    return lines;
+  }
+
+  static String ofRequirepass(Config config) {
+    String password = config.get(Settings.REQUIREPASS);
+    return password.isEmpty() ? "" : REQUIREPASS + " " + Users.ruleOfRequirepass(password);
+  }
+
+  /** The rules by which a line of {@code requirepass} changes the default user. */
+  static List<String> rulesOfRequirepass(String line) {
+    return line.isEmpty() ? List.of("nopass") : List.of("resetpass", nameOf(line));
+  }
+
+  /** The users that a single server would have with these files. */
+  Map<String, String> usersOf(Map<String, String> files) {
+    Map<String, String> lines = new HashMap<>(files);
+    lines.keySet().removeIf(key -> !key.startsWith(USER));
+    if (!lines.containsKey(DEFAULT_USER)) {
+      lines.put(DEFAULT_USER, withRequirepass(users.unconfiguredLine(), get(files, REQUIREPASS)));
+    }
+    return lines;
+  }
+
+  boolean isUnconfigured(String defaultUser) {
+    return defaultUser.equals(users.unconfiguredLine());
+  }
+
+  String withRequirepass(String defaultUser, String requirepass) {
+    return changed(Users.DEFAULT, defaultUser, rulesOfRequirepass(requirepass));
+  }
+
+  /**
+   * Applies the rules of ACL SETUSER to a line.
+   *
+   * @throws CommandError if a rule is invalid
+   */
+  String changed(String name, String line, List<String> rules) {
+    try {
+      return users.changedLine(name, line, rules);
+    } catch (AclRuleException e) {
+      throw CommandError.of("ERR " + e.getMessage());
+    }
+  }
+
+  User user(String line) {
+    try {
+      return users.parse(line);
+    } catch (AclRuleException e) {
+      throw CommandError.of("ERR The user '" + nameOf(line) + "' is invalid: " + e.getMessage());
+    }
+  }
+
+  // ---- settings
+
+  List<Setting<?>> sharedSettings() {
+    return shared;
+  }
+
+  Map<String, String> ofSettings(Config config) {
+    Map<String, String> lines = new HashMap<>();
+    for (Setting<?> setting : shared) {
+      if (!config.isDefault(setting)) {
+        lines.put(setting.name(), setting.name() + " " + config.text(setting));
+      }
+    }
+    return lines;
+  }
+
+  static Map<String, String> settingsOf(Map<String, String> files) {
+    Map<String, String> lines = new HashMap<>(files);
+    lines.keySet().removeIf(ConfigLines::isOfUsers);
+    return lines;
+  }
+
+  /** The value of a setting, as CONFIG GET shows it. */
+  static String valueOf(Setting<?> setting, Map<String, String> lines) {
+    String line = get(lines, setting.name());
+    return line.isEmpty()
+        ? new Config().text(setting)
+        : line.substring(setting.name().length() + 1);
+  }
+
+  /**
+   * Applies a CONFIG SET to lines. Those of settings that this release lacks stay.
+   *
+   * @throws ConfigException if a value is invalid
+   */
+  Map<String, String> changed(Map<String, String> lines, List<Config.Pair> pairs) {
+    Map<String, String> next = new HashMap<>(lines);
+    for (Config.Pair pair : pairs) {
+      Setting<?> setting = Settings.find(pair.name());
+      if (setting == null || !shared.contains(setting)) {
+        throw new ConfigException("ERR The leader does not share the setting " + pair.name());
+      }
+      Config config = new Config(); // a value may name only a part, such as one class of clients
+      config.set(List.of(new Config.Pair(setting.name(), valueOf(setting, next))), true, false);
+      config.set(List.of(pair), true, false);
+      put(next, setting.name(), get(ofSettings(config), setting.name()));
+    }
+    return next;
+  }
+}

@@ -1,0 +1,75 @@
+package io.miniredis.server.cluster.config;
+
+import io.miniredis.server.cluster.gossip.GossipState;
+import io.miniredis.server.cluster.rpc.WireReader;
+import io.miniredis.server.cluster.rpc.WireWriter;
+import io.miniredis.server.cluster.spi.GroupLog;
+import io.miniredis.server.cluster.topology.ClusterMetadata;
+import io.miniredis.server.cluster.topology.ConfigTable;
+import io.miniredis.server.cluster.topology.IncompatibleVersionException;
+import io.miniredis.server.config.type.FileErrors;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the topology, the users and the shared settings of a node over a restart. The log has them
+ * too, but a node cannot know which entries are committed until it has found a leader.
+ */
+public final class MetadataFile {
+  private static final Logger LOG = LoggerFactory.getLogger(MetadataFile.class);
+
+  private record Contents(ClusterMetadata metadata, ConfigTable users, ConfigTable settings) {}
+
+  private final GossipState gossip;
+  private final EnforcedConfig enforced;
+  private final GroupLog log;
+  private Contents saved = new Contents(ClusterMetadata.EMPTY, ConfigTable.NONE, ConfigTable.NONE);
+
+  public MetadataFile(GossipState gossip, EnforcedConfig enforced, GroupLog log) {
+    this.gossip = gossip;
+    this.enforced = enforced;
+    this.log = log;
+  }
+
+  /** Reads the file, before the log starts. */
+  public void load() throws IOException {
+    Contents stored = read();
+    gossip.learn(stored.metadata);
+    enforced.enforce(stored.users, stored.settings);
+  }
+
+  private synchronized Contents read() throws IOException {
+    byte[] bytes = log.readMetadata();
+    if (bytes != null) {
+      try {
+        WireReader in = new WireReader(bytes);
+        saved = new Contents(ClusterMetadata.read(in), ConfigTable.read(in), ConfigTable.read(in));
+      } catch (IncompatibleVersionException e) {
+        throw new IOException("Cannot use the Raft log: " + e.getMessage(), e);
+      }
+    }
+    return saved;
+  }
+
+  /** Writes the file if there is news. It waits for the disk. */
+  public synchronized void save() {
+    Contents known =
+        new Contents(
+            gossip.metadata(),
+            saved.users.newer(enforced.users()),
+            saved.settings.newer(enforced.settings()));
+    if (known.equals(saved)) {
+      return;
+    }
+    WireWriter out = known.metadata.write(new WireWriter());
+    try {
+      if (log.writeMetadata(out.value(known.users::write).value(known.settings::write).toBytes())) {
+        saved = known;
+      }
+    } catch (IOException e) {
+      LOG.warn(
+          "The users and the topology of this node cannot be saved: {}", FileErrors.describe(e));
+    }
+  }
+}
