@@ -414,6 +414,11 @@
       </dependency>
       <dependency>
         <groupId>com.code-intelligence</groupId>
+        <artifactId>jazzer</artifactId>
+        <version>${jazzer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.code-intelligence</groupId>
         <artifactId>jazzer-junit</artifactId>
         <version>${jazzer.version}</version>
       </dependency>
@@ -765,6 +770,7 @@
         <module>integration-tests/client-failover</module>
         <module>integration-tests/console</module>
         <module>integration-tests/frameworks</module>
+        <module>integration-tests/fuzzers</module>
         <module>integration-tests/orders</module>
         <module>integration-tests/spring-boot-boms</module>
       </modules>
@@ -1008,6 +1014,7 @@
         <module>integration-tests/client-failover</module>
         <module>integration-tests/console</module>
         <module>integration-tests/frameworks</module>
+        <module>integration-tests/fuzzers</module>
         <module>integration-tests/orders</module>
         <module>integration-tests/spring-boot-boms</module>
       </modules>

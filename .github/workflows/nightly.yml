@@ -27,3 +27,27 @@ jobs:
     with:
       seed: ${{ needs.seed.outputs.seed }}
       complete: true
+
+  fuzz:
+    name: Fuzz ${{ matrix.target }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        target: [bus, commands, console, data, documents, json, lua, queries]
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: integration-tests/fuzzers/run 1800 ${{ matrix.target }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: fuzz-${{ matrix.target }}
+          path: |
+            integration-tests/fuzzers/target/fuzz/*/findings
+            integration-tests/fuzzers/target/fuzz/*/log

@@ -1,0 +1,89 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+    xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+    xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.miniredis</groupId>
+    <artifactId>mini-redis-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>mini-redis-fuzzers</artifactId>
+  <name>Mini-Redis fuzzers</name>
+  <description>Fuzz targets for Jazzer, and the replay of their seeds and findings.</description>
+
+  <properties>
+    <!-- Only tests live here. -->
+    <maven.main.skip>true</maven.main.skip>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.miniredis</groupId>
+      <artifactId>mini-redis-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.miniredis</groupId>
+      <artifactId>mini-redis-stack</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.miniredis</groupId>
+      <artifactId>mini-redis-search</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.miniredis</groupId>
+      <artifactId>mini-redis-console</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.miniredis</groupId>
+      <artifactId>mini-redis-cluster</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.miniredis</groupId>
+      <artifactId>mini-redis-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- For TestLogs. -->
+    <dependency>
+      <groupId>io.miniredis</groupId>
+      <artifactId>mini-redis-server</artifactId>
+      <scope>test</scope>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>com.code-intelligence</groupId>
+      <artifactId>jazzer</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <skipIfEmpty>true</skipIfEmpty>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>
