@@ -1,6 +1,7 @@
 package io.miniredis.server.persistence.rdb;
 
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.queue.CronExpression;
 import io.miniredis.server.value.queue.JobAttribute;
 import io.miniredis.server.value.queue.JobState;
 import io.miniredis.server.value.queue.QueueBuilder;
@@ -128,6 +129,9 @@ final class QueueDecoder {
     String cron = string().toString();
     if (every == 0 == cron.isEmpty()) {
       throw in.corrupt("a repeating job without a schedule");
+    }
+    if (every == 0 && CronExpression.parse(cron) == null) {
+      throw in.corrupt("a repeating job with an invalid cron expression or an unknown time zone");
     }
     queue.repeat(name, payload, new RepeatSchedule(every, cron, missed), time(), string());
   }

@@ -134,6 +134,23 @@ class QueueAsKeyTest extends QueueTestBase {
     assertThat(jobs(send("Q.GET p"))).isEqualTo("[[p 1 a :2]]");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "Tokyo, Tokyo, +OK",
+    "Tokyo, Tokio, -ERR Bad data",
+    "4 *, 4 x, -ERR Bad data",
+    "Tokyo 0 4 * * *, Tokyo_0_4_*_*_*, -ERR Bad data"
+  })
+  void aDamagedCronExpressionIsNotRestored(String part, String damaged, String reply) {
+    send("CONFIG SET rdbcompression no");
+    client.send("Q.REPEAT", "q", "n", "CRON", "0 4 * * *", "ZONE", "Asia/Tokyo", "p");
+    String script =
+        "local dump = redis.call('DUMP', 'q') local from, to = dump:find(ARGV[1], 1, true)"
+            + " return redis.call('RESTORE', 'p', 0,"
+            + " dump:sub(1, from - 1) .. ARGV[2] .. dump:sub(to + 1, -9) .. ('\\0'):rep(8))";
+    assertThat(client.send("EVAL", script, "0", part, damaged)).startsWith(reply);
+  }
+
   @Test
   void noCommandOfAnotherTypeTouchesIt() {
     send("Q.PUT q a");
