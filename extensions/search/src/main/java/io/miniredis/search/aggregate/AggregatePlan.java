@@ -85,14 +85,17 @@ public final class AggregatePlan {
       Expression expression = pipeline.compile(text);
       pipeline.declare(property);
       pipeline.addProjector(
-          "Projector", row -> row.put(property, row.evaluate(expression, pipeline.heap())));
+          "Projector",
+          row -> row.put(property, row.evaluate(expression, pipeline.heap(), pipeline.deadline())));
     };
   }
 
   private static Step filter(String text) {
     return pipeline -> {
       Expression expression = pipeline.compile(text);
-      pipeline.addFilter("Filter", row -> Values.isTrue(row.evaluate(expression, pipeline.heap())));
+      pipeline.addFilter(
+          "Filter",
+          row -> Values.isTrue(row.evaluate(expression, pipeline.heap(), pipeline.deadline())));
     };
   }
 

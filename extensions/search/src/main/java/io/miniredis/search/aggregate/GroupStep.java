@@ -30,6 +30,9 @@ record GroupStep(List<String> properties, List<Reducer> reducers, int maxGroups)
   /** The work of a new group, for its row and for each accumulator. */
   private static final int NEW_GROUP_STEPS = 32;
 
+  /** The work for each part of a group, if one row belongs to many. See {@link Row#spend}. */
+  private static final int COMBINATION_WORK = 128;
+
   /**
    * A group has no row until its end, since the collector must copy all that a query keeps.
    *
@@ -115,6 +118,11 @@ record GroupStep(List<String> properties, List<Reducer> reducers, int maxGroups)
   private void addToGroups(
       Row row, List<Object> key, Map<Object, Group> groups, Pipeline pipeline) {
     long combinations = combinations(row);
+    if (combinations > 1) {
+      row.spend(
+          combinations * COMBINATION_WORK * (1L + key.size() + reducers.size()),
+          pipeline.deadline());
+    }
     for (long combination = 0; combination < combinations; combination++) {
       long rest = combination;
       for (int i = key.size() - 1; i >= 0; i--) {

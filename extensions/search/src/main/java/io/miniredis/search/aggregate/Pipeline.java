@@ -437,7 +437,9 @@ public final class Pipeline {
                   ? loader.apply(row.document())
                   : (List<@Nullable Object>) gathered.values(row.document()).get(number);
           if (values != null) {
+            long before = row.heapBytes();
             put.accept(row, values);
+            row.loaded(row.heapBytes() - before);
           }
           return values != null;
         });

@@ -1,6 +1,7 @@
 package io.miniredis.search.aggregate;
 
 import io.miniredis.backport.Lists;
+import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.argument.SearchOptions;
 import io.miniredis.search.argument.Utf8;
@@ -9,7 +10,6 @@ import io.miniredis.server.engine.spec.OptionReader;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -40,12 +40,12 @@ final class ReducerParser {
 
   private static String generatedName(String function, List<String> words) {
     String arguments = words.stream().map(PropertySyntax::strip).collect(Collectors.joining(","));
-    return ("__generated_alias" + function + arguments).toLowerCase(Locale.ROOT);
+    return Case.lower("__generated_alias" + function + arguments);
   }
 
   Reducer parse() {
     Supplier<Accumulator> accumulator =
-        switch (function.toUpperCase(Locale.ROOT)) {
+        switch (Case.upper(function)) {
           case "COUNT" -> count();
           case "COUNT_DISTINCT", "COUNT_DISTINCTISH" -> unary(Accumulator::countDistinct);
           case "SUM" -> summary(all -> all.getCount() == 0 ? Double.NaN : all.getSum());

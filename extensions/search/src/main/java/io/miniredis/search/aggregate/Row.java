@@ -2,7 +2,9 @@ package io.miniredis.search.aggregate;
 
 import static java.util.Objects.requireNonNull;
 
+import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.argument.Utf8;
+import io.miniredis.search.execution.Deadline;
 import io.miniredis.search.execution.Hit;
 import io.miniredis.search.expression.Bindings;
 import io.miniredis.search.expression.Expression;
@@ -23,11 +25,24 @@ public final class Row {
 
   private static final int OVERHEAD = 160;
 
+  /**
+   * A timeout ends a query only between rows, and steps can multiply the work for one row. This
+   * much of it, in characters read, takes some tenths of a second.
+   */
+  private static final long MAX_WORK = 64 << 20;
+
+  /** A large document may be read so many times beyond that. */
+  private static final int READS_OF_DOCUMENT = 16;
+
+  private static final int WORK_PER_STEP = 4;
+
   private final Map<String, Object> values = new LinkedHashMap<>(4);
   private final @Nullable IndexedDocument document;
   private final double score;
   private final List<String> matchedTerms;
   private long heapBytes = OVERHEAD;
+  private long work;
+  private long loadedBytes;
   private @Nullable Hit hit;
 
   /** The matches of a JSON path from dialect 3 on: steps read the first, and the reply has all. */
@@ -123,16 +138,40 @@ public final class Row {
     return properties;
   }
 
+  /** Notes the size of properties that come from the document. */
+  void loaded(long bytes) {
+    loadedBytes += bytes;
+  }
+
+  /**
+   * Counts work for this row, in characters read.
+   *
+   * @throws io.miniredis.server.engine.spec.CommandError if it exceeds the limit
+   */
+  void spend(long characters, Deadline deadline) {
+    work += characters;
+    deadline.count(characters / WORK_PER_STEP);
+    if (work > MAX_WORK + READS_OF_DOCUMENT * loadedBytes) {
+      throw SearchError.LIMIT_OVER.of(
+          "Too much work for one row: use fewer steps, or shorter strings and lists");
+    }
+  }
+
   /** Evaluates an expression, if the heap has room for its result beside this row. */
-  Object evaluate(Expression expression, HeapReservation heap) {
+  Object evaluate(Expression expression, HeapReservation heap, Deadline deadline) {
     long mark = heap.used();
     heap.add(heapBytes);
-    Object result = expression.evaluate(new RowBindings(this, heap));
+    Object result = expression.evaluate(new RowBindings(this, heap, deadline));
     heap.rewind(mark);
     return result;
   }
 
-  private record RowBindings(Row row, HeapReservation heap) implements Bindings {
+  private record RowBindings(Row row, HeapReservation heap, Deadline deadline) implements Bindings {
+    @Override
+    public void spend(long characters) {
+      row.spend(characters, deadline);
+    }
+
     @Override
     public @Nullable Object get(String property) {
       return row.get(property);

@@ -2,6 +2,7 @@ package io.miniredis.search.command;
 
 import io.miniredis.backport.Lists;
 import io.miniredis.search.index.IndexErrors;
+import io.miniredis.search.index.IndexRights;
 import io.miniredis.search.index.IndexView;
 import io.miniredis.search.index.IndexedDocument;
 import io.miniredis.search.index.Indexes;
@@ -43,7 +44,7 @@ final class DocumentDeletion {
         call.isResumed()
             ? call.<DocumentDeletion>offloaded().checked(call)
             : new DocumentDeletion(Indexes.of(call).find(call, SearchCommands.text(call, 1)));
-    deletion.index.checkAccess(call, true);
+
     while (!deletion.deleteBatch(call)) {
       deletion.pause(call);
     }
@@ -53,6 +54,7 @@ final class DocumentDeletion {
     if (index.isDropped()) {
       throw IndexErrors.missing(call, index.name());
     }
+    IndexRights.require(call, index.definition());
     index.checkContents();
     return this;
   }

@@ -5,6 +5,7 @@ import io.miniredis.search.aggregate.CursorOptions;
 import io.miniredis.search.aggregate.Pipeline;
 import io.miniredis.search.aggregate.Row;
 import io.miniredis.search.aggregate.RowSource;
+import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.argument.SearchOptions;
 import io.miniredis.search.execution.GatheredHits;
@@ -26,7 +27,6 @@ import io.miniredis.server.engine.spec.AclCategory;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -192,7 +192,7 @@ final class FtAggregate implements Query, Pipeline.Rows, Cursors.Pages {
     } else if (args.accept("WITHOUTCOUNT")) {
       countsAll = false;
     } else if (!cursor.accept(args)) {
-      String word = args.peek().toUpperCase(Locale.ROOT);
+      String word = Case.upper(args.peek());
       throw SEARCH_OPTIONS.contains(word)
           ? SearchError.PARSE_ARGS.of(word + " is not supported on FT.AGGREGATE")
           : SearchOptions.unknown(args);

@@ -2,6 +2,7 @@ package io.miniredis.search.command;
 
 import io.miniredis.search.argument.SearchOptions;
 import io.miniredis.search.argument.Utf8;
+import io.miniredis.search.index.IndexRights;
 import io.miniredis.search.index.Indexes;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -35,6 +36,7 @@ final class FtDictionaries {
   }
 
   private static void change(Call call, ToIntBiFunction<String, List<String>> change) {
+    IndexRights.requireDictionary(call, SearchCommands.text(call, 1));
     OptionReader args = SearchOptions.reader(call, 1);
     int count = change.applyAsInt(args.next(), args.rest());
     if (count > 0) {
@@ -49,6 +51,7 @@ final class FtDictionaries {
           .docs("1.4.0", "O(N)", "Returns the terms of a dictionary.");
 
   static void dump(Call call) {
+    IndexRights.requireDictionary(call, SearchCommands.text(call, 1));
     Set<String> terms = Indexes.of(call).dictionaries().terms(SearchCommands.text(call, 1));
     call.reply().set(terms.size());
     terms.forEach(term -> call.reply().bulk(Utf8.encode(term)));

@@ -1,5 +1,6 @@
 package io.miniredis.search.command;
 
+import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchOptions;
 import io.miniredis.search.argument.Utf8;
 import io.miniredis.search.execution.PartCodec;
@@ -7,7 +8,7 @@ import io.miniredis.search.execution.Query;
 import io.miniredis.search.execution.QueryContext;
 import io.miniredis.search.execution.QueryRunner;
 import io.miniredis.search.execution.SearchQuery;
-import io.miniredis.search.index.Dictionaries;
+import io.miniredis.search.index.IndexRights;
 import io.miniredis.search.index.Indexes;
 import io.miniredis.search.index.InvertedIndex;
 import io.miniredis.search.index.SearchIndex;
@@ -26,7 +27,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -74,7 +74,7 @@ final class FtSpellCheck implements Query {
       } else if (args.accept("FULLSCOREINFO")) {
         withCounts = true;
       } else if (args.accept("TERMS")) {
-        readTerms(args, Indexes.of(call).dictionaries());
+        readTerms(args, call);
       } else if (!options.accept(args)) {
         throw SearchOptions.unknown(args);
       }
@@ -138,7 +138,7 @@ final class FtSpellCheck implements Query {
     }
   }
 
-  private void readTerms(OptionReader args, Dictionaries dictionaries) {
+  private void readTerms(OptionReader args, Call call) {
     if (args.remaining() < 2) {
       throw CommandError.of("TERM arg is given but no TERM params comes after");
     }
@@ -147,13 +147,14 @@ final class FtSpellCheck implements Query {
       throw CommandError.of("bad format, exclude/include operation was not given");
     }
     String name = args.next();
-    Set<String> terms = dictionaries.terms(name);
+    IndexRights.requireDictionary(call, name);
+    Set<String> terms = Indexes.of(call).dictionaries().terms(name);
     if (terms.isEmpty()) {
       throw CommandError.of("Dict does not exist: " + Slice.of(Utf8.encode(name)));
     }
     List<Set<String>> target = includes ? included : excluded;
     target.add(terms);
-    while (args.hasNext() && !OPTIONS.contains(args.peek().toUpperCase(Locale.ROOT))) {
+    while (args.hasNext() && !OPTIONS.contains(Case.upper(args.peek()))) {
       target.add(Set.of(args.next()));
     }
   }

@@ -8,6 +8,7 @@ import static io.miniredis.search.command.SearchCommands.writing;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.argument.Utf8;
 import io.miniredis.search.index.IndexErrors;
+import io.miniredis.search.index.IndexRights;
 import io.miniredis.search.index.Indexes;
 import io.miniredis.search.index.SearchIndex;
 import io.miniredis.server.engine.Call;
@@ -53,10 +54,10 @@ final class IndexAliases {
     }
     SearchIndex old = indexes.aliases().get(alias);
     if (old != null) {
+      IndexRights.require(call, old.definition());
       if (!replaces) {
         throw IndexErrors.of(call, SearchError.INDEX_EXISTS, "Alias already exists");
       }
-      old.checkAccess(call, false);
     }
     indexes.aliases().put(alias, index);
     changed(call);
@@ -74,7 +75,7 @@ final class IndexAliases {
     if (index == null) {
       throw CommandError.of("Alias does not exist");
     }
-    index.checkAccess(call, false);
+    IndexRights.require(call, index.definition());
     aliases.remove(text(call, 1));
     changed(call);
   }

@@ -10,6 +10,7 @@ import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.argument.SearchOptions;
 import io.miniredis.search.argument.Utf8;
 import io.miniredis.search.index.IndexErrors;
+import io.miniredis.search.index.IndexRights;
 import io.miniredis.search.index.Indexes;
 import io.miniredis.search.index.SearchIndex;
 import io.miniredis.search.schema.IndexDefinition;
@@ -19,7 +20,7 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.value.bytes.Slice;
-import java.util.Collection;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -43,7 +44,7 @@ final class IndexLifecycle {
           .tips("dont_cache")
           .docs("1.0.0", "O(N) for N keys", "Creates an index on hashes or JSON documents.");
 
-  /** Checked in this order: the database, the name, the definition. */
+  /** Checked in this order: the database, the name, the definition, the rights. */
   static void create(Call call) {
     if (call.isResumed()) {
       replyToCreate(call, call.offloaded());
@@ -61,24 +62,22 @@ final class IndexLifecycle {
     if (definition.isTemporary() && indexes.spansGroups() && !call.isReplayed()) {
       throw CommandError.of("ERR TEMPORARY is not supported in a cluster with several shards");
     }
+    IndexRights.require(call, definition);
+    SearchIndex hidden = indexes.aliases().get(definition.name());
+    if (hidden != null) { // the name of an index takes precedence over an alias
+      IndexRights.require(call, hidden.definition());
+    }
     SearchIndex index = indexes.create(definition);
-    try {
-      if (definition.isTemporary()) {
-        index.checkAccess(call, true); // its end deletes the keys
-      }
-      index.buildFirst(!call.isReplayed());
-      if (index.hasFailed() && !call.isReplayed()) {
-        throw CommandError.OUT_OF_HEAP;
-      }
-    } catch (CommandError refusal) {
+    index.buildFirst(!call.isReplayed());
+    if (index.hasFailed() && !call.isReplayed()) {
       indexes.drop(index);
-      throw refusal;
+      throw index.failure();
     }
     indexes.definitionChanged(call);
     replyToCreate(call, awaitBuild(call, index));
   }
 
-  /** An index that does not fit the heap is dropped again. */
+  /** An index whose build has failed is dropped again. */
   private static void replyToCreate(Call call, SearchIndex index) {
     if (!index.hasFailed() || call.isReplayed()) {
       replyAfterBuild(call, index);
@@ -89,7 +88,11 @@ final class IndexLifecycle {
     }
     Indexes.of(call).drop(index);
     Indexes.of(call).definitionChanged(call);
-    call.reply().error(Indexes.of(call).memory().outOfHeapError());
+    call.reply()
+        .error(
+            index.failure() == CommandError.OUT_OF_HEAP
+                ? Indexes.of(call).memory().outOfHeapError()
+                : index.failure().line());
   }
 
   /** Makes a change of an index, which it returns, and replies after its build. */
@@ -222,7 +225,10 @@ final class IndexLifecycle {
     if (call.argc() > 2) {
       throw CommandError.arity(call.spec());
     }
-    Collection<SearchIndex> all = Indexes.of(call).all();
+    List<SearchIndex> all =
+        Indexes.of(call).all().stream()
+            .filter(index -> IndexRights.allow(call, index.definition()))
+            .toList();
     call.reply().set(all.size());
     all.forEach(index -> Utf8.simple(call.reply(), index.name()));
   }

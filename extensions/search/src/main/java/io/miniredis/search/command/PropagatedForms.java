@@ -24,7 +24,7 @@ final class PropagatedForms {
           .docs("2.0.0", "O(N) for N keys", "Creates an index unless it exists.");
 
   static void create(Call call) {
-    unless(Indexes.of(call).contains(text(call, 1)), IndexLifecycle::create, call);
+    unless(hasIndex(call, text(call, 1)), IndexLifecycle::create, call);
   }
 
   static final CommandSpec FT_ALTERIFNX =
@@ -76,7 +76,10 @@ final class PropagatedForms {
 
   static void addAlias(Call call) {
     SearchIndex index = Indexes.of(call).aliases().get(text(call, 1));
-    unless(index != null && index.name().equals(text(call, 2)), IndexAliases::add, call);
+    unless(
+        index != null && index.name().equals(text(call, 2)) && hasIndex(call, index.name()),
+        IndexAliases::add,
+        call);
   }
 
   static final CommandSpec FT_ALIASDELIFX =
@@ -87,6 +90,15 @@ final class PropagatedForms {
 
   static void deleteAlias(Call call) {
     unless(!Indexes.of(call).aliases().containsKey(text(call, 1)), IndexAliases::delete, call);
+  }
+
+  /** An index of someone else must not pass for the user's own. */
+  private static boolean hasIndex(Call call, String name) {
+    boolean exists = !call.isResumed() && Indexes.of(call).contains(name);
+    if (exists) {
+      Indexes.of(call).find(call, name);
+    }
+    return exists;
   }
 
   private static void unless(boolean isDone, Command command, Call call) {

@@ -3,6 +3,7 @@ package io.miniredis.search.execution;
 import io.miniredis.protocol.ReplySizeLimit;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.search.argument.SearchError;
+import io.miniredis.search.index.IndexRights;
 import io.miniredis.search.index.IndexView;
 import io.miniredis.search.index.Indexes;
 import io.miniredis.search.index.SearchIndex;
@@ -225,7 +226,7 @@ final class HeldQuery implements Callable<HeldQuery> {
       if (index.isDropped()) {
         return false; // perhaps with writes that a cluster has lost
       }
-      index.checkAccess(resumed, false);
+      IndexRights.require(resumed, index.definition());
       if (work == null) {
         checkBuild();
       } else if (late) {

@@ -46,7 +46,9 @@ final class IntersectionIterator extends QueryIterator {
     }
     List<int[]> words = Proximity.positions(children);
     return words.size() < 2
-        || (inOrder ? Proximity.inOrder(words, slop) : Proximity.inAnyOrder(words, slop, deadline));
+        || (inOrder
+            ? Proximity.inOrder(words, slop, deadline)
+            : Proximity.inAnyOrder(words, slop, deadline));
   }
 
   @Override

@@ -21,9 +21,10 @@ final class Proximity {
   }
 
   /** Whether the words occur in their order with at most {@code slop} others between them. */
-  static boolean inOrder(List<int[]> words, int slop) {
+  static boolean inOrder(List<int[]> words, int slop, Deadline deadline) {
     int[] at = new int[words.size()];
     for (int start : words.get(0)) {
+      deadline.spend(at.length);
       int last = start;
       for (int i = 1; i < at.length; i++) {
         int[] positions = words.get(i);

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.lucene.search.DocIdSetIterator;
+import org.apache.lucene.util.ArrayUtil;
 import org.jspecify.annotations.Nullable;
 
 /** The documents that match one node of a query, by ascending Lucene numbers. */
@@ -67,11 +68,15 @@ abstract class QueryIterator {
   /** The ascending positions of the matched words in the current document. */
   int[] positions() throws IOException {
     int[] all = NO_POSITIONS;
+    int count = 0;
     for (QueryIterator child : matching()) {
       int[] more = child.positions();
-      all = Arrays.copyOf(all, all.length + more.length);
-      System.arraycopy(more, 0, all, all.length - more.length, more.length);
+      all = ArrayUtil.grow(all, count + more.length);
+      System.arraycopy(more, 0, all, count, more.length);
+      count += more.length;
     }
+    deadline.spend(count);
+    all = Arrays.copyOf(all, count);
     Arrays.sort(all);
     return all;
   }

@@ -6,13 +6,16 @@ import io.miniredis.search.index.IndexedDocument;
 import io.miniredis.search.index.InvertedIndex;
 import io.miniredis.search.query.GeoCircle;
 import io.miniredis.search.query.QueryNode;
+import io.miniredis.search.schema.EdgePairs;
 import io.miniredis.search.schema.Field;
 import io.miniredis.search.schema.WellKnownText;
+import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.string.GeoHash;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.lucene.document.DoublePoint;
 import org.apache.lucene.document.DoubleRange;
@@ -20,8 +23,9 @@ import org.apache.lucene.document.LatLonPoint;
 import org.apache.lucene.search.Query;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
-import org.locationtech.jts.geom.prep.PreparedGeometry;
-import org.locationtech.jts.geom.prep.PreparedGeometryFactory;
+import org.locationtech.jts.operation.relateng.RelateNG;
+import org.locationtech.jts.operation.relateng.RelatePredicate;
+import org.locationtech.jts.operation.relateng.TopologyPredicate;
 
 /** Finds numbers, positions and shapes in Lucene's k-d trees. */
 final class RangeSearch {
@@ -35,6 +39,11 @@ final class RangeSearch {
 
   private static final int POSITION_STEPS = 4;
   private static final int SHAPE_STEPS = 128;
+  private static final int CORNER_STEPS = 16;
+  private static final int PAIR_STEPS = 4;
+
+  /** A shape with so few corners is compared with another in linear time. */
+  private static final int MAX_UNCOUNTED_CORNERS = 16;
 
   private final IndexView view;
   private final Deadline deadline;
@@ -101,19 +110,15 @@ final class RangeSearch {
   }
 
   BitSet shapes(QueryNode.Shape node) throws IOException {
-    Geometry given =
-        WellKnownText.parse(
-            node.wkt(),
-            node.field(),
-            reason -> SearchError.VALUE_BAD.of("Error querying geoshape index: " + reason));
-    PreparedGeometry prepared = PreparedGeometryFactory.prepare(given);
+    deadline.spend((long) CORNER_STEPS * node.wkt().length());
+    Geometry given = parse(node);
+    deadline.spend((long) CORNER_STEPS * given.getNumPoints());
+    RelateNG prepared = RelateNG.prepare(given);
     Predicate<Geometry> related =
-        switch (node.relation()) {
-          case WITHIN -> prepared::contains;
-          case CONTAINS -> prepared::within;
-          case INTERSECTS -> prepared::intersects;
-          case DISJOINT -> prepared::disjoint;
-        };
+        shape ->
+            cross(given, shape)
+                ? node.relation() == QueryNode.Relation.INTERSECTS
+                : prepared.evaluate(shape, predicate(node.relation()));
     Envelope box = given.getEnvelopeInternal();
     // The smallest margin covers both 0 and -0, which Lucene distinguishes.
     box.expandBy(
@@ -129,6 +134,40 @@ final class RangeSearch {
         view.points(node.field(), overlapping, point -> true),
         SHAPE_STEPS,
         document -> related.test(Objects.requireNonNull(document.shape(node.field()))));
+  }
+
+  private static Geometry parse(QueryNode.Shape node) {
+    Function<String, CommandError> error =
+        reason -> SearchError.VALUE_BAD.of("Error querying geoshape index: " + reason);
+    try {
+      return WellKnownText.parse(node.wkt(), node.field(), error);
+    } catch (RuntimeException e) {
+      throw e instanceof CommandError invalid ? invalid : error.apply(e.toString());
+    }
+  }
+
+  /** The relation of the query's shape to that of a document. A predicate serves once. */
+  private static TopologyPredicate predicate(QueryNode.Relation ofDocument) {
+    return switch (ofDocument) {
+      case WITHIN -> RelatePredicate.contains();
+      case CONTAINS -> RelatePredicate.within();
+      case INTERSECTS -> RelatePredicate.intersects();
+      case DISJOINT -> RelatePredicate.disjoint();
+    };
+  }
+
+  /**
+   * Whether large polygons are found to cross. If not, the timeout has allowed their comparison.
+   */
+  private boolean cross(Geometry a, Geometry b) {
+    long cornersOfA = a.getNumPoints();
+    long cornersOfB = b.getNumPoints();
+    if (Math.min(cornersOfA, cornersOfB) <= MAX_UNCOUNTED_CORNERS) {
+      deadline.spend(cornersOfB > 1 ? cornersOfA + cornersOfB : 0);
+      return false;
+    }
+    deadline.spend(CORNER_STEPS * (cornersOfA + cornersOfB));
+    return EdgePairs.cross(a, b, () -> deadline.spend(PAIR_STEPS));
   }
 
   private BitSet refine(BitSet found, int steps, Predicate<IndexedDocument> exact) {

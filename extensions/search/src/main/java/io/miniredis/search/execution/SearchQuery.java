@@ -367,6 +367,7 @@ public final class SearchQuery {
 
     private Hit withDistances(Hit plain) {
       Hit hit = plain;
+      deadline.count((long) planner.distances.size() * planner.distances.size());
       for (QueryPlanner.Distances distances : planner.distances) {
         Double distance = distances.values().get(hit.document());
         if (distance != null && matches.matchesThrough(distances.range())) {

@@ -19,6 +19,15 @@ public interface Bindings {
   /** Counts memory that a function is about to take, and throws if the heap has no room for it. */
   default void allocate(long bytes) {}
 
+  /** Counts work, in characters read, and throws if it is too much. */
+  default void spend(long characters) {}
+
+  /** Counts the work on a value that an operator or a function gets. */
+  default Object read(Object value) {
+    spend(Values.heapBytes(value) - Values.ENTRY_BYTES);
+    return value;
+  }
+
   /** Whether a missing property in a condition is an error. Otherwise the condition is false. */
   default boolean isStrict() {
     return false;

@@ -50,11 +50,17 @@ public final class Expression {
     return root.evaluate(bindings);
   }
 
-  /** Whether the expression is true. One that fails is false, as in the filter of an index. */
+  /**
+   * Whether the expression is true. One that fails is false, as in the filter of an index, unless
+   * it lacks memory.
+   */
   public boolean test(Bindings bindings) {
     try {
       return root.isTrue(bindings);
     } catch (CommandError failure) {
+      if (failure == CommandError.OUT_OF_HEAP) {
+        throw failure;
+      }
       return false;
     }
   }

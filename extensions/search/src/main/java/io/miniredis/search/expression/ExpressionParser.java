@@ -4,6 +4,7 @@ import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.argument.Utf8;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ final class ExpressionParser {
   private final String text;
   private final Map<String, byte[]> parameters;
   private final Set<String> properties = new LinkedHashSet<>();
+  private final Map<String, Operand> decoded = new HashMap<>();
   private int position;
   private int depth;
   private int operators;
@@ -109,7 +111,7 @@ final class ExpressionParser {
     if (value == null) {
       throw SearchError.PARAM_NOT_FOUND.of("Parameter not found `" + name + "`");
     }
-    return constant(Utf8.decode(value));
+    return decoded.computeIfAbsent(name, first -> constant(Utf8.decode(value)));
   }
 
   private Operand symbol(String name) {
@@ -192,6 +194,6 @@ final class ExpressionParser {
   }
 
   private static Operand constant(Object value) {
-    return row -> value;
+    return row -> row.read(value);
   }
 }

@@ -1,6 +1,7 @@
 package io.miniredis.search.expression;
 
 import io.miniredis.backport.Lists;
+import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.string.GeoHash;
@@ -24,8 +25,11 @@ record FunctionCall(String name, List<Operand> arguments) {
   /** An argument of {@code format} exists as itself, in a growing buffer, and in the result. */
   private static final int COPIES = 4;
 
+  /** A conversion costs as much as reading many characters. */
+  private static final int TIME_FORMAT_WORK = 256;
+
   Operand compile() {
-    return switch (name.toLowerCase(Locale.ROOT)) {
+    return switch (Case.lower(name)) {
       case "exists" -> arity(1, 1, this::exists);
       case "case" -> arity(3, 3, row -> value(arguments.get(0).isTrue(row) ? 1 : 2, row));
       case "to_number" -> arity(1, 1, this::toNumber);
@@ -37,8 +41,8 @@ record FunctionCall(String name, List<Operand> arguments) {
       case "log" -> math(Math::log);
       case "log2" -> math(FunctionCall::log2);
       case "sqrt" -> math(Math::sqrt);
-      case "upper" -> caseMapping(text -> text.toUpperCase(Locale.ROOT));
-      case "lower" -> caseMapping(text -> text.toLowerCase(Locale.ROOT));
+      case "upper" -> caseMapping(Case::upper);
+      case "lower" -> caseMapping(Case::lower);
       case "strlen" -> arity(1, 1, row -> (double) bytes(0, row).length);
       case "startswith" -> arity(2, 2, row -> Values.of(text(0, row).startsWith(text(1, row))));
       case "contains" ->
@@ -48,7 +52,8 @@ record FunctionCall(String name, List<Operand> arguments) {
       case "split" -> arity(1, 3, this::split);
       case "matched_terms" -> arity(0, 1, this::matchedTerms);
       case "timefmt" -> arity(1, 2, this::formatTime);
-      case "parsetime" -> arity(2, 2, row -> TimeParser.parse(text(0, row), text(1, row)));
+      case "parsetime" ->
+          arity(2, 2, row -> TimeParser.parse(text(0, row), timeFormat(text(1, row), row)));
       case "minute" -> rounding(time -> time.truncatedTo(ChronoUnit.MINUTES));
       case "hour" -> rounding(time -> time.truncatedTo(ChronoUnit.HOURS));
       case "day" -> rounding(time -> time.truncatedTo(ChronoUnit.DAYS));
@@ -131,9 +136,14 @@ record FunctionCall(String name, List<Operand> arguments) {
   }
 
   private Object formatTime(Bindings row) {
-    String format = textOr("%FT%TZ", 1, row);
+    String format = timeFormat(textOr("%FT%TZ", 1, row), row);
     LocalDateTime time = time(row);
     return time == null ? Values.NULL : TimeFormatter.format(time, format);
+  }
+
+  private static String timeFormat(String format, Bindings row) {
+    row.spend((long) TIME_FORMAT_WORK * format.length());
+    return format;
   }
 
   private Operand rounding(UnaryOperator<LocalDateTime> rounding) {
@@ -174,7 +184,7 @@ record FunctionCall(String name, List<Operand> arguments) {
   }
 
   private Object value(int index, Bindings row) {
-    return arguments.get(index).evaluate(row);
+    return row.read(arguments.get(index).evaluate(row));
   }
 
   private List<Object> valuesFrom(int first, Bindings row) {

@@ -33,7 +33,7 @@ interface Operand {
                 + " EXISTS if applicable for "
                 + name);
       }
-      return value instanceof byte[] bytes ? Utf8.decode(bytes) : value;
+      return bindings.read(value instanceof byte[] bytes ? Utf8.decode(bytes) : value);
     }
 
     @Override

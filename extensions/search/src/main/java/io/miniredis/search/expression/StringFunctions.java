@@ -5,6 +5,7 @@ import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.argument.Utf8;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 
@@ -20,11 +21,27 @@ final class StringFunctions {
     if (part.isEmpty()) {
       return Utf8.encode(text).length + 1;
     }
+    // Knuth, Morris and Pratt, since indexOf needs quadratic time for repetitive texts.
+    int[] borders = new int[part.length() + 1];
+    for (int i = 1; i < part.length(); i++) {
+      borders[i + 1] = matched(part, borders, borders[i], part.charAt(i));
+    }
     int count = 0;
-    for (int at = text.indexOf(part); at >= 0; at = text.indexOf(part, at + 1)) {
-      count++;
+    int matched = 0;
+    for (int i = 0; i < text.length(); i++) {
+      matched = matched(part, borders, matched, text.charAt(i));
+      count += matched == part.length() ? 1 : 0;
     }
     return count;
+  }
+
+  /** The length of the longest prefix of a part that ends with the next character. */
+  private static int matched(String part, int[] borders, int before, char next) {
+    int length = before;
+    while (length > 0 && (length == part.length() || part.charAt(length) != next)) {
+      length = borders[length];
+    }
+    return part.charAt(length) == next ? length + 1 : 0;
   }
 
   /**
@@ -70,12 +87,14 @@ final class StringFunctions {
 
   /** Splits at any of the separators, strips the parts, and drops the empty ones. */
   static List<String> split(String text, String separators, String stripped, Bindings row) {
+    BitSet separates = setOf(separators);
+    BitSet strips = setOf(stripped);
     List<String> parts = new ArrayList<>();
     int start = 0;
     for (int end = 0; end <= text.length(); end++) {
-      if (end == text.length() || separators.indexOf(text.charAt(end)) >= 0) {
+      if (end == text.length() || separates.get(text.charAt(end))) {
         row.allocate(Values.ENTRY_BYTES + (long) end - start);
-        parts.add(strip(text, start, end, stripped));
+        parts.add(strip(text, start, end, strips));
         start = end + 1;
       }
     }
@@ -83,11 +102,15 @@ final class StringFunctions {
     return parts;
   }
 
-  private static String strip(String text, int start, int end, String stripped) {
-    while (start < end && stripped.indexOf(text.charAt(start)) >= 0) {
+  private static BitSet setOf(String characters) {
+    return characters.chars().collect(BitSet::new, BitSet::set, BitSet::or);
+  }
+
+  private static String strip(String text, int start, int end, BitSet stripped) {
+    while (start < end && stripped.get(text.charAt(start))) {
       start++;
     }
-    while (start < end && stripped.indexOf(text.charAt(end - 1)) >= 0) {
+    while (start < end && stripped.get(text.charAt(end - 1))) {
       end--;
     }
     return text.substring(start, end);

@@ -10,12 +10,16 @@ import java.util.regex.Pattern;
 /** POSIX {@code strftime} in the C locale and UTC. */
 final class TimeFormatter {
   private static final int MAX_LENGTH = 1023;
+  private static final int MAX_CONVERSION_LENGTH = 3;
   private static final Pattern CONVERSION = Pattern.compile("%[EO]?(.)");
 
   private TimeFormatter() {}
 
   /** Returns the text, or the null value if it is empty or too long. */
   static Object format(LocalDateTime time, String format) {
+    if (format.length() > MAX_CONVERSION_LENGTH * MAX_LENGTH) {
+      return Values.NULL;
+    }
     String text =
         CONVERSION
             .matcher(expand(format))

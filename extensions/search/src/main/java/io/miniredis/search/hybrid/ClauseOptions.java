@@ -1,5 +1,6 @@
 package io.miniredis.search.hybrid;
 
+import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.argument.SearchOptions;
 import io.miniredis.search.expression.Values;
@@ -7,7 +8,6 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.OptionReader;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +31,7 @@ final class ClauseOptions {
   void readPairs(OptionReader args, long count, String clause, String... names) {
     for (long left = count; left > 0; left -= 2) {
       String word = args.next();
-      String name = word.toUpperCase(Locale.ROOT);
+      String name = Case.upper(word);
       if (!List.of(names).contains(name)) {
         throw SearchError.PARSE_ARGS.of("Unknown argument `" + word + "` in " + clause);
       }

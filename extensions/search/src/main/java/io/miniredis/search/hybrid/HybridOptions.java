@@ -2,13 +2,13 @@ package io.miniredis.search.hybrid;
 
 import io.miniredis.search.aggregate.AggregatePlan;
 import io.miniredis.search.aggregate.CursorOptions;
+import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.query.QueryOptions;
 import io.miniredis.search.schema.IndexDefinition;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.OptionReader;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The arguments of FT.HYBRID, from SEARCH on. */
@@ -73,7 +73,7 @@ final class HybridOptions {
       sortsByScore = false;
     } else if (args.accept("EXPLAINSCORE")) {
       query.explainsScores = true;
-    } else if (QUERY_OPTIONS.contains(args.peek().toUpperCase(Locale.ROOT))) {
+    } else if (QUERY_OPTIONS.contains(Case.upper(args.peek()))) {
       query.accept(args);
     } else if (!plan.accept(args) && !cursor.accept(args)) {
       throw SearchError.PARSE_ARGS.of(args.peek() + ": Unknown argument");

@@ -1,5 +1,6 @@
 package io.miniredis.search.hybrid;
 
+import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.query.QueryNode;
 import io.miniredis.search.query.VectorQuery;
@@ -9,7 +10,6 @@ import io.miniredis.search.schema.IndexDefinition;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -105,7 +105,7 @@ final class VectorClause {
   }
 
   private static String policy(String word) {
-    return switch (word.toUpperCase(Locale.ROOT)) {
+    return switch (Case.upper(word)) {
       case "ADHOC" -> "ADHOC_BF";
       case "BATCHES" -> "BATCHES";
       default -> throw SearchError.PARSE_ARGS.of("POLICY: Invalid value for argument");

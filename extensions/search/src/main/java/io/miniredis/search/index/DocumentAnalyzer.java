@@ -35,8 +35,11 @@ import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
 
 /**
- * Turns one key's value into terms, points and vectors. It changes no index, and only its
- * constructor reads the key.
+ * Turns one key's value into terms, points and vectors. It changes no index, and only {@link #read}
+ * reads the key.
+ *
+ * <p>Values come from end users, and reach parsers and libraries here. Whatever these throw fails
+ * this document alone.
  */
 final class DocumentAnalyzer {
   // Estimates of the heap that stays in use.
@@ -61,10 +64,13 @@ final class DocumentAnalyzer {
   private final TermVariants termVariants;
   private final List<Field> schema;
 
-  /** For each field: the result of {@link DocumentSource#values}, or its error. */
+  /** For each field: the result of {@link DocumentSource#values}, or its failure. */
   private final @Nullable Object[] given;
 
-  private final Language language;
+  /** A failure of the filter, or of the language, score or payload. */
+  private @Nullable Throwable ruleFailure;
+
+  private Language language;
   private final IndexedDocument document;
   private final List<IndexableField> fields = new ArrayList<>();
   private final List<FieldVectors> vectors = new ArrayList<>();
@@ -78,52 +84,63 @@ final class DocumentAnalyzer {
   record FieldVectors(Field field, List<?> vectors) {}
 
   DocumentAnalyzer(
-      Engine engine,
-      IndexDefinition definition,
-      TermVariants termVariants,
-      DocumentSource source,
-      byte[] key) {
+      Engine engine, IndexDefinition definition, TermVariants termVariants, byte[] key) {
     this.engine = engine;
     this.definition = definition;
     this.termVariants = termVariants;
     schema = definition.fields();
     given = new Object[schema.size()];
-    language = source.language();
+    language = definition.language();
     document = new IndexedDocument(key, schema.size());
+  }
+
+  /** Reads the values of the key, whose shard is locked; false if FILTER excludes it. */
+  boolean read(DocumentSource source) {
+    try {
+      if (!source.passesFilter(Slice.of(document.key()))) {
+        return false;
+      }
+      readRules(source);
+    } catch (RuntimeException | VirtualMachineError | AssertionError e) {
+      ruleFailure = e;
+      return true;
+    }
+    for (Field field : schema) {
+      try {
+        given[field.number()] = isAnalyzed(field) ? source.values(field) : null;
+      } catch (RuntimeException | VirtualMachineError | AssertionError e) {
+        given[field.number()] = e;
+        break;
+      }
+    }
+    return true;
+  }
+
+  private void readRules(DocumentSource source) {
+    language = source.language();
     document.score = (float) source.score();
     document.payload = source.payload();
     document.heapBytes =
         DOCUMENT_BYTES
-            + 2 * HeapSize.ofContent(key.length)
+            + 2 * HeapSize.ofContent(document.key().length)
             + (long) Integer.BYTES * document.values.length
             + (document.payload == null ? 0 : HeapSize.ofContent(document.payload.length));
-    read(source);
-  }
-
-  private void read(DocumentSource source) {
-    for (Field field : schema) {
-      try {
-        given[field.number()] = isAnalyzed(field) ? source.values(field) : null;
-      } catch (CommandError invalid) {
-        given[field.number()] = invalid;
-        return;
-      }
-    }
   }
 
   private static boolean isAnalyzed(Field field) {
     return !field.has(FieldOption.NOINDEX) || field.has(FieldOption.SORTABLE);
   }
 
-  /** Analyzes all fields. An invalid value is counted in {@code stats}, and the result is false. */
+  /** Analyzes all fields. A failure is counted in {@code stats}, and the result is false. */
   boolean analyze(IndexStats stats) {
+    if (ruleFailure != null) {
+      stats.failed(null, ruleFailure, document.key());
+      return false;
+    }
     for (Field field : schema) {
-      try {
-        if (isAnalyzed(field)) {
-          analyze(field);
-        }
-      } catch (CommandError invalid) {
-        stats.failed(field, invalid.line(), Utf8.decode(document.key()));
+      Throwable failure = given[field.number()] instanceof Throwable e ? e : attempt(field);
+      if (failure != null) {
+        stats.failed(field, failure, document.key());
         return false;
       }
     }
@@ -150,10 +167,18 @@ final class DocumentAnalyzer {
     return vectors;
   }
 
-  private void analyze(Field field) {
-    if (given[field.number()] instanceof CommandError invalid) {
-      throw invalid;
+  private @Nullable Throwable attempt(Field field) {
+    try {
+      if (isAnalyzed(field)) {
+        analyze(field);
+      }
+      return null;
+    } catch (RuntimeException | VirtualMachineError | AssertionError e) {
+      return e;
     }
+  }
+
+  private void analyze(Field field) {
     List<?> values = (List<?>) given[field.number()];
     if (values == null && field.has(FieldOption.INDEXMISSING)) {
       fields.add(keyword(InvertedIndex.MISSING, field.name()));
@@ -183,7 +208,7 @@ final class DocumentAnalyzer {
     }
     if (chars > UNCHECKED_CHARS
         && chars * WORK_BYTES > engine.memory().heapLimit() - engine.memory().used()) {
-      throw SearchError.LIMIT_OVER.of("Not enough memory available to index the document");
+      throw CommandError.OUT_OF_HEAP;
     }
   }
 

@@ -5,7 +5,6 @@ import io.miniredis.search.schema.FieldOption;
 import io.miniredis.search.schema.FieldType;
 import io.miniredis.search.schema.IndexDefinition;
 import io.miniredis.server.engine.keyspace.Dataset;
-import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.hash.HashValue;
 import io.miniredis.stack.json.value.JsonValue;
@@ -237,8 +236,8 @@ final class IndexBuild {
   private static boolean isSet(Field field, DocumentSource source) {
     try {
       return field.has(FieldOption.INDEXMISSING) || source.values(field) != null;
-    } catch (CommandError invalid) {
-      return true;
+    } catch (RuntimeException | VirtualMachineError | AssertionError e) {
+      return true; // the analysis counts the failure
     }
   }
 

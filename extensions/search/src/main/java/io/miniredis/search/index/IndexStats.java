@@ -1,9 +1,14 @@
 package io.miniredis.search.index;
 
+import io.miniredis.search.argument.SearchError;
+import io.miniredis.search.argument.Utf8;
 import io.miniredis.search.schema.Field;
+import io.miniredis.server.engine.spec.CommandError;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The counters of an index for FT.INFO. */
 public final class IndexStats {
@@ -15,15 +20,50 @@ public final class IndexStats {
   private long queries;
   private long uses;
   private long indexingNanos;
+  private final Consumer<String> log;
+  private boolean hasLogged;
+
+  /**
+   * @param log gets the first failure that no check of a value has foreseen
+   */
+  IndexStats(Consumer<String> log) {
+    this.log = log;
+  }
 
   /** The documents that could not be indexed: their number, and the last one. */
   public record IndexingErrors(long count, String message, String key) {
     static final IndexingErrors NONE = new IndexingErrors(0, "N/A", "N/A");
   }
 
-  synchronized void failed(Field field, String message, String key) {
-    errors = new IndexingErrors(errors.count + 1, message, key);
-    errorsByField.put(field.name(), new IndexingErrors(errors(field).count + 1, message, key));
+  /**
+   * Counts a document that could not be indexed.
+   *
+   * @param field null if the cause lies in none of the schema
+   */
+  synchronized void failed(@Nullable Field field, Throwable cause, byte[] key) {
+    String name = Utf8.decode(key);
+    String message = explain(field, cause).line();
+    errors = new IndexingErrors(errors.count + 1, message, name);
+    if (field != null) {
+      errorsByField.put(field.name(), new IndexingErrors(errors(field).count + 1, message, name));
+    }
+    if (!(cause instanceof CommandError) && !hasLogged) {
+      hasLogged = true;
+      log.accept("the key " + name + ": " + message);
+    }
+  }
+
+  private static CommandError explain(@Nullable Field field, Throwable cause) {
+    if (SearchIndex.isLackOfMemory(cause)) {
+      return SearchError.LIMIT_OVER.of("Not enough memory available to index the document");
+    }
+    return cause instanceof CommandError invalid
+        ? invalid
+        : SearchError.VALUE_BAD.of(
+            "Could not index "
+                + (field == null ? "the document" : "the field " + field.name())
+                + ": "
+                + cause);
   }
 
   synchronized void indexed(long nanos) {

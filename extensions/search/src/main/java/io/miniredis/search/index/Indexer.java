@@ -4,6 +4,7 @@ import io.miniredis.search.schema.IndexDefinition;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.keyspace.Dataset;
 import io.miniredis.server.engine.memory.HeapLease;
+import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.LinkedHashSet;
@@ -97,6 +98,7 @@ final class Indexer {
             executor,
             this::account,
             this::fail,
+            this::refused,
             bufferBytes,
             engine.memory().workingRoom() / 2,
             engine.config()::loggable);
@@ -203,6 +205,13 @@ final class Indexer {
       contents.put(update.analyzer);
     }
     account();
+  }
+
+  private synchronized void refused(IndexedDocument document, Throwable cause) {
+    if (!document.isDeleted()) {
+      contents.remove(Slice.of(document.key()));
+      index.stats().failed(null, cause, document.key());
+    }
   }
 
   private static long steps(@Nullable Update update) {
@@ -335,7 +344,7 @@ final class Indexer {
     contents.applyBackpressure();
     if (update != null && engine.memory().stored() > heapLimit) {
       LOG.warn("Index {} does not fit in the heap; the next query rebuilds it", index.name());
-      index.discard(this);
+      index.fail(this, CommandError.OUT_OF_HEAP);
     }
     return steps(update);
   }
@@ -417,7 +426,7 @@ final class Indexer {
 
   private void fail(Throwable cause) {
     if (!closed) {
-      index.discard(this);
+      index.fail(this, cause);
       LOG.error("Index {} could not be updated; the next query rebuilds it", index.name(), cause);
     }
   }

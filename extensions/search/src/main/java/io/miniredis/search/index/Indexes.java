@@ -90,15 +90,15 @@ public final class Indexes implements Extension.State {
   /**
    * Finds an index by its name or an alias.
    *
-   * @throws io.miniredis.server.engine.spec.CommandError if there is none, or if the user may not
-   *     read all keys that it covers
+   * @throws io.miniredis.server.engine.spec.CommandError if there is none, or if the user lacks the
+   *     {@link IndexRights} for it
    */
   public SearchIndex find(Call call, String name) {
     SearchIndex index = byName.getOrDefault(name, aliases.get(name));
     if (index == null) {
       throw IndexErrors.missing(call, name);
     }
-    index.checkAccess(call, false);
+    IndexRights.require(call, index.definition());
     index.touch();
     index.stats().used();
     return index;

@@ -241,7 +241,7 @@ public final class InvertedIndex {
     List<IndexedDocument> added = new ArrayList<>();
     for (BufferedDocument each : batch) {
       if (!each.document.isDeleted()) {
-        writer.addDocument(fields(each));
+        add(writer, each);
         added.add(each.document);
       }
     }
@@ -258,14 +258,25 @@ public final class InvertedIndex {
     return old.next(newer, added);
   }
 
+  /** A document that Lucene refuses stays there as a deleted one, with the fields so far. */
+  private void add(IndexWriter to, BufferedDocument buffered) throws IOException {
+    try {
+      to.addDocument(fields(buffered));
+    } catch (IllegalArgumentException refusal) {
+      maintenance.onRefusal().accept(buffered.document, refusal);
+    }
+  }
+
+  /** The id comes first, since {@link Segments} needs it of a refused document too. */
   private static List<IndexableField> fields(BufferedDocument buffered) {
-    List<IndexableField> fields = new ArrayList<>(buffered.fields);
+    List<IndexableField> fields = new ArrayList<>();
+    fields.add(new NumericDocValuesField(ID, buffered.document.id));
+    fields.addAll(buffered.fields);
     if (!buffered.words.isEmpty()) {
       fields.add(Occurrences.field(WORDS, buffered.words));
       fields.add(Occurrences.field(VARIANTS, buffered.variants));
     }
     fields.add(new StringField(ID, idTerm(buffered.document), StringField.Store.NO));
-    fields.add(new NumericDocValuesField(ID, buffered.document.id));
     return fields;
   }
 

@@ -1,12 +1,12 @@
 package io.miniredis.search.index;
 
+import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.schema.Field;
 import io.miniredis.search.schema.FieldType;
 import io.miniredis.search.schema.IndexDefinition;
 import io.miniredis.search.schema.IndexOption;
 import io.miniredis.search.text.TermVariants;
 import io.miniredis.search.text.Tokenizer;
-import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
@@ -21,6 +21,8 @@ import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One index: its definition, and an {@link Indexer} with its contents. The definition changes with
@@ -31,16 +33,19 @@ import org.jspecify.annotations.Nullable;
  * document again at the first query after an expiry.
  */
 public final class SearchIndex {
+  private static final Logger LOG = LoggerFactory.getLogger(SearchIndex.class);
+
   private static final int MAX_EXPIRIES_IN_PLACE = 1024;
 
   private final Engine engine;
   private final IndexDefinition definition;
   private final TermVariants variants;
-  private final IndexStats stats = new IndexStats();
+  private final IndexStats stats = new IndexStats(this::logFailure);
   private final Executor maintenance;
   private final LongConsumer memoryAccount;
   private final AtomicReference<@Nullable Indexer> indexer = new AtomicReference<>();
   private volatile long lastDiscardedId;
+  private volatile CommandError failure = CommandError.OUT_OF_HEAP;
   private volatile boolean dropped;
   private volatile boolean stopped;
   private volatile long lastUse;
@@ -86,20 +91,6 @@ public final class SearchIndex {
     return dropped;
   }
 
-  /**
-   * Checks that the user's key patterns cover all prefixes.
-   *
-   * @throws CommandError NOPERM
-   */
-  public void checkAccess(Call call, boolean writes) {
-    for (byte[] prefix : definition.prefixes()) {
-      if (!call.permissions().mayAccessPrefix(Slice.of(prefix), writes)) {
-        throw CommandError.of(
-            "NOPERM User does not have the required permissions to query the index");
-      }
-    }
-  }
-
   void touch() {
     if (definition.isTemporary()) {
       lastUse = engine.clock().millis();
@@ -121,9 +112,15 @@ public final class SearchIndex {
 
   /** Reads the values of a key, whose shard is locked; null if FILTER excludes it. */
   @Nullable DocumentAnalyzer analyzer(Slice key, DocumentSource source) {
-    return source.passesFilter(key)
-        ? new DocumentAnalyzer(engine, definition, variants, source, key.toBytes())
-        : null;
+    DocumentAnalyzer analyzer = new DocumentAnalyzer(engine, definition, variants, key.toBytes());
+    return analyzer.read(source) ? analyzer : null;
+  }
+
+  private void logFailure(String keyAndCause) {
+    LOG.warn(
+        "Index {} leaves out {}. FT.INFO counts further such documents",
+        engine.config().loggable(name()),
+        engine.config().loggable(keyAndCause.replaceAll("\\p{Cntrl}", "?")));
   }
 
   // ---- changes of the definition
@@ -230,7 +227,7 @@ public final class SearchIndex {
   /**
    * Makes sure that the contents exist or are being built. All shards must be locked.
    *
-   * @throws CommandError if they do not fit the heap
+   * @throws CommandError if the build has failed
    */
   public void prepare() {
     Indexer current = indexer.get();
@@ -244,7 +241,7 @@ public final class SearchIndex {
   /**
    * Checks that no build has failed.
    *
-   * @throws CommandError if the contents did not fit the heap
+   * @throws CommandError the {@link #failure}
    */
   public void checkContents() {
     indexer();
@@ -255,13 +252,18 @@ public final class SearchIndex {
     return indexer.get() == null && !dropped && LuceneSupport.isPresent(engine);
   }
 
+  /** The error of queries while the index {@link #hasFailed}. */
+  public CommandError failure() {
+    return failure;
+  }
+
   private Indexer indexer() {
     if (stopped) {
       throw CommandError.of("ERR The server is shutting down");
     }
     Indexer current = indexer.get();
     if (current == null) {
-      throw CommandError.OUT_OF_HEAP;
+      throw failure;
     }
     return current;
   }
@@ -432,7 +434,7 @@ public final class SearchIndex {
   }
 
   private static boolean passes(DocumentAnalyzer changed, Predicate<IndexView> test) {
-    if (!changed.analyze(new IndexStats())) {
+    if (!changed.analyze(new IndexStats(failure -> {}))) {
       return false;
     }
     IndexContents alone = new IndexContents(Maintenance.NONE, 0);
@@ -444,8 +446,23 @@ public final class SearchIndex {
 
   // ---- the end
 
-  /** Discards the contents of an indexer, in any thread. */
-  void discard(Indexer old) {
+  static boolean isLackOfMemory(Throwable cause) {
+    // Lucene closes its writer after an OutOfMemoryError, and names that as the cause from then on.
+    return cause == CommandError.OUT_OF_HEAP
+        || cause instanceof OutOfMemoryError
+        || (cause.getCause() != null && isLackOfMemory(cause.getCause()));
+  }
+
+  /** Discards the contents of an indexer that has failed, in any thread. */
+  void fail(Indexer old, Throwable cause) {
+    failure =
+        isLackOfMemory(cause)
+            ? CommandError.OUT_OF_HEAP
+            : SearchError.GENERIC.of("The index could not be built; see the server log: " + cause);
+    discard(old);
+  }
+
+  private void discard(Indexer old) {
     if (indexer.get() == old) {
       lastDiscardedId = old.contents.lastId();
       indexer.compareAndSet(old, null);

@@ -43,6 +43,7 @@ public final class TermDictionary {
   // Work, in the steps of a query.
   private static final int SEEK_STEPS = 16;
   private static final int AUTOMATON_STEPS = 2048;
+  private static final int STATE_STEPS = 256;
 
   private final IndexView view;
   private final @Nullable Terms terms;
@@ -170,13 +171,15 @@ public final class TermDictionary {
       visit(new LevenshteinAutomata(word, false).toAutomaton(distance), term -> true, visitor);
       return;
     }
-    int[] letters = word.codePoints().toArray();
-    visit(null, term -> isWithin(letters, 0, term.codePoints().toArray(), 0, distance), visitor);
+    visit(null, term -> isWithin(word, term, distance), visitor);
   }
 
   /** Whether two words are within a Levenshtein distance. */
   public static boolean isWithin(String a, String b, int distance) {
-    return isWithin(a.codePoints().toArray(), 0, b.codePoints().toArray(), 0, distance);
+    // A letter has at most two chars, so most pairs with a long word end here.
+    return a.length() <= 2 * (b.length() + distance)
+        && b.length() <= 2 * (a.length() + distance)
+        && isWithin(a.codePoints().toArray(), 0, b.codePoints().toArray(), 0, distance);
   }
 
   /** Tries the three edits at the first difference, which is cheap for a small distance. */
@@ -197,7 +200,10 @@ public final class TermDictionary {
 
   private void visit(
       @Nullable Automaton automaton, Predicate<String> filter, Consumer<String> visitor) {
-    view.work().accept(AUTOMATON_STEPS);
+    view.work()
+        .accept(
+            AUTOMATON_STEPS
+                + (automaton == null ? 0L : (long) STATE_STEPS * automaton.getNumStates()));
     CompiledAutomaton compiled =
         automaton == null ? null : new CompiledAutomaton(automaton, false, true);
     NavigableSet<BytesRef> buffered = bufferedTerms(compiled);

@@ -1,7 +1,7 @@
 package io.miniredis.search.query;
 
+import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchError;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 
@@ -11,7 +11,7 @@ public record GeoCircle(double longitude, double latitude, double radius, String
       Map.of("m", 1.0, "km", 1000.0, "mi", 1609.34, "ft", 0.3048);
 
   public GeoCircle {
-    unit = unit.toLowerCase(Locale.ROOT);
+    unit = Case.lower(unit);
     if (!isUnit(unit)) {
       throw SearchError.SYNTAX.of("Invalid GeoFilter unit");
     }
@@ -24,7 +24,7 @@ public record GeoCircle(double longitude, double latitude, double radius, String
   }
 
   static boolean isUnit(String name) {
-    return METRES.containsKey(name.toLowerCase(Locale.ROOT));
+    return METRES.containsKey(Case.lower(name));
   }
 
   public double metres() {

@@ -1,9 +1,9 @@
 package io.miniredis.search.query;
 
 import io.miniredis.backport.MoreMath;
+import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.server.value.bytes.Slice;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +17,7 @@ public record QueryAttributes(
 
   QueryAttributes with(String name, String value) {
     Slice number = Slice.of(value);
-    return switch (name.toLowerCase(Locale.ROOT)) {
+    return switch (Case.lower(name)) {
       case "weight" -> {
         check(number.isDouble() && number.asDouble() >= 0, name, value);
         yield new QueryAttributes(number.asDouble(), slop, inOrder, phonetic);

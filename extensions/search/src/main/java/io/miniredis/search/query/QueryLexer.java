@@ -6,7 +6,11 @@ import io.miniredis.search.argument.Utf8;
 import io.miniredis.search.text.Tokenizer;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /** The tokens of a query, read one at a time. Punctuation without a meaning counts as a blank. */
 final class QueryLexer {
   private static final int MAX_TOKENS = 1 << 18;
+
+  /** A parameter is copied for each use, so many uses of a long one would be quadratic. */
+  private static final int MAX_REPEATED_BYTES = 4 << 20;
 
   /** A token with the nodes and the iterators that it becomes. */
   private static final int TOKEN_BYTES = 600;
@@ -51,6 +58,8 @@ final class QueryLexer {
   private final QueryOptions options;
   private final Matcher number;
   private final List<QueryToken> tokens = new ArrayList<>();
+  private final Map<String, Set<Integer>> usesOfParameters = new HashMap<>();
+  private long repeatedBytes;
   private int next;
 
   QueryLexer(String query, QueryOptions options) {
@@ -265,6 +274,12 @@ final class QueryLexer {
     byte[] value = options.params.get(name);
     if (value == null) {
       throw SearchError.PARAM_NOT_FOUND.of("Parameter not found `" + name + "`");
+    }
+    Set<Integer> offsets = usesOfParameters.computeIfAbsent(name, first -> new HashSet<>());
+    repeatedBytes += offsets.add(token.offset) && offsets.size() > 1 ? value.length : 0;
+    if (repeatedBytes > MAX_REPEATED_BYTES) {
+      throw SearchError.LIMIT_OVER.of(
+          "Repeated parameters are limited to " + MAX_REPEATED_BYTES + " bytes");
     }
     return value;
   }

@@ -1,12 +1,12 @@
 package io.miniredis.search.query;
 
+import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.schema.Field;
 import io.miniredis.search.schema.VectorOptions;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Arrays;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -47,7 +47,7 @@ public final class VectorQuery {
       yieldAs(value);
       return true;
     }
-    boolean known = ATTRIBUTES.contains(name.toUpperCase(Locale.ROOT));
+    boolean known = ATTRIBUTES.contains(Case.upper(name));
     if (known) {
       set(name, value);
     }
@@ -74,8 +74,7 @@ public final class VectorQuery {
 
   /** Checks the parameters, some of which need a filter in front of KNN. */
   public void validate(boolean filtered) {
-    parameters.forEach(
-        (name, value) -> validate(name.toUpperCase(Locale.ROOT), Slice.of(value), filtered));
+    parameters.forEach((name, value) -> validate(Case.upper(name), Slice.of(value), filtered));
     if (isExhaustive()) {
       check(
           !parameters.containsKey("BATCH_SIZE"),

@@ -1,5 +1,6 @@
 package io.miniredis.search.schema;
 
+import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.argument.SearchOptions;
 import io.miniredis.search.argument.Utf8;
@@ -15,7 +16,6 @@ import java.util.Collection;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -87,7 +87,7 @@ public final class IndexDefinition {
       return;
     }
     String word = args.next();
-    String option = word.toUpperCase(Locale.ROOT);
+    String option = Case.upper(word);
     switch (option) {
       case "NOSCOREIDX", "ASYNC" -> {} // without effect in Redis too
       case "ON" -> onJson = either(args, "JSON", "HASH", "Invalid rule type");

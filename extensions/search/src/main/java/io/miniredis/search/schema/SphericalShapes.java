@@ -1,7 +1,9 @@
 package io.miniredis.search.schema;
 
+import io.miniredis.backport.Lists;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
@@ -9,6 +11,9 @@ import org.locationtech.jts.geom.GeometryFactory;
 import org.locationtech.jts.geom.LinearRing;
 import org.locationtech.jts.geom.Polygon;
 import org.locationtech.jts.geom.util.AffineTransformation;
+import org.locationtech.jts.geom.util.PolygonExtracter;
+import org.locationtech.jts.operation.overlayng.OverlayNG;
+import org.locationtech.jts.operation.overlayng.OverlayNGRobust;
 
 /**
  * Draws polygons of a sphere on the plane of longitudes and latitudes, where JTS compares them. An
@@ -20,6 +25,10 @@ final class SphericalShapes {
 
   private static final int MAX_LINES_PER_EDGE = 256;
   private static final int MAX_LINES_PER_POLYGON = 1 << 14;
+
+  /** The turns of a ring around a pole that cover the map, wherever the ring begins. */
+  private static final int TURNS = 4;
+
   private static final Envelope WORLD = new Envelope(-180, 180, -90, 90);
 
   private SphericalShapes() {}
@@ -34,11 +43,32 @@ final class SphericalShapes {
     }
     int lines = Math.min(MAX_LINES_PER_EDGE, MAX_LINES_PER_POLYGON / polygon.getNumPoints());
     LinearRing shell = bend(polygon.getExteriorRing(), 0, lines);
-    LinearRing[] holes = new LinearRing[polygon.getNumInteriorRing()];
-    for (int i = 0; i < holes.length; i++) {
-      holes[i] = bend(polygon.getInteriorRingN(i), shell.getEnvelopeInternal().centre().x, lines);
+    Envelope box = shell.getEnvelopeInternal();
+    List<LinearRing> holes = new ArrayList<>();
+    for (int i = 0; i < polygon.getNumInteriorRing(); i++) {
+      LinearRing ring = polygon.getInteriorRingN(i);
+      if (isAroundPole(box)) {
+        holes.addAll(copiesOnMap(bend(ring, 0, lines)));
+      } else {
+        holes.add(bend(ring, box.centre().x, lines));
+      }
     }
-    return polygon.getFactory().createPolygon(shell, holes);
+    return polygon.getFactory().createPolygon(shell, holes.toArray(LinearRing[]::new));
+  }
+
+  private static List<LinearRing> copiesOnMap(LinearRing hole) {
+    return IntStream.of(-360, 0, 360)
+        .mapToObj(shift -> (LinearRing) moved(hole, shift))
+        .filter(copy -> WORLD.intersects(copy.getEnvelopeInternal()))
+        .toList();
+  }
+
+  private static boolean isAroundPole(Envelope bent) {
+    return bent.getMaxY() == 90 || bent.getMinY() == -90;
+  }
+
+  private static Geometry moved(Geometry shape, int degrees) {
+    return AffineTransformation.translationInstance(degrees, 0).transform(shape);
   }
 
   /** Cuts a valid result of {@link #bend} at the antimeridian, and moves its parts onto the map. */
@@ -47,12 +77,17 @@ final class SphericalShapes {
       return bent;
     }
     GeometryFactory factory = bent.getFactory();
-    Geometry whole = factory.createPolygon();
-    for (int shift = -360; shift <= 360; shift += 360) {
-      Geometry moved = AffineTransformation.translationInstance(shift, 0).transform(bent);
-      whole = whole.union(moved.intersection(factory.toGeometry(WORLD)).buffer(0));
+    List<Polygon> parts = new ArrayList<>();
+    int reach = isAroundPole(bent.getEnvelopeInternal()) ? 0 : 360;
+    for (int shift = -reach; shift <= reach; shift += 360) {
+      // The parts do not overlap, so they need no union, whose cost would be quadratic.
+      Geometry inside =
+          OverlayNGRobust.overlay(
+              moved(bent, shift), factory.toGeometry(WORLD), OverlayNG.INTERSECTION);
+      PolygonExtracter.getPolygons(inside, parts);
     }
-    return whole;
+    parts.removeIf(Polygon::isEmpty);
+    return factory.buildGeometry(parts);
   }
 
   private static boolean hasUniqueArcs(Polygon polygon) {
@@ -79,10 +114,24 @@ final class SphericalShapes {
       last = next;
     }
     if (!last.equals2D(first)) { // the ring goes around the nearer pole
-      double pole = Math.copySign(90, latitudes);
-      path.addAll(List.of(new Coordinate(last.x, pole), new Coordinate(first.x, pole), first));
+      path = aroundPole(path, Math.copySign(90, latitudes));
     }
     return ring.getFactory().createLinearRing(path.toArray(Coordinate[]::new));
+  }
+
+  /** Repeats one turn to both sides, so that no seam is on the map, and closes it at the pole. */
+  private static List<Coordinate> aroundPole(List<Coordinate> turn, double pole) {
+    double width = 360 * Math.rint((Lists.last(turn).x - turn.get(0).x) / 360);
+    List<Coordinate> path = new ArrayList<>();
+    for (int i = -TURNS / 2; i < TURNS / 2; i++) {
+      for (Coordinate place : turn.subList(path.isEmpty() ? 0 : 1, turn.size())) {
+        path.add(new Coordinate(place.x + i * width, place.y));
+      }
+    }
+    Coordinate first = path.get(0);
+    path.addAll(
+        List.of(new Coordinate(Lists.last(path).x, pole), new Coordinate(first.x, pole), first));
+    return path;
   }
 
   /** The same place, with a longitude that is at most 180 degrees from another. */

@@ -1,12 +1,12 @@
 package io.miniredis.search.schema;
 
+import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.argument.SearchOptions;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.stack.vector.DistanceMetric;
 import io.miniredis.stack.vector.VectorType;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -109,12 +109,7 @@ public record VectorOptions(
     }
 
     void read(OptionReader args) {
-      String option =
-          "vector similarity "
-              + algorithm
-              + " index `"
-              + args.peek().toUpperCase(Locale.ROOT)
-              + "`";
+      String option = "vector similarity " + algorithm + " index `" + Case.upper(args.peek()) + "`";
 
       if (args.accept("TYPE")) {
         type = args.oneOf(option, VectorType.values());

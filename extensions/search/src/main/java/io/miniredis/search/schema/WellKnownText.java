@@ -4,6 +4,7 @@ import io.miniredis.server.engine.spec.CommandError;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.Polygon;
 import org.locationtech.jts.io.ParseException;
 import org.locationtech.jts.io.WKTReader;
 
@@ -11,6 +12,14 @@ import org.locationtech.jts.io.WKTReader;
 public final class WellKnownText {
   private static final Pattern SUPPORTED =
       Pattern.compile("(?is)\\s*(POINT|POLYGON)\\s*\\(.*\\)\\s*");
+
+  /** Enough for any polygon with 1,500 straight edges. */
+  private static final long MAX_PAIRS = 4_000_000;
+
+  private static final long PAIRS_PER_CORNER = 64;
+
+  /** A hole is tested against each edge of the shell, which costs less than a pair of edges. */
+  private static final long HOLE_TESTS_PER_PAIR = 16;
 
   private WellKnownText() {}
 
@@ -29,12 +38,31 @@ public final class WellKnownText {
       Geometry shape = reader.read(text);
       boolean flat = field.has(FieldOption.FLAT);
       Geometry drawn = flat || shape.isEmpty() ? shape : SphericalShapes.bend(shape);
-      if (drawn.isEmpty() || !drawn.isValid()) {
+      if (drawn.isEmpty()
+          || (drawn instanceof Polygon polygon && crossesItself(polygon, error))
+          || !drawn.isValid()) {
         throw error.apply("invalid geometry");
       }
       return flat ? drawn : SphericalShapes.wrap(shape, drawn);
     } catch (ParseException | IllegalArgumentException e) {
       throw error.apply(String.valueOf(e.getMessage()));
     }
+  }
+
+  /** Also refuses a polygon whose validation would take much longer than its size suggests. */
+  private static boolean crossesItself(Polygon polygon, Function<String, CommandError> error) {
+    long corners = polygon.getNumPoints();
+    long limit = MAX_PAIRS + PAIRS_PER_CORNER * corners;
+    long[] pairs = {corners * polygon.getNumInteriorRing() / HOLE_TESTS_PER_PAIR};
+    return EdgePairs.cross(
+        polygon,
+        () -> {
+          if (++pairs[0] > limit) {
+            throw error.apply(
+                "too complex: more than "
+                    + limit
+                    + " pairs of edges lie close together; simplify the polygon");
+          }
+        });
   }
 }

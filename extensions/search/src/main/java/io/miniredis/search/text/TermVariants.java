@@ -29,6 +29,9 @@ public final class TermVariants {
 
   private static final long COPIES_AT_LOAD = 2; // in the data of the file, and as text
 
+  /** Stemmers need quadratic time for some texts, and no language has longer words. */
+  private static final int MAX_WORD_LENGTH = 256;
+
   private final Map<Language, SnowballStemmer> stemmers = new EnumMap<>(Language.class);
   private final Map<String, Set<String>> synonymGroups = new LinkedHashMap<>();
   private final Config config;
@@ -55,7 +58,7 @@ public final class TermVariants {
 
   public synchronized String stem(String word, Language language) {
     SnowballStemmer stemmer = stemmers.computeIfAbsent(language, Stemmers::of);
-    if (stemmer == null) {
+    if (stemmer == null || word.length() > MAX_WORD_LENGTH) {
       return word;
     }
     stemmer.setCurrent(word);
@@ -65,7 +68,9 @@ public final class TermVariants {
 
   /** The term of a word's Double Metaphone code; none for a word without sound, as a number. */
   public List<String> sounds(String word) {
-    String code = new DoubleMetaphone().doubleMetaphone(word);
+    String code =
+        new DoubleMetaphone()
+            .doubleMetaphone(word.substring(0, Math.min(word.length(), MAX_WORD_LENGTH)));
     return code == null || code.isEmpty() ? List.of() : List.of("<" + code);
   }
 

@@ -1,5 +1,6 @@
 package io.miniredis.search.text;
 
+import io.miniredis.search.argument.Case;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -51,9 +52,9 @@ public final class Tokenizer {
     return SEPARATES.get(c);
   }
 
-  /** Converts to lower case. The final sigma stays a plain one, so that prefixes match. */
+  /** Converts to lower case, as the index has its terms. */
   public static String fold(String text) {
-    return text.replace('Σ', 'σ').toLowerCase(Locale.ROOT);
+    return Case.lower(text);
   }
 
   /** Folds the case as Unicode does, for sorting and suggestions: ß becomes ss, and ς becomes σ. */

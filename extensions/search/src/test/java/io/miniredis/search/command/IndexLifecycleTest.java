@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.search.SearchTestBase;
 import java.time.Duration;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -98,21 +97,6 @@ class IndexLifecycleTest extends SearchTestBase {
             "+hash_indexing_failures :1",
             "Invalid numeric value: 'y' +last indexing error key b");
     assertThat(send("INFO modules")).contains("name=search", "search_number_of_indexes:1");
-  }
-
-  @Test
-  void aUserNeedsAccessToAllKeysOfAnIndex() {
-    given("FT.CREATE idx PREFIX 1 pub: SCHEMA t TEXT", "FT.CREATE all SCHEMA t TEXT");
-    given("FT.CREATE exact PREFIX 1 key SCHEMA t TEXT", "HSET pub:1 t x");
-    given("ACL SETUSER u on >pw +@search %R~pub* ~key", "AUTH u pw");
-    assertThat(found("x")).isEqualTo("pub:1");
-    assertThat(
-            Stream.of(
-                "FT.SEARCH all x",
-                "FT.INFO exact",
-                "FT.DROPINDEX idx DD",
-                "FT.CREATE t TEMPORARY 1 SCHEMA t TEXT"))
-        .allSatisfy(line -> assertThat(send(line)).startsWith("-NOPERM User does not have"));
   }
 
   @Test

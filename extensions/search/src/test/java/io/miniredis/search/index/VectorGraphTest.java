@@ -30,7 +30,13 @@ class VectorGraphTest {
       new VectorField(
           field,
           new Maintenance(
-              tasks::add, () -> {}, failure -> {}, Long.MAX_VALUE, MAX_DELETED_BYTES, name -> name),
+              tasks::add,
+              () -> {},
+              failure -> {},
+              (document, cause) -> {},
+              Long.MAX_VALUE,
+              MAX_DELETED_BYTES,
+              name -> name),
           () -> oldestView);
   private final VectorGraph graph = vectors.graph();
   private @Nullable IndexedDocument current;

@@ -18,6 +18,7 @@ class SphericalShapesTest extends SearchTestBase {
           SPHERICAL | (-60 50, 60 50, 60 60, -60 60, -60 50) | north
           FLAT | (-60 50, 60 50, 60 60, -60 60, -60 50) | middle
           SPHERICAL | (0 80, 120 80, -120 80, 0 80) | pole
+          SPHERICAL | (-170 45, 70 45, -50 45), (179 88, -160 88, -160 89.5, 179 89.5) | north
           SPHERICAL | (-180 -90, 180 -90, 180 90, -180 90, -180 -90) | zero east west middle north pole
           """)
   void edgesAreGreatCirclesOnlyOnASphere(String system, String rings, String inside) {

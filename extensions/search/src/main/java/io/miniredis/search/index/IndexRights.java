@@ -1,0 +1,55 @@
+package io.miniredis.search.index;
+
+import io.miniredis.search.argument.Utf8;
+import io.miniredis.search.schema.IndexDefinition;
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.CommandFlag;
+import io.miniredis.server.value.bytes.Slice;
+
+/**
+ * The key permissions that commands need for indexes and dictionaries, which are not keys. An index
+ * stands for all keys with its prefixes, and a dictionary for the key of its name. A command must
+ * be allowed to read those keys, and a write command to write them too.
+ */
+public final class IndexRights {
+
+  private static final CommandError DENIED =
+      CommandError.of("NOPERM User does not have the required permissions to query the index");
+
+  private IndexRights() {}
+
+  /** Whether the user may run this command on an index. */
+  public static boolean allow(Call call, IndexDefinition index) {
+    for (byte[] prefix : index.prefixes()) {
+      if (!call.permissions().mayAccessPrefix(Slice.of(prefix), writes(call))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Checks that the user may run this command on an index.
+   *
+   * @throws CommandError NOPERM
+   */
+  public static void require(Call call, IndexDefinition index) {
+    if (!allow(call, index)) {
+      throw DENIED;
+    }
+  }
+
+  /**
+   * Checks that the user may run this command on a dictionary.
+   *
+   * @throws CommandError NOPERM
+   */
+  public static void requireDictionary(Call call, String name) {
+    call.permissions().require(Slice.of(Utf8.encode(name)), true, writes(call));
+  }
+
+  private static boolean writes(Call call) {
+    return call.spec().is(CommandFlag.WRITE);
+  }
+}
