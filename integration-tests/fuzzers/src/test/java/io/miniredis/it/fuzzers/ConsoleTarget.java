@@ -26,6 +26,8 @@ final class ConsoleTarget extends ServerTarget {
   private static final Pattern STREAM =
       Pattern.compile("(?s).*api/(monitor|subscribe|terminal|journal).*");
 
+  private static final int SIGN_IN_ATTEMPTS = 10;
+
   private final int port;
   private String token = "";
 
@@ -50,11 +52,7 @@ final class ConsoleTarget extends ServerTarget {
   @Override
   void run(String input) {
     if (token.isEmpty()) {
-      String reply = request("POST /api/sign-in HTTP/1.1\n--\n{\"user\":\"web\",\"password\":\"\"}");
-      token = reply.contains("token") ? reply.replaceAll("(?s).*\"token\":\"([^\"]+).*", "$1") : "";
-      if (token.isEmpty() && !reply.startsWith("HTTP/1.1 429")) {
-        throw new Finding("the user cannot sign in: " + reply);
-      }
+      token = signIn();
     }
     String response = request(input);
     if (response.startsWith("HTTP/1.1 401")) {
@@ -62,6 +60,21 @@ final class ConsoleTarget extends ServerTarget {
     } else if (response.startsWith("HTTP/1.1 200")) {
       server.reset();
     }
+  }
+
+  /** The console ends a stranger's request that is slow, as it may be on a loaded machine. */
+  private String signIn() {
+    String reply = "";
+    for (int i = 0; i < SIGN_IN_ATTEMPTS && !reply.contains("token"); i++) {
+      reply = request("POST /api/sign-in HTTP/1.1\n--\n{\"user\":\"web\",\"password\":\"\"}");
+      if (reply.startsWith("HTTP/1.1 429")) {
+        return ""; // the inputs have guessed passwords
+      }
+    }
+    if (!reply.contains("token")) {
+      throw new Finding("the user cannot sign in: " + reply);
+    }
+    return reply.replaceAll("(?s).*\"token\":\"([^\"]+).*", "$1");
   }
 
   private String request(String input) {

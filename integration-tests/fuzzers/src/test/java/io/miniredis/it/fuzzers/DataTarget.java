@@ -49,7 +49,8 @@ final class DataTarget extends ServerTarget {
           Map.entry("CMSk-TYPE", "CMS.INFO $, CMS.INCRBY $ a 1"),
           Map.entry("TopK-TYPE", "TOPK.LIST $ WITHCOUNT, TOPK.ADD $ a z"),
           Map.entry("TDIS-TYPE", "TDIGEST.QUANTILE $ 0 0.5 1, TDIGEST.ADD $ 1, TDIGEST.CDF $ 1"),
-          Map.entry("vectorset", "VINFO $, VSIM $ ELE a, VEMB $ a, VADD $ VALUES 3 1 2 3 z, VREM $ a"),
+          Map.entry(
+              "vectorset", "VINFO $, VSIM $ ELE a, VEMB $ a, VADD $ VALUES 3 1 2 3 z, VREM $ a"),
           Map.entry("trietype0", "FT.SUGGET $ he FUZZY, FT.SUGADD $ a 1"));
 
   private final Path file;
@@ -89,7 +90,8 @@ final class DataTarget extends ServerTarget {
     }
     for (String paragraph : paragraphs("commands.txt")) {
       StringBuilder log = new StringBuilder();
-      commands(paragraph).forEach(words -> log.append(TestClient.encode(words.toArray(String[]::new))));
+      commands(paragraph)
+          .forEach(words -> log.append(TestClient.encode(words.toArray(String[]::new))));
       seeds.add(log.toString());
     }
     for (Path directory : List.of(FIXTURES, Path.of("../../server/src/test/resources"))) {
@@ -114,7 +116,9 @@ final class DataTarget extends ServerTarget {
     }
     if (!isSnapshot
         && !isLog
-        && send(List.of(List.of("RESTORE", "k", "0", input + NO_CHECKSUM))).get(0).startsWith("-")) {
+        && send(List.of(List.of("RESTORE", "k", "0", input + NO_CHECKSUM)))
+            .get(0)
+            .startsWith("-")) {
       return;
     }
     reload();

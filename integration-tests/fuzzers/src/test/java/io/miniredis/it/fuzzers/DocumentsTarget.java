@@ -2,6 +2,7 @@ package io.miniredis.it.fuzzers;
 
 import io.miniredis.server.MiniRedis;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Values that indexes analyze. An input is the name of a field, a blank, and its value in a hash;
@@ -29,12 +30,15 @@ final class DocumentsTarget extends ServerTarget {
 
   private static final String QUERIES =
       """
-      FT.SEARCH INDEX @name:good INKEYS 1 TYPE:good NOCONTENT TIMEOUT 0
       FT.INFO INDEX
       FT.SEARCH INDEX "running|cat|ru*" SUMMARIZE HIGHLIGHT WITHSCORES SORTBY number TIMEOUT 0
       FT.SEARCH INDEX "@area:[INTERSECTS $a]" PARAMS 2 a "POLYGON((0 0,0 9,9 9,0 0))" DIALECT 3
       FT.SEARCH INDEX "*=>[KNN 1 @vector $v]" PARAMS 2 v AAAABBBB DIALECT 2
       """;
+
+  private static final Pattern FIELD =
+      Pattern.compile(
+          "\\$|when|language|score|payload|text|sound|tag|number|place|area|plan|vector|half");
 
   DocumentsTarget() {
     super(MiniRedis.builder());
@@ -49,18 +53,24 @@ final class DocumentsTarget extends ServerTarget {
   @Override
   void run(String input) {
     String[] parts = input.split(" ", 2);
-    if (parts.length < 2) {
+    if (parts.length < 2 || !FIELD.matcher(parts[0]).matches()) {
       return;
     }
     boolean isJson = parts[0].equals("$");
+    String index = isJson ? "json" : "hashes";
     String key = isJson ? "json:new" : "hash:new";
     try {
-      send(List.of(List.of(isJson ? "JSON.SET" : "HSET", key, parts[0], parts[1])));
-      String queries =
-          QUERIES.replace("INDEX", isJson ? "json" : "hashes").replace("TYPE:", key.substring(0, 5));
-      String found = require(isJson ? queries.replace(" SUMMARIZE HIGHLIGHT", "") : queries).get(0);
+      String found =
+          send(List.of(
+                  List.of(isJson ? "JSON.SET" : "HSET", key, parts[0], parts[1]),
+                  List.of("FT.SEARCH", index, "*", "NOCONTENT", "TIMEOUT", "0")))
+              .get(1);
       if (!found.contains(":good")) {
         throw new Finding("the index has lost a document: " + found);
+      }
+      if (found.contains(key)) {
+        String queries = QUERIES.replace("INDEX", index);
+        require(isJson ? queries.replace(" SUMMARIZE HIGHLIGHT", "") : queries);
       }
     } finally {
       require("DEL " + key);

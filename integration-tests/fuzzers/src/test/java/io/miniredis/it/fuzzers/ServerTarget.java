@@ -2,9 +2,9 @@ package io.miniredis.it.fuzzers;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.config.type.ArgumentSplitter;
+import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -73,9 +73,9 @@ abstract class Target implements AutoCloseable {
     String given = new String(bytes, ISO_8859_1);
     String input = isText() ? Repeats.expand(given) : given;
     // The first run may have loaded classes, or run before they were compiled.
-    if (cpuMillis(input) > MAX_CPU_MILLIS && cpuMillis(input) > MAX_CPU_MILLIS) {
-      throw new Finding(
-          "more than " + MAX_CPU_MILLIS + " ms of CPU time for " + input.length() + " bytes");
+    long millis = cpuMillis(input) > MAX_CPU_MILLIS ? cpuMillis(input) : 0;
+    if (millis > MAX_CPU_MILLIS) {
+      throw new Finding("too slow: " + millis + " ms of CPU time for " + input.length() + " bytes");
     }
   }
 
