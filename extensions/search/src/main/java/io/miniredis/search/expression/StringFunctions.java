@@ -11,8 +11,7 @@ import java.util.List;
 
 /** The bodies of {@code contains}, {@code substr}, {@code format} and {@code split}. */
 final class StringFunctions {
-  /** A chain of APPLY steps can double a string in each step. */
-  private static final int MAX_FORMATTED_LENGTH = 16 << 20;
+  
 
   private StringFunctions() {}
 
@@ -62,10 +61,6 @@ final class StringFunctions {
         throw SearchError.PARSE_ARGS.of("Bad format string!");
       }
       result.append(format, position, at).append(conversion(format.charAt(at + 1), values));
-      if (result.length() > MAX_FORMATTED_LENGTH) {
-        throw SearchError.LIMIT_OVER.of(
-            "Result of format exceeds maximum of " + MAX_FORMATTED_LENGTH);
-      }
       position = at + 2;
     }
     return result.append(format, position, format.length()).toString();

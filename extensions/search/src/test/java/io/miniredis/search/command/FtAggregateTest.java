@@ -112,7 +112,7 @@ class FtAggregateTest extends SearchTestBase {
             send(
                 "FT.AGGREGATE idx mule"
                     + " APPLY 'format(\"%s%s\",@model,@model)' AS model".repeat(40)))
-        .contains("Result of format exceeds");
+        .contains("Too much work for one row");
   }
 
   @Test

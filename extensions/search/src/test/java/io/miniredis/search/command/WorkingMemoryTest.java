@@ -141,7 +141,7 @@ class WorkingMemoryTest extends SearchTestBase {
     given("FT.CREATE json ON JSON SCHEMA $.a AS a NUMERIC");
     assertThat(send("JSON.SET", "j", "$", "{\"a\":[" + "1,".repeat(200_000) + "1]}"))
         .isEqualTo("+OK");
-    assertThat(send("FT.INFO json")).contains(OOM.substring(1));
+    assertThat(send("FT.INFO json")).contains("Not enough memory available to index the document");
     assertThat(send("FT.SEARCH json * LIMIT 0 0")).isEqualTo("[:0]");
   }
 }
