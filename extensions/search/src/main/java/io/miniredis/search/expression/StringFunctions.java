@@ -11,7 +11,6 @@ import java.util.List;
 
 /** The bodies of {@code contains}, {@code substr}, {@code format} and {@code split}. */
 final class StringFunctions {
-  
 
   private StringFunctions() {}
 

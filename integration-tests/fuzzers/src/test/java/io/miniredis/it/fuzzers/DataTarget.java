@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -131,6 +132,7 @@ final class DataTarget extends ServerTarget {
       }
     }
     send(uses);
+    server.clock().advance(Duration.ofHours(1)); // for the timers of values
     reload();
   }
 

@@ -24,7 +24,7 @@ final class DocumentsTarget extends ServerTarget {
       $.place AS place GEO $.area AS area GEOSHAPE \
       $.vectors[*] AS vector VECTOR HNSW 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC COSINE
       FT.SYNUPDATE hashes pets cat kitten
-      HSET hash:good name good
+      HSET hash:good name good vector BBBBAAAA
       JSON.SET json:good $ '{"name":"good"}'
       """;
 
@@ -59,21 +59,19 @@ final class DocumentsTarget extends ServerTarget {
     boolean isJson = parts[0].equals("$");
     String index = isJson ? "json" : "hashes";
     String key = isJson ? "json:new" : "hash:new";
-    try {
-      String found =
-          send(List.of(
-                  List.of(isJson ? "JSON.SET" : "HSET", key, parts[0], parts[1]),
-                  List.of("FT.SEARCH", index, "*", "NOCONTENT", "TIMEOUT", "0")))
-              .get(1);
-      if (!found.contains(":good")) {
-        throw new Finding("the index has lost a document: " + found);
-      }
-      if (found.contains(key)) {
-        String queries = QUERIES.replace("INDEX", index);
-        require(isJson ? queries.replace(" SUMMARIZE HIGHLIGHT", "") : queries);
-      }
-    } finally {
-      require("DEL " + key);
+    String found =
+        exchange(
+                List.of(
+                    List.of("DEL", "hash:new", "json:new"),
+                    List.of(isJson ? "JSON.SET" : "HSET", key, parts[0], parts[1]),
+                    List.of("FT.SEARCH", index, "*", "NOCONTENT", "TIMEOUT", "0")))
+            .get(2);
+    if (!found.contains(":good")) {
+      throw new Finding("the index has lost a document: " + found);
+    }
+    if (found.contains(key)) {
+      String queries = QUERIES.replace("INDEX", index) + "DEL " + key;
+      require(isJson ? queries.replace(" SUMMARIZE HIGHLIGHT", "") : queries);
     }
   }
 }

@@ -12,9 +12,8 @@ import java.util.regex.Pattern;
 /** Jazzer's entry point. Its arguments are the name of a target and that target's directory. */
 public final class Fuzzer {
 
-  /** A word, a sign, or an element of a list with its separator. */
-  private static final Pattern TOKEN =
-      Pattern.compile("[A-Za-z][\\w.-]{1,24}|[,|][\\w .-]{1,12}|[!#-/:-@\\[\\]-~]");
+  /** A word, or an element of a list with its separator. */
+  private static final Pattern TOKEN = Pattern.compile("[A-Za-z][\\w.-]{2,24}|[,|][\\w .-]{1,12}");
 
   private static Target target;
 

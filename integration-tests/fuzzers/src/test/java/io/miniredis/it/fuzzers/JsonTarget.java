@@ -24,7 +24,7 @@ final class JsonTarget extends ServerTarget {
   void run(String input) {
     try {
       require(DOCUMENT);
-      send(commands(input).stream().filter(words -> words.get(0).startsWith("JSON.")).toList());
+      exchange(commands(input).stream().filter(words -> words.get(0).startsWith("JSON.")).toList());
       reload();
     } finally {
       require("FLUSHALL");

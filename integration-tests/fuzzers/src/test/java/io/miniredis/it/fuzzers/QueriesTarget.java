@@ -43,7 +43,7 @@ final class QueriesTarget extends ServerTarget {
         commands(input).stream().filter(words -> QUERY.matcher(words.get(0)).matches()).toList();
     // One query, since each of several may take its whole TIMEOUT.
     if (!queries.isEmpty()) {
-      send(List.of(List.of("HELLO", input.length() % 2 == 0 ? "2" : "3"), queries.get(0)));
+      exchange(List.of(List.of("HELLO", input.length() % 2 == 0 ? "2" : "3"), queries.get(0)));
     }
   }
 }

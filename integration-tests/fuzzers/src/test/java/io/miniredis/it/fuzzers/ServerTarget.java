@@ -81,8 +81,8 @@ abstract class ServerTarget extends Target {
     }
   }
 
-  /** A command may have any number of replies, so a marker follows the last one. */
-  private List<String> exchange(List<List<String>> commands) {
+  /** Sends commands that end by themselves. A marker follows their replies, however many. */
+  final List<String> exchange(List<List<String>> commands) {
     client.writeRaw(
         commands.stream()
                 .map(words -> TestClient.encode(words.toArray(String[]::new)))
@@ -111,7 +111,7 @@ abstract class ServerTarget extends Target {
   /** Sends commands that must not fail, and returns their replies. */
   final List<String> require(String lines) {
     List<List<String>> commands = commands(lines);
-    List<String> replies = send(commands);
+    List<String> replies = exchange(commands);
     if (replies.size() < commands.size()) {
       throw new Finding("the connection was closed: " + lines);
     }
