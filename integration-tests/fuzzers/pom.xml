@@ -19,6 +19,8 @@
     <maven.main.skip>true</maven.main.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- For Protocol Buffers. -->
+    <module.jvm.flags>-Dsun.misc.unsafe.memory.access=allow</module.jvm.flags>
   </properties>
 
   <dependencies>
