@@ -6,7 +6,8 @@ import java.util.regex.Pattern;
 
 /**
  * Values that indexes analyze. An input is the name of a field, a blank, and its value in a hash;
- * or {@code $}, a blank, and a JSON document. The indexes must keep finding their other document.
+ * or {@code $}, a blank, and a JSON document; or else the choices of a {@link ShapeGrammar}. The
+ * indexes must keep finding their other document.
  */
 final class DocumentsTarget extends ServerTarget {
 
@@ -54,7 +55,7 @@ final class DocumentsTarget extends ServerTarget {
   void run(String input) {
     String[] parts = input.split(" ", 2);
     if (parts.length < 2 || !FIELD.matcher(parts[0]).matches()) {
-      return;
+      parts = new String[] {input.length() % 2 == 0 ? "area" : "plan", ShapeGrammar.shape(input)};
     }
     boolean isJson = parts[0].equals("$");
     String index = isJson ? "json" : "hashes";
