@@ -78,13 +78,6 @@
           </archive>
         </configuration>
       </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- The JDK's HTTP server reads its limits once in a JVM, and HttpEndpointTest sets its own. -->
-          <reuseForks>false</reuseForks>
-        </configuration>
-      </plugin>
     </plugins>
   </build>
 </project>

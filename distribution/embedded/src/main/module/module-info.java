@@ -8,7 +8,6 @@ open module io.miniredis.server {
   requires java.logging;
   requires java.management;
   requires java.naming;
-  requires jdk.httpserver; // for the console and the metrics, which are automatic modules
   requires jdk.management;
   requires jdk.net;
   requires jdk.unsupported;

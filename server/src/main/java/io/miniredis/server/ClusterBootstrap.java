@@ -123,7 +123,14 @@ final class ClusterBootstrap {
     if (file != null && file.group().isEmpty() && layout.slots().isEmpty()) {
       throw new IOException(Founding.withoutSlots(file));
     }
-    server.join(layout, provider(layout, keepsData));
+    ClusterProvider provider = provider(layout, keepsData);
+    server.join(
+        layout,
+        (settings, self, members) -> {
+          ClusterProvider.Services services = provider.open(settings, self, members);
+          services.bus().share(server.engine().preAuthBudget());
+          return services;
+        });
   }
 
   private static ClusterProvider provider(ClusterLayout layout, boolean keepsData) {

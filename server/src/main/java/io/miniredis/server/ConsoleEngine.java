@@ -9,16 +9,15 @@ import io.miniredis.server.console.ConsoleServer;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.journal.CommandJournal;
 import io.miniredis.server.engine.journal.RecordedCommand;
+import io.miniredis.server.http.HttpListener;
 import io.miniredis.server.net.NetworkServer;
 import io.miniredis.server.settings.ConfigException;
-import io.miniredis.server.tls.TlsContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.ServiceLoader;
 import java.util.Set;
-import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,9 +84,8 @@ record ConsoleEngine(Engine engine, NetworkServer network, ConsoleNodes nodes)
   }
 
   @Override
-  public @Nullable SSLEngine acceptTls() {
-    TlsContext context = network.tlsContext();
-    return context == null ? null : context.accept();
+  public HttpListener.Factory httpPorts() {
+    return network.httpPorts(network.tlsContext() != null);
   }
 
   @Override

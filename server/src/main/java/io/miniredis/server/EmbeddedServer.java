@@ -592,6 +592,10 @@ final class EmbeddedServer implements MiniRedis {
     return engine;
   }
 
+  NetworkServer network() {
+    return network;
+  }
+
   /** The number of threads that run commands. */
   int eventLoops() {
     return engine.dispatchers().size();

@@ -41,7 +41,11 @@ record MonitoredEngine(
             () ->
                 new ConfigException(
                     "metrics-port needs io.miniredis:mini-redis-monitoring on the class path"))
-        .start(this, bind, server.engine().config().integer(Settings.METRICS_PORT));
+        .start(
+            this,
+            network.httpPorts(false),
+            bind,
+            server.engine().config().integer(Settings.METRICS_PORT));
   }
 
   @Override

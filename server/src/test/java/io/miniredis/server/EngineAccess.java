@@ -3,6 +3,7 @@ package io.miniredis.server;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.net.NetworkServer;
 import java.util.Collection;
 import java.util.function.Consumer;
 
@@ -21,6 +22,10 @@ public final class EngineAccess {
 
   public static ServerParts parts(MiniRedis server) {
     return EmbeddedServer.of(server).parts();
+  }
+
+  public static NetworkServer network(MiniRedis server) {
+    return EmbeddedServer.of(server).network();
   }
 
   /** Adds an action that runs when the server listens, before it loads its files. */

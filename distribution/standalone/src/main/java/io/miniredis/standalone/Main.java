@@ -28,16 +28,8 @@ public final class Main {
           "disabled", // its samples cost 2 % of the CPU time
           "io.netty.allocator.lowMemory",
           Boolean.toString(isLowOnMemory()),
-          "jdk.httpserver.maxConnections",
-          "1000", // to each of metrics-port and console-port; a few silent ones must not fill it
-          "sun.net.httpserver.maxIdleConnections",
-          "32", // each keeps its buffers
-          "sun.net.httpserver.idleInterval",
-          "10",
           "sun.net.inetaddr.ttl",
-          "1", // a node may come back under its name, with another address
-          "sun.net.httpserver.maxReqHeaderSize",
-          "8192");
+          "1"); // a node may come back under its name, with another address
 
   private Main() {}
 

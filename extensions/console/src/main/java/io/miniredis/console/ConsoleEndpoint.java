@@ -1,31 +1,27 @@
 package io.miniredis.console;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import io.miniredis.console.api.Api;
 import io.miniredis.console.http.Exchange;
 import io.miniredis.console.http.HostCheck;
 import io.miniredis.console.http.Refusal;
 import io.miniredis.console.http.RequestMemory;
 import io.miniredis.console.http.RequestThreads;
-import io.miniredis.console.http.ServerTls;
 import io.miniredis.console.http.StaticFiles;
 import io.miniredis.server.console.ConsoleMemory;
 import io.miniredis.server.console.ConsoleProvider;
 import io.miniredis.server.console.ConsoleServer;
+import io.miniredis.server.http.HttpExchange;
+import io.miniredis.server.http.HttpListener;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The console on the JDK's HTTP server. A path is recognized by its end, so a proxy may keep or
- * strip a prefix.
+ * The console's HTTP endpoint. A path is recognized by its end, so a proxy may keep or strip a
+ * prefix.
  */
 final class ConsoleEndpoint implements ConsoleProvider.Running {
   private static final Logger LOG = LoggerFactory.getLogger(ConsoleEndpoint.class);
@@ -37,37 +33,27 @@ final class ConsoleEndpoint implements ConsoleProvider.Running {
   private final ConsoleServer server;
   private final Api api;
   private final ConsoleMemory account;
-  private final HttpServer http;
+  private final HttpListener http;
 
   ConsoleEndpoint(ConsoleServer server, String bind, int port) throws IOException {
     hosts = new HostCheck(server.allowedHosts());
     this.server = server;
     api = new Api(server);
     account = server.openMemory();
+    threads = new RequestThreads(System::nanoTime, this::handle);
     try {
-      var address =
-          new InetSocketAddress(bind.equals("*") ? null : InetAddress.getByName(bind), port);
-      http =
-          server.acceptTls() == null
-              ? HttpServer.create(address, 0)
-              : ServerTls.listen(address, server::acceptTls);
+      http = server.httpPorts().listen(bind, port, threads::execute);
     } catch (IOException e) {
+      threads.close();
       throw new IOException(
           "Could not create the console's socket " + bind + ":" + port + ": " + e.getMessage(), e);
     }
-    threads = new RequestThreads(System::nanoTime);
-    http.createContext("/", this::handle);
-    http.setExecutor(threads);
-    CompletableFuture.runAsync(http::start, threads).join(); // daemons start daemons
   }
 
-  private void handle(HttpExchange raw) throws IOException {
+  private void handle(HttpExchange raw) {
     try (raw;
         RequestMemory memory = new RequestMemory(account)) {
-      InetSocketAddress browser =
-          server.browserAddress(
-              raw.getRemoteAddress(),
-              raw.getRequestHeaders().getOrDefault("X-Forwarded-For", List.of()));
+      InetSocketAddress browser = server.browserAddress(raw.peer(), raw.headers("X-Forwarded-For"));
       Exchange exchange =
           new Exchange(raw, browser, threads, memory, files.contentSecurityPolicy());
       try {
@@ -78,6 +64,8 @@ final class ConsoleEndpoint implements ConsoleProvider.Running {
         LOG.error("A console request failed", e);
         exchange.refuse(new Refusal(500, "The request failed. See the server log for the cause."));
       }
+    } catch (IOException e) {
+      LOG.debug("A console request ended early", e);
     }
   }
 
@@ -95,12 +83,12 @@ final class ConsoleEndpoint implements ConsoleProvider.Running {
 
   @Override
   public int port() {
-    return http.getAddress().getPort();
+    return http.port();
   }
 
   @Override
   public void close() {
-    threads.close(); // first, since a TLS connection cannot close during a blocked write
-    http.stop(0);
+    http.close();
+    threads.close();
   }
 }

@@ -2,34 +2,29 @@ package io.miniredis.monitoring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.sun.net.httpserver.Headers;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import io.miniredis.backport.Threads;
+import io.miniredis.server.http.HttpExchange;
+import io.miniredis.server.http.HttpListener;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pages on the JDK's HTTP server: one GET a connection. A request has a thread from its first byte
- * to the end of its reply. There are few of these threads, and each request has limited time, so
- * that slow clients harm neither the server nor each other for long.
+ * The pages of {@code metrics-port}: one GET per connection. Probes are answered on the port's
+ * thread. A scrape takes milliseconds, so it runs on another thread, once for all requests that
+ * wait for it: no number of them delays a probe, or another scrape by more than one.
  */
 final class HttpEndpoint implements AutoCloseable {
-  static final int MAX_REQUESTS = 16;
-
   private static final Logger LOG = LoggerFactory.getLogger(HttpEndpoint.class);
+  private static final String METRICS = "/metrics";
 
   /** A page's content, with its status code and its type. */
   record Reply(int status, String type, String body) {
@@ -38,103 +33,97 @@ final class HttpEndpoint implements AutoCloseable {
     }
   }
 
-  private final Map<String, Supplier<Reply>> pages;
-  private final ScheduledExecutorService timer;
-  private final long limitMillis;
-  private final HttpServer server;
-  private final ExecutorService threads =
-      new ThreadPoolExecutor(
-          0,
-          MAX_REQUESTS,
-          1,
-          TimeUnit.MINUTES,
-          new SynchronousQueue<>(),
-          Threads.daemons("mini-redis-http"));
+  private final Map<String, Supplier<Reply>> probes;
+  private final Supplier<Reply> metrics;
+  private final Set<HttpExchange> scrapers = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean scrapeDue = new AtomicBoolean();
+  private final ExecutorService scrapeThread =
+      Executors.newSingleThreadExecutor(Threads.daemons("mini-redis-metrics"));
+  private final HttpListener listener;
 
   /**
    * Listens, and replies from now on.
    *
    * @param bind an address or {@code *}
    * @param port 0 for a free one
-   * @param timer ends requests that take longer than {@code limitMillis}
-   * @param pages by their paths
+   * @param probes by their paths; they must not block
    * @throws IOException if the address is not available; its message names the address
    */
   HttpEndpoint(
+      HttpListener.Factory ports,
       String bind,
       int port,
-      ScheduledExecutorService timer,
-      long limitMillis,
-      Map<String, Supplier<Reply>> pages)
+      Map<String, Supplier<Reply>> probes,
+      Supplier<Reply> metrics)
       throws IOException {
-    this.timer = timer;
-    this.limitMillis = limitMillis;
-    this.pages = pages;
+    this.probes = probes;
+    this.metrics = metrics;
     try {
-      InetAddress address = bind.equals("*") ? null : InetAddress.getByName(bind);
-      server = HttpServer.create(new InetSocketAddress(address, port), 0);
+      listener = ports.listen(bind, port, this::handle);
     } catch (IOException e) {
       throw new IOException(
           "Could not create the metrics socket " + bind + ":" + port + ": " + e.getMessage(), e);
     }
-    server.createContext("/", this::handle);
-    server.setExecutor(this::execute);
-    CompletableFuture.runAsync(server::start, threads).join(); // daemons start daemons
   }
 
   /** The port that it listens on. */
   int port() {
-    return server.getAddress().getPort();
+    return listener.port();
   }
 
-  /** Runs a request. One too many is rejected, and the JDK's server closes its connection. */
-  private void execute(Runnable request) {
-    Future<?> running = threads.submit(request);
-    timer.schedule(() -> running.cancel(true), limitMillis, TimeUnit.MILLISECONDS);
-  }
-
-  private void handle(HttpExchange exchange) throws IOException {
-    try (exchange) {
-      String method = exchange.getRequestMethod();
-      Reply reply = reply(exchange.getRequestURI().getRawPath(), method);
-      Headers headers = exchange.getResponseHeaders();
-      headers.set("Content-Type", reply.type());
-      headers.set("Cache-Control", "no-store");
-      headers.set("X-Content-Type-Options", "nosniff");
-      headers.set("Connection", "close");
-      if (reply.status() == 405) {
-        headers.set("Allow", "GET");
-      }
-      byte[] body = reply.body().getBytes(UTF_8);
-      if (method.equals("HEAD")) {
-        exchange.sendResponseHeaders(reply.status(), -1);
-      } else {
-        exchange.sendResponseHeaders(reply.status(), body.length);
-        exchange.getResponseBody().write(body);
+  private void handle(HttpExchange exchange) {
+    Supplier<Reply> probe = probes.get(exchange.path());
+    if (probe == null && !exchange.path().equals(METRICS)) {
+      send(Reply.line(404, "not found: use /health, /live, /ready or /metrics"), List.of(exchange));
+    } else if (!exchange.method().equals("GET")) {
+      exchange.setHeader("Allow", "GET");
+      send(Reply.line(405, "only GET is allowed"), List.of(exchange));
+    } else if (probe != null) {
+      send(render(probe), List.of(exchange));
+    } else {
+      exchange.onDisconnect(() -> scrapers.remove(exchange));
+      scrapers.add(exchange);
+      if (!scrapeDue.getAndSet(true)) {
+        scrapeThread.execute(this::scrape);
       }
     }
   }
 
-  private Reply reply(String path, String method) {
-    Supplier<Reply> page = pages.get(path);
-    if (page == null) {
-      return Reply.line(404, "not found: use /health, /live, /ready or /metrics");
+  private void scrape() {
+    scrapeDue.set(false);
+    List<HttpExchange> waiting = List.copyOf(scrapers);
+    waiting.forEach(scrapers::remove);
+    if (!waiting.isEmpty()) {
+      send(render(metrics), waiting);
     }
-    if (!method.equals("GET")) {
-      return Reply.line(405, "only GET is allowed");
-    }
+  }
+
+  private static Reply render(Supplier<Reply> page) {
     try {
       return page.get();
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) {
       LOG.error("the metrics endpoint failed", e);
       return Reply.line(500, "see the server's log");
+    }
+  }
+
+  private static void send(Reply reply, List<HttpExchange> exchanges) {
+    byte[] body = reply.body().getBytes(UTF_8);
+    for (HttpExchange exchange : exchanges) {
+      try (exchange) {
+        exchange.setHeader("Content-Type", reply.type());
+        exchange.setHeader("Cache-Control", "no-store");
+        exchange.setHeader("X-Content-Type-Options", "nosniff");
+        exchange.setHeader("Connection", "close");
+        exchange.send(reply.status(), body);
+      }
     }
   }
 
   /** Stops listening and closes every connection. */
   @Override
   public void close() {
-    server.stop(0);
-    threads.shutdownNow();
+    listener.close();
+    scrapeThread.shutdownNow();
   }
 }

@@ -13,6 +13,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.miniredis.backport.Threads;
 import io.miniredis.monitoring.HttpEndpoint.Reply;
+import io.miniredis.server.http.HttpListener;
 import io.miniredis.server.metrics.MonitoredServer;
 import java.io.IOException;
 import java.util.List;
@@ -35,7 +36,6 @@ public final class MetricsEndpoint implements AutoCloseable {
   private static final String PROMETHEUS_TEXT = "text/plain; version=0.0.4; charset=utf-8";
   private static final long PROBE_MILLIS = 100;
   private static final long HEALTHY_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long REQUEST_MILLIS = 10_000;
 
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -51,7 +51,8 @@ public final class MetricsEndpoint implements AutoCloseable {
    * @param port 0 for a free one
    * @throws IOException if it cannot listen there
    */
-  public MetricsEndpoint(MonitoredServer server, String bind, int port) throws IOException {
+  public MetricsEndpoint(MonitoredServer server, HttpListener.Factory ports, String bind, int port)
+      throws IOException {
     PrometheusNames.applyTo(registry);
     Stream.of(
             collector,
@@ -70,15 +71,11 @@ public final class MetricsEndpoint implements AutoCloseable {
     try {
       http =
           new HttpEndpoint(
+              ports,
               bind,
               port,
-              timer,
-              REQUEST_MILLIS,
-              Map.of(
-                  "/health", health::health,
-                  "/live", health::live,
-                  "/ready", health::ready,
-                  "/metrics", () -> scrape(server)));
+              Map.of("/health", health::health, "/live", health::live, "/ready", health::ready),
+              () -> scrape(server));
     } catch (IOException e) {
       release();
       throw e;

@@ -5,51 +5,38 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.monitoring.HttpEndpoint.Reply;
 import io.miniredis.server.testing.TestLogs;
-import io.miniredis.testkit.Await;
+import io.miniredis.server.testing.TestServer;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replies arrive whole, and no client keeps others out for long. */
 @Timeout(60)
 class HttpEndpointTest {
-  private static final int LONG = 60_000;
-  private static final int SHORT = 50;
   private static final String REQUEST = "GET /page HTTP/1.1\r\n\r\n";
   private static final String LARGE = "x".repeat(1 << 20);
 
-  static { // the JDK's server reads them once
-    System.setProperty("sun.net.httpserver.idleInterval", "1");
-    System.setProperty("sun.net.httpserver.clockTick", "50");
-    System.setProperty("sun.net.httpserver.maxReqHeaderSize", "8192");
-  }
-
-  private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+  @RegisterExtension final TestServer server = new TestServer();
   private final Map<String, Supplier<Reply>> pages =
       Map.of(
           "/page",
           () -> Reply.line(200, "the page"),
           "/large",
           () -> Reply.line(200, LARGE),
-          "/endless",
-          this::endless,
           "/broken",
           () -> {
             throw new IllegalStateException("this one is broken, as the test wants it");
@@ -57,24 +44,23 @@ class HttpEndpointTest {
 
   private final CountDownLatch running = new CountDownLatch(1);
 
-  /** Replies only when its thread is interrupted. */
-  private Reply endless() {
+  private final CountDownLatch mayScrape = new CountDownLatch(1);
+  private final AtomicInteger scrapes = new AtomicInteger();
+
+  private Reply scrape() {
+    scrapes.incrementAndGet();
     running.countDown();
     try {
-      Thread.sleep(Duration.ofMinutes(1));
+      mayScrape.await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return Reply.line(200, "interrupted");
+    return Reply.line(200, "the metrics");
   }
 
-  @AfterEach
-  void endTimer() {
-    timer.shutdownNow();
-  }
-
-  private HttpEndpoint endpoint(long limitMillis) throws IOException {
-    return new HttpEndpoint("127.0.0.1", 0, timer, limitMillis, pages);
+  private HttpEndpoint endpoint(int port) throws IOException {
+    return new HttpEndpoint(
+        server.network().httpPorts(false), "127.0.0.1", port, pages, this::scrape);
   }
 
   private static Socket connect(HttpEndpoint endpoint) throws IOException {
@@ -109,16 +95,8 @@ class HttpEndpointTest {
     }
   }
 
-  private static boolean serves(HttpEndpoint endpoint) {
-    try {
-      return ask(endpoint, REQUEST).contains("the page");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   private String ask(String request) throws IOException {
-    try (HttpEndpoint endpoint = endpoint(LONG)) {
+    try (HttpEndpoint endpoint = endpoint(0)) {
       return ask(endpoint, request);
     }
   }
@@ -146,7 +124,7 @@ class HttpEndpointTest {
 
   @Test
   void bytesMayComeOneByOne() throws IOException {
-    try (HttpEndpoint endpoint = endpoint(LONG);
+    try (HttpEndpoint endpoint = endpoint(0);
         Socket socket = connect(endpoint)) {
       socket.setTcpNoDelay(true);
       for (char c : REQUEST.toCharArray()) {
@@ -158,17 +136,7 @@ class HttpEndpointTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {
-        "",
-        "/",
-        "/other",
-        "/page/",
-        "/pages",
-        "/PAGE",
-        "/page%20",
-        "//page",
-        "/other?/page"
-      })
+      strings = {"/", "/other", "/page/", "/pages", "/PAGE", "/page%20", "//page", "/other?/page"})
   void otherPathsAreNotFound(String path) throws IOException {
     assertThat(ask("GET " + path + " HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 404 ");
     assertThat(ask("POST " + path + " HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 404 ");
@@ -199,8 +167,8 @@ class HttpEndpointTest {
   void aHeadThatIsTooLargeEndsTheConnection() throws IOException {
     String start = "GET /page HTTP/1.1\r\nX: ";
     assertThat(ask(start + "x".repeat(8000) + "\r\n\r\n")).endsWith("the page\n");
-    assertThat(ask(start + "x".repeat(10_000) + "\r\n\r\n")).isIn("", "<reset>");
-    assertThat(ask("G".repeat(10_000))).isIn("", "<reset>");
+    assertThat(ask(start + "x".repeat(10_000) + "\r\n\r\n")).endsWith("too large\n");
+    assertThat(ask("G".repeat(10_000))).endsWith("too large\n");
   }
 
   @Test
@@ -218,32 +186,24 @@ class HttpEndpointTest {
   }
 
   @Test
-  void slowAndSilentClientsAreDisconnected() throws IOException {
-    try (HttpEndpoint endpoint = endpoint(SHORT);
-        Socket silent = connect(endpoint);
-        Socket slow = connect(endpoint);
-        Socket unfinished = connect(endpoint)) {
-      send(slow, "GET /pa");
-      send(unfinished, "GET /page HTTP/1.1\r\nContent-Length: 9\r\n\r\n");
-      assertThat(rest(slow)).isIn("", "<reset>");
-      assertThat(rest(unfinished)).doesNotContain("the page");
-      assertThat(rest(silent)).isIn("", "<reset>");
-    }
-  }
-
-  @Test
-  void oneRequestTooManyIsRejectedUntilAnotherEnds() throws Exception {
-    List<Socket> slow = new ArrayList<>();
-    try (HttpEndpoint endpoint = endpoint(LONG)) {
-      for (int i = 0; i < HttpEndpoint.MAX_REQUESTS; i++) {
-        slow.add(connect(endpoint));
-        send(slow.get(i), "GET /pa");
+  void unfinishedRequestsAndWaitingScrapesKeepNoProbeOut() throws Exception {
+    List<Socket> others = new ArrayList<>();
+    try (HttpEndpoint endpoint = endpoint(0)) {
+      for (int i = 0; i < 100; i++) {
+        others.add(connect(endpoint));
+        send(others.get(i), i % 2 == 0 ? "GET /metrics HTTP/1.1\r\n\r\n" : "GET /pa");
       }
-      Await.until("all slow requests have arrived", () -> !serves(endpoint));
-      slow.remove(0).close();
-      Await.until("a request is served again", () -> serves(endpoint));
+      running.await();
+      assertThat(ask(endpoint, REQUEST)).endsWith("the page\n");
+      assertThat(ask(endpoint, REQUEST)).endsWith("the page\n"); // all others are read by now
+
+      mayScrape.countDown();
+      for (int i = 0; i < others.size(); i += 2) {
+        assertThat(rest(others.get(i))).endsWith("the metrics\n");
+      }
+      assertThat(scrapes.get()).as("waiting requests share a scrape").isLessThanOrEqualTo(3);
     } finally {
-      for (Socket socket : slow) {
+      for (Socket socket : others) {
         socket.close();
       }
     }
@@ -251,26 +211,26 @@ class HttpEndpointTest {
 
   @Test
   void closingEndsConnectionsAndFreesThePort() throws Exception {
-    HttpEndpoint endpoint = endpoint(LONG);
+    HttpEndpoint endpoint = endpoint(0);
     int port = endpoint.port();
     try (Socket slow = connect(endpoint)) {
-      send(slow, "GET /endless HTTP/1.1\r\n\r\n");
+      send(slow, "GET /metrics HTTP/1.1\r\n\r\n");
       running.await();
       endpoint.close();
       assertThat(rest(slow)).isIn("", "<reset>");
     }
-    try (HttpEndpoint again = new HttpEndpoint("127.0.0.1", port, timer, LONG, pages)) {
+    try (HttpEndpoint again = endpoint(port)) {
       assertThat(ask(again, REQUEST)).contains("the page");
     }
   }
 
   @Test
   void itsThreadsDoNotKeepTheJvmAlive() throws IOException {
-    try (HttpEndpoint endpoint = endpoint(LONG)) {
+    try (HttpEndpoint endpoint = endpoint(0)) {
       assertThat(ask(endpoint, REQUEST)).contains("the page");
       assertThat(Thread.getAllStackTraces().keySet())
-          .filteredOn(thread -> thread.getName().matches("HTTP-Dispatcher|mini-redis-http"))
-          .hasSizeGreaterThanOrEqualTo(2)
+          .filteredOn(thread -> thread.getName().matches("mini-redis-http.*"))
+          .isNotEmpty()
           .allMatch(Thread::isDaemon);
     }
   }
@@ -279,7 +239,7 @@ class HttpEndpointTest {
   void aTakenPortIsNamed() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       int port = taken.getLocalPort();
-      assertThatThrownBy(() -> new HttpEndpoint("127.0.0.1", port, timer, LONG, pages))
+      assertThatThrownBy(() -> endpoint(port))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("127.0.0.1:" + port);
     }

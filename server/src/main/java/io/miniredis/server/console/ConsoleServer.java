@@ -1,9 +1,9 @@
 package io.miniredis.server.console;
 
 import io.miniredis.server.engine.journal.RecordedCommand;
+import io.miniredis.server.http.HttpListener;
 import java.net.InetSocketAddress;
 import java.util.List;
-import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +31,8 @@ public interface ConsoleServer {
    */
   InetSocketAddress browserAddress(InetSocketAddress peer, List<String> forwardedFor);
 
-  /** Creates the engine of an incoming TLS connection; null if the server has no port for TLS. */
-  @Nullable SSLEngine acceptTls();
+  /** Opens the console's port, which speaks TLS if the server has a port for TLS. */
+  HttpListener.Factory httpPorts();
 
   /** The journal's commands; null if it is off. The caller must check the user's permissions. */
   @Nullable List<RecordedCommand> journal();

@@ -2,6 +2,7 @@ package io.miniredis.server.engine;
 
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.acl.Users;
+import io.miniredis.server.admission.PreAuthBudget;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.DebugSwitches;
 import io.miniredis.server.config.table.Settings;
@@ -140,6 +141,7 @@ public final class Engine {
   private final List<CommandDispatcher> counted = new CopyOnWriteArrayList<>(); // in statistics
   private final List<Runnable> atEnd = new CopyOnWriteArrayList<>();
   private final MemoryBudget memory;
+  private final PreAuthBudget preAuthBudget;
   private final SnapshotLimiter snapshotLimiter;
   private final ClientEviction clientEviction;
 
@@ -207,6 +209,7 @@ public final class Engine {
             blockedClient -> serverCron().serveAgain(blockedClient),
             id -> unblockedStats.ran(id, 0));
     memory = new MemoryBudget(heapLimits, shards.array(), sessionRegistry, busy);
+    preAuthBudget = new PreAuthBudget(memory.workingRoom());
     monitorClients = new MonitorClients(clock, conditions, memory::room);
     memory.include(clientSideCaching::heapBytes);
     memory.include(users::heapBytes);
@@ -739,6 +742,11 @@ public final class Engine {
   /** Memory use and its limit. */
   public MemoryBudget memory() {
     return memory;
+  }
+
+  /** The budget for connections that have not authenticated, on all ports. */
+  public PreAuthBudget preAuthBudget() {
+    return preAuthBudget;
   }
 
   /** Enforces {@code maxmemory-clients}. */

@@ -1,5 +1,6 @@
 package io.miniredis.server.metrics;
 
+import io.miniredis.server.http.HttpListener;
 import java.io.IOException;
 
 /** The HTTP endpoint of {@code metrics-port}, which {@link java.util.ServiceLoader} finds. */
@@ -11,5 +12,6 @@ public interface EndpointProvider {
    * @return the action that stops it
    * @throws IOException if it cannot listen there
    */
-  Runnable start(MonitoredServer server, String bind, int port) throws IOException;
+  Runnable start(MonitoredServer server, HttpListener.Factory ports, String bind, int port)
+      throws IOException;
 }

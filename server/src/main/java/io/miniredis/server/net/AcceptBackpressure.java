@@ -6,7 +6,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.IntSupplier;
-import java.util.function.Predicate;
 
 /**
  * Pauses a listening socket after each batch of new connections, until an event loop has set up the
@@ -16,14 +15,9 @@ import java.util.function.Predicate;
  */
 final class AcceptBackpressure extends ChannelInboundHandlerAdapter {
   private final IntSupplier batchSize;
-  private final Predicate<Channel> isPaused;
   private int accepted;
 
-  /**
-   * @param isPaused whether a listening socket is paused for another reason, whose end resumes it
-   */
-  AcceptBackpressure(IntSupplier batchSize, Predicate<Channel> isPaused) {
-    this.isPaused = isPaused;
+  AcceptBackpressure(IntSupplier batchSize) {
     this.batchSize = batchSize;
   }
 
@@ -38,14 +32,13 @@ final class AcceptBackpressure extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Decides on the loop of the listening socket, as the other pauses do. */
   private void resume(Channel listener) {
     try {
       listener
           .eventLoop()
           .execute(
               () -> {
-                if (listener.isOpen() && !isPaused.test(listener)) {
+                if (listener.isOpen()) {
                   listener.config().setAutoRead(true);
                 }
               });

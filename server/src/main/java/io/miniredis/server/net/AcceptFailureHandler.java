@@ -4,7 +4,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,15 +17,7 @@ public final class AcceptFailureHandler extends ChannelInboundHandlerAdapter {
   private static final long PAUSE_MILLIS = 100;
   private static final long QUIET_SECONDS = 60; // after a line
 
-  private final Predicate<Channel> isPaused;
   private boolean quiet;
-
-  /**
-   * @param isPaused whether a listening socket is paused for another reason, whose end resumes it
-   */
-  public AcceptFailureHandler(Predicate<Channel> isPaused) {
-    this.isPaused = isPaused;
-  }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
@@ -45,7 +36,7 @@ public final class AcceptFailureHandler extends ChannelInboundHandlerAdapter {
   }
 
   private void resume(Channel listener) {
-    if (listener.isOpen() && !isPaused.test(listener)) {
+    if (listener.isOpen()) {
       listener.config().setAutoRead(true);
     }
   }

@@ -3,8 +3,8 @@ package io.miniredis.server.net;
 import io.miniredis.server.acl.Users;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
-import io.miniredis.server.engine.client.SessionRegistry;
-import io.miniredis.server.net.tls.TlsHandshakes;
+import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.client.Session;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -34,15 +34,32 @@ final class AdmissionControl {
     return guarded && !isThisMachine(peer) ? PROTECTED : null;
   }
 
-  /**
-   * Reserves one of the {@code maxclients} slots. If there is none, the longest stalled TLS
-   * handshake gives up its slot.
-   */
-  static boolean acquireSlot(
-      Config config, SessionRegistry sessionRegistry, TlsHandshakes handshakes) {
-    long most = config.number(Settings.MAXCLIENTS);
-    return sessionRegistry.admit(most)
-        || (handshakes.evictStalled() && sessionRegistry.admit(most));
+  /** Takes one of the {@code maxclients} slots, or counts a rejection. */
+  static boolean acquireSlot(Engine engine) {
+    return counted(engine, engine.sessionRegistry().admit(maxClients(engine)));
+  }
+
+  /** As {@link #acquireSlot(Engine)}, for a session that has authenticated. */
+  static boolean acquireSlot(Engine engine, Session session) {
+    return counted(engine, engine.sessionRegistry().admit(session, maxClients(engine)));
+  }
+
+  /** Whether a client that authenticates now gets a slot; if not, it counts a rejection. */
+  static boolean hasFreeSlot(Engine engine) {
+    return counted(engine, engine.sessionRegistry().slots() < maxClients(engine));
+  }
+
+  private static long maxClients(Engine engine) {
+    return engine.config().number(Settings.MAXCLIENTS);
+  }
+
+  private static boolean counted(Engine engine, boolean admitted) {
+    if (admitted) {
+      engine.preAuthBudget().enforce();
+    } else {
+      engine.stats().connectionsRejected.increment();
+    }
+    return admitted;
   }
 
   static boolean isThisMachine(@Nullable SocketAddress peer) {

@@ -1,15 +1,13 @@
 package io.miniredis.server.net;
 
 import io.miniredis.server.engine.client.Session;
+import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 
 /** Counts the memory of one client: its buffers and its session. */
 final class ClientBufferUsage {
-  /** The keys, ciphers and session of a TLS connection. */
-  static final int TLS_BYTES = 12 * 1024;
-
   private final Channel channel;
   private final LoopBinding loop;
   private final Session session;
@@ -17,6 +15,7 @@ final class ClientBufferUsage {
   private final ConnectionOutput output;
   private final DurableReplies held;
   private final int transportBytes;
+  boolean exempt; // until its first authentication, the PreAuthBudget has its memory
   private boolean watched; // whether a listener for the end of the write is registered
 
   /**
@@ -36,7 +35,8 @@ final class ClientBufferUsage {
     this.input = input;
     this.output = output;
     this.held = held;
-    this.transportBytes = channel.pipeline().first() instanceof SslHandler ? TLS_BYTES : 0;
+    this.transportBytes =
+        channel.pipeline().get(SslHandler.class) == null ? 0 : PreAuthGuard.TLS_BYTES;
   }
 
   /** Counts the current size, and again when the peer has read its replies. */
@@ -57,7 +57,7 @@ final class ClientBufferUsage {
 
   /** Counts the current size, in the middle of a batch too. */
   void count() {
-    if (!channel.isRegistered()) {
+    if (exempt || !channel.isRegistered()) {
       return;
     }
     long borrowed = output.pendingBorrowed();

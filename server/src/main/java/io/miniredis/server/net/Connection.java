@@ -16,6 +16,7 @@ import io.miniredis.server.engine.client.OutputSource;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.memory.InputBufferLimiter;
 import io.miniredis.server.engine.memory.InputQueue;
+import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -100,6 +101,7 @@ import org.slf4j.LoggerFactory;
  * a blocked command, such as BLPOP   answer() delivers its reply     yes
  * an fsync or a commit of replies    DurableReplies sends them       up to 64 KiB
  * a peer that does not read replies  the channel is writable         after 100 ms without progress
+ * a held command before AUTH         the hold ends                   up to 1 KiB
  * its own slow script                the script ends                 no
  * a move to another loop             it has arrived                  no
  * heap for a large command           its turn has come, or the       no
@@ -133,6 +135,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   private @Nullable Future<?> inputPoll; // while it waits for room in the heap
   private @Nullable Future<?> stallCheck; // while others lack the room that its input has
   private boolean running; // guards against reentrant calls
+  private boolean guarded; // it has a PreAuthGuard
   private boolean removed; // the connection may close while a script of it runs
   boolean unflushed; // registered for a flush at the end of the loop's work
   private boolean inputClosed; // the peer has closed its side, and still gets its replies
@@ -176,20 +179,60 @@ final class Connection extends ChannelInboundHandlerAdapter
     this.account = new ClientBufferUsage(channel, binding, session, input, output, durableReplies);
   }
 
-  /** Begins to serve a client that has a slot; from here on its session owns the slot. */
+  /** Begins to serve a client. It has a {@link PreAuthGuard}, or a slot that its session takes. */
   static Connection begin(Channel channel, Engine engine, EventLoopContext loop) {
     Connection connection = new Connection(channel, engine, loop);
     channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     channel.pipeline().addLast(connection);
-    engine.sessionRegistry().opened(connection.session);
+    if (PreAuthGuard.of(channel) == null) {
+      engine.sessionRegistry().opened(connection.session);
+    } else {
+      connection.guarded = true;
+      connection.account.exempt = true;
+      engine.sessionRegistry().openedWithoutSlot(connection.session);
+    }
     return connection;
   }
 
-  /** Authenticates the client as the user of this name; an unknown name is recorded. */
+  /** Ends the TLS handshake: authenticates the user of this name; an unknown name is recorded. */
   void authenticate(@Nullable String name) {
     if (name != null) {
       engine.access().authenticateByCertificate(session, name);
     }
+    if (!updateGuard()) {
+      AdmissionControl.refuse(channel, AdmissionControl.TOO_MANY);
+    }
+  }
+
+  /**
+   * Follows AUTH, RESET and changes of the password. Returns false, and stops the connection, if
+   * the client is trusted now but {@code maxclients} has no slot for it.
+   */
+  private boolean updateGuard() {
+    if (guarded != input.isTrusted()) {
+      return true;
+    }
+    if (!guarded) {
+      PreAuthGuard.install(channel, engine.preAuthBudget());
+    } else if (!stopped && AdmissionControl.acquireSlot(engine, session)) {
+      PreAuthGuard.release(channel);
+      account.exempt = false;
+    } else {
+      stopped = true;
+      return false;
+    }
+    guarded = !guarded;
+    return true;
+  }
+
+  /** As {@link #updateGuard()}; a refusal replaces the reply after a mark. */
+  private boolean updateGuard(ReplyWriter reply, long mark) {
+    boolean admitted = updateGuard();
+    if (!admitted) {
+      reply.rewind(mark);
+      reply.error(AdmissionControl.TOO_MANY.substring(1));
+    }
+    return admitted;
   }
 
   private EventLoopContext loop() {
@@ -224,6 +267,12 @@ final class Connection extends ChannelInboundHandlerAdapter
         runFrom(buffer, kept + n);
       } else {
         bufferInput(in);
+      }
+      if (guarded) {
+        if (input.size() > ConnectionInput.ALWAYS_KEPT && !mayRun()) {
+          stopReading(); // a large command may follow an AUTH that is held
+        }
+        return;
       }
       if (input.size() > ConnectionInput.ALWAYS_KEPT && inputPoll == null) {
         makeRoomForInput();
@@ -492,7 +541,13 @@ final class Connection extends ChannelInboundHandlerAdapter
       CommandDecoder d, CommandDispatcher dispatcher, byte[] buffer, int from, int to) {
     int at = from;
     boolean more = true;
+    long errorBytes = 0; // of replies before authentication
     while (more && at < to) {
+      boolean mayAuthenticate = guarded || !session.authenticated(); // then a batch has one command
+      long mark = mayAuthenticate ? dispatcher.state().reply().mark() : 0;
+      if (mayAuthenticate && !updateGuard(dispatcher.state().reply(), mark)) {
+        break;
+      }
       input.limit(d);
       at = dispatcher.decode(session, d, buffer, at, to);
       int n = dispatcher.decoded();
@@ -503,6 +558,14 @@ final class Connection extends ChannelInboundHandlerAdapter
       for (int i = 0; more && i < n; i++) {
         bytesAfterCommand = to - dispatcher.end(i);
         Outcome outcome = dispatcher.execute(session, i);
+        if (mayAuthenticate && guarded) {
+          updateGuard(dispatcher.state().reply(), mark);
+          errorBytes += dispatcher.state().reply().sizeSince(mark);
+          if (guarded && errorBytes > PreAuthGuard.MAX_REPLY_BYTES) {
+            PreAuthGuard.logLongPipeline(channel);
+            stopped = true;
+          }
+        }
         if (outcome != Outcome.HELD) { // done, or replied to later
           at = dispatcher.end(i);
           ran++;
@@ -605,7 +668,9 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-    if (event instanceof ChannelInputShutdownEvent) {
+    if (event == PreAuthGuard.EVICTING) {
+      updateGuard(); // the password may have been removed
+    } else if (event instanceof ChannelInputShutdownEvent) {
       durableReplies.flush();
       autoReadControl.end();
       inputClosed = hasPendingWork() || autoReadControl.isStalled();

@@ -115,16 +115,21 @@ final class ConnectionInput {
 
   /** Buffers unparsed input. The buffer must be empty. */
   void retain(byte[] buffer, int from, int to) {
-    QueryBuffer b = loop.context().takeBacklog();
+    QueryBuffer b = emptyBuffer();
     b.append(buffer, from, to);
     queryBuffer = b;
+  }
+
+  /** The loop's spare objects may be large, so a client must authenticate before it keeps one. */
+  private QueryBuffer emptyBuffer() {
+    return session.authenticated() ? loop.context().takeBacklog() : new QueryBuffer();
   }
 
   /** Appends input to the buffer; false if that exceeds the limit. */
   boolean append(ByteBuf in) {
     QueryBuffer b = queryBuffer;
     if (b == null) {
-      b = loop.context().takeBacklog();
+      b = emptyBuffer();
       queryBuffer = b;
     }
     long bytes = (long) b.size() + in.readableBytes();
@@ -275,13 +280,20 @@ final class ConnectionInput {
   /** The decoder of the current command, or one of the loop. */
   CommandDecoder decoder() {
     CommandDecoder d = decoder;
-    return d == null ? loop.context().takeDecoder() : d;
+    if (d != null) {
+      return d;
+    }
+    return session.authenticated() ? loop.context().takeDecoder() : new CommandDecoder();
   }
 
   /** Sets the current limits of a decoder. */
   void limit(CommandDecoder d) {
-    boolean trusted = session.authenticated() || !users.needPassword();
-    d.limits(Integer.MAX_VALUE, settings.maxBulkLength, trusted);
+    d.limits(Integer.MAX_VALUE, settings.maxBulkLength, isTrusted());
+  }
+
+  /** Whether the client has authenticated, or need not. */
+  boolean isTrusted() {
+    return session.authenticated() || !users.needPassword();
   }
 
   /**

@@ -2,6 +2,7 @@ package io.miniredis.server.net;
 
 import io.miniredis.server.cluster.group.LeaderWatch;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -20,6 +21,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,11 +31,16 @@ import org.jspecify.annotations.Nullable;
  * <p>It connects to the leader's ordinary port, which never relays, so there can be no loop. It
  * waits during an election, and ends when either side closes or the leader changes. Both channels
  * run on the client's event loop.
+ *
+ * <p>The client has a {@link PreAuthGuard} until the leader's replies show that it has
+ * authenticated. With TLS they show only that the handshake has begun; from then on, the leader's
+ * budget limits such clients.
  */
 final class LeaderRelay extends ChannelInboundHandlerAdapter {
   private static final int MAX_WAIT_MILLIS = 5000;
   private static final int CONNECT_MILLIS = 1000;
   private static final int RETRY_MILLIS = 100;
+  private static final int LOGIN_BYTES = 8 * 1024;
 
   /** The time for the last replies of a leader that hands over. It closes by itself after them. */
   private static final int GRACE_MILLIS = 500;
@@ -50,9 +57,11 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
   private final @Nullable InetSocketAddress configuredSource;
   private final ChannelHandler serveHere;
   private final Consumer<String> refuse;
-  private final Runnable onEnd;
   private final RelayBuffers buffers;
   private final Queue<Object> early = new ArrayDeque<>(); // epoll reads all when the peer closes
+  private Runnable onEnd = () -> {};
+  private @Nullable Supplier<Runnable> admission; // until the client has authenticated
+  private @Nullable LoginDetector login; // null with TLS
   private Runnable stopListening = () -> {};
   private State state = State.WAITING;
   private @Nullable NodeAddress target;
@@ -64,7 +73,6 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
    * @param configuredSource {@code bind-source-addr}; null if it is not set
    * @param serveHere takes the connection over if this node becomes the leader
    * @param refuse closes the connection with an error line
-   * @param onEnd runs once, when the connection is closed or served here
    */
   LeaderRelay(
       SocketChannel client,
@@ -72,15 +80,44 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
       RelayBuffers buffers,
       @Nullable InetSocketAddress configuredSource,
       ChannelHandler serveHere,
-      Consumer<String> refuse,
-      Runnable onEnd) {
+      Consumer<String> refuse) {
     this.client = client;
     this.watch = watch;
     this.buffers = buffers;
     this.configuredSource = configuredSource;
     this.serveHere = serveHere;
     this.refuse = refuse;
-    this.onEnd = onEnd;
+  }
+
+  /** Sets the action that frees the client's slot, when it is closed or served here. */
+  void onEnd(Runnable action) {
+    onEnd = action;
+  }
+
+  /** Sets the admission of a client with a guard, which returns the action for {@link #onEnd}. */
+  void admitLater(boolean encrypted, Supplier<Runnable> admit) {
+    admission = admit;
+    login = encrypted ? null : new LoginDetector();
+  }
+
+  private void admitIfAuthenticated(ByteBuf replies) {
+    Supplier<Runnable> admit = admission;
+    if (admit != null
+        && state == State.RELAYING
+        && (login == null || login.hasSucceeded(replies))) {
+      admission = null;
+      onEnd = admit.get();
+      readClient();
+    }
+  }
+
+  /** A large command may follow AUTH, and must not use up the guard's limit before its reply. */
+  private void throttleLogin() {
+    PreAuthGuard guard = admission == null ? null : PreAuthGuard.of(client);
+    if (guard != null && guard.traffic() >= LOGIN_BYTES && client.config().isAutoRead()) {
+      client.config().setAutoRead(false);
+      after(RETRY_MILLIS, this::readClient);
+    }
   }
 
   @Override
@@ -217,7 +254,7 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
 
   /** Epoll has dropped a socket whose input has ended, and would fail. */
   private void readClient() {
-    if (!inputEnded) {
+    if (!inputEnded && client.isOpen()) {
       client.config().setAutoRead(true);
     }
   }
@@ -247,8 +284,8 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
   }
 
   private void count() {
-    boolean ended = state == State.ENDED || !client.isOpen();
-    buffers.update(client, ended ? 0 : earlyBytes + unsent(client) + unsent(upstream));
+    boolean counts = state != State.ENDED && client.isOpen() && admission == null;
+    buffers.update(client, !counts ? 0 : earlyBytes + unsent(client) + unsent(upstream));
   }
 
   private static long unsent(@Nullable Channel channel) {
@@ -264,6 +301,7 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
       count();
     } else {
       copy(bytes, client, upstream);
+      throttleLogin();
     }
   }
 
@@ -299,6 +337,7 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
   private final class Upstream extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+      admitIfAuthenticated((ByteBuf) bytes);
       copy(bytes, ctx.channel(), client);
     }
 
@@ -311,6 +350,10 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+      if (login == null && !client.isWritable()) { // the leader has reset a peer that does not read
+        PreAuthGuard.resetOnClose(client);
+        client.close();
+      }
       ctx.close();
     }
   }

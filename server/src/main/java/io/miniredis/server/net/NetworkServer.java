@@ -7,8 +7,10 @@ import io.miniredis.server.config.type.Transport;
 import io.miniredis.server.console.ConsoleConnection;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.memory.HeapLease;
+import io.miniredis.server.http.HttpListener;
 import io.miniredis.server.metrics.ProcessStats;
 import io.miniredis.server.net.faults.FaultInjector;
+import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.miniredis.server.net.tls.CertificateCommonName;
 import io.miniredis.server.net.tls.TlsHandshakes;
 import io.miniredis.server.tls.TlsContext;
@@ -78,7 +80,12 @@ public final class NetworkServer implements AutoCloseable {
    */
   public NetworkServer(Engine engine, Transport wanted) {
     this.engine = engine;
-    OpenFileLimit.enforce(engine.config(), engine.dispatchers().size(), ProcessStats::maxOpenFiles);
+    OpenFileLimit files =
+        OpenFileLimit.enforce(
+            engine.config(), engine.dispatchers().size(), ProcessStats::maxOpenFiles);
+    engine
+        .preAuthBudget()
+        .limitConnections(() -> files.unauthenticatedBeside(engine.sessionRegistry().slots()));
     NettyWarmup.await();
     this.transport = NettyTransport.of(wanted);
     loops = new EventLoops(engine, transport.handlers());
@@ -97,7 +104,7 @@ public final class NetworkServer implements AutoCloseable {
       new LoopBalancer(loops, engine.sessionRegistry(), engine.clock()).start(acceptor);
     }
     tls = new TlsContextHolder(engine.config());
-    handshakes = new TlsHandshakes(new Secured());
+    handshakes = new TlsHandshakes(engine.preAuthBudget(), rejectionLog);
     buffers =
         new NetworkBuffers(
             ByteBufAllocator.DEFAULT, PlatformDependent.maxDirectMemory(), engine.memory()::unread);
@@ -131,7 +138,7 @@ public final class NetworkServer implements AutoCloseable {
             new ChannelInitializer<>() {
               @Override
               protected void initChannel(Channel listener) {
-                listener.pipeline().addLast(new AcceptFailureHandler(handshakes::hasPaused));
+                listener.pipeline().addLast(new AcceptFailureHandler());
                 setUpListener.accept(listener);
                 listener.pipeline().addLast(new HandOver(accepted));
                 pauseWhileDelayed(listener);
@@ -150,10 +157,7 @@ public final class NetworkServer implements AutoCloseable {
     return accepting(
             accepted,
             listener ->
-                listener
-                    .pipeline()
-                    .addLast(
-                        new AcceptBackpressure(batches::maxMessagesPerRead, handshakes::hasPaused)))
+                listener.pipeline().addLast(new AcceptBackpressure(batches::maxMessagesPerRead)))
         .option(ChannelOption.RECVBUF_ALLOCATOR, batches)
         .channel(transport.serverChannel())
         .option(ChannelOption.SO_REUSEADDR, true); // Netty sets TCP_NODELAY by itself
@@ -162,7 +166,7 @@ public final class NetworkServer implements AutoCloseable {
   /** Connections that wait for their setup, or for their refusal, hold descriptors. */
   private void paceUnixSocket(Channel listener) {
     IntSupplier batch = () -> engine.config().integer(Settings.MAX_NEW_CONNECTIONS_PER_CYCLE);
-    listener.pipeline().addLast(new AcceptBackpressure(batch, channel -> false));
+    listener.pipeline().addLast(new AcceptBackpressure(batch));
   }
 
   static void executeIfOpen(EventExecutor loop, Runnable task) {
@@ -183,6 +187,7 @@ public final class NetworkServer implements AutoCloseable {
   private void tick(EventExecutor loop) {
     try {
       downtimeDetector.check();
+      engine.preAuthBudget().tick();
       engine.clientEviction().setOffHeapLimit(buffers.maxUnread());
       engine.serverCron().tick();
       cronSlices.start();
@@ -273,7 +278,7 @@ public final class NetworkServer implements AutoCloseable {
       throws IOException {
     try {
       new ReplicationGroupPorts(
-              engine, node, tls, new Accepted(), new AcceptedTls(), this::acquireSlot, rejectionLog)
+              engine, node, tls, new Accepted(), new AcceptedTls(), handshakes, rejectionLog)
           .open(
               accepted -> new TcpListener(tcp(accepted, Settings.MAX_NEW_CONNECTIONS_PER_CYCLE)),
               freePorts);
@@ -355,6 +360,31 @@ public final class NetworkServer implements AutoCloseable {
   }
 
   /**
+   * Opens HTTP ports, whose connections share the budget for unauthenticated ones.
+   *
+   * @param secure whether they speak TLS, with the settings of {@code tls-port}
+   */
+  public HttpListener.Factory httpPorts(boolean secure) {
+    return (bind, port, handler) ->
+        new HttpPort(
+            bind,
+            port,
+            engine.preAuthBudget(),
+            (channel, serve) -> {
+              keepAlive(channel);
+              TlsContext context = tls.context();
+              if (!secure) {
+                serve.run();
+              } else if (context != null) {
+                handshakes.begin(channel, context, session -> serve.run());
+              } else {
+                channel.close();
+              }
+            },
+            handler);
+  }
+
+  /**
    * Creates the {@link #tlsContext} before {@link #listen} does, if there is a {@code tls-port}.
    */
   public void prepareTls() {
@@ -404,43 +434,40 @@ public final class NetworkServer implements AutoCloseable {
     NettyThreadLocals.remove();
   }
 
-  private boolean acquireSlot() {
-    boolean taken =
-        AdmissionControl.acquireSlot(engine.config(), engine.sessionRegistry(), handshakes);
-    if (!taken) {
-      engine.stats().connectionsRejected.increment();
-    }
-    return taken;
-  }
-
-  /** Runs an action with a channel that has a slot; releases the slot if it fails. */
-  private <T extends @Nullable Object> T withSlot(Channel channel, Supplier<T> work) {
-    try {
-      return work.get();
-    } catch (RuntimeException | Error e) {
-      engine.sessionRegistry().leave();
-      channel.close();
-      throw e;
-    }
-  }
-
-  /** Serves a client that has a slot, or rejects it with an error line. */
+  /**
+   * Serves a client, or rejects it with an error line. One with a {@link PreAuthGuard} takes its
+   * slot when it authenticates.
+   */
   private @Nullable Connection serve(Channel channel) {
     if (suspended) {
       channel.close();
-      engine.sessionRegistry().leave();
       return null;
     }
     String refusal =
         AdmissionControl.refusal(engine.config(), engine.users(), channel.remoteAddress());
     if (refusal != null) {
-      AdmissionControl.refuse(channel, refusal);
-      engine.sessionRegistry().leave();
       engine.stats().connectionsRejected.increment();
+      AdmissionControl.refuse(channel, refusal);
+      return null;
+    }
+    boolean takesSlot = PreAuthGuard.of(channel) == null;
+    if (!(takesSlot
+        ? AdmissionControl.acquireSlot(engine)
+        : AdmissionControl.hasFreeSlot(engine))) {
+      AdmissionControl.refuse(channel, AdmissionControl.TOO_MANY);
       return null;
     }
     engine.stats().connectionsReceived.increment();
-    Connection connection = Connection.begin(channel, engine, loops.contextOf(channel));
+    Connection connection;
+    try {
+      connection = Connection.begin(channel, engine, loops.contextOf(channel));
+    } catch (RuntimeException | Error e) {
+      if (takesSlot) {
+        engine.sessionRegistry().leave();
+      }
+      channel.close();
+      throw e;
+    }
     faults.update(connection.session);
     return connection;
   }
@@ -482,13 +509,13 @@ public final class NetworkServer implements AutoCloseable {
       if (faults.refuse(channel)) {
         return;
       }
-      if (acquireSlot()) {
-        Connection connection = withSlot(channel, () -> serve(channel));
-        if (connection != null) {
-          channel.pipeline().addFirst(new TlsOnPlainPortCheck(rejectionLog));
-        }
+      if (engine.users().needPassword()) {
+        PreAuthGuard.install(channel, engine.preAuthBudget());
       } else {
-        AdmissionControl.refuse(channel, AdmissionControl.TOO_MANY);
+        PreAuthGuard.release(channel); // of a relay that was waiting for the election
+      }
+      if (serve(channel) != null) {
+        channel.pipeline().addFirst(new TlsOnPlainPortCheck(rejectionLog));
       }
     }
   }
@@ -497,11 +524,7 @@ public final class NetworkServer implements AutoCloseable {
   private final class AcceptedConsole extends ChannelInitializer<Channel> {
     @Override
     protected void initChannel(Channel channel) {
-      if (acquireSlot()) {
-        withSlot(channel, () -> serve(channel));
-      } else {
-        AdmissionControl.refuse(channel, AdmissionControl.TOO_MANY);
-      }
+      serve(channel);
     }
   }
 
@@ -516,31 +539,19 @@ public final class NetworkServer implements AutoCloseable {
       if (faults.refuse(channel)) {
         return;
       }
-      if (context != null && acquireSlot()) {
-        withSlot(channel, () -> channel.pipeline().addLast(handshakes.begin(context)));
+      if (context != null && AdmissionControl.hasFreeSlot(engine)) {
+        handshakes.begin(channel, context, session -> secured(channel, session));
       } else {
         channel.close();
       }
     }
-  }
 
-  private final class Secured implements TlsHandshakes.Admission {
-    @Override
-    public void admit(Channel channel, SSLSession session) {
-      Connection connection = withSlot(channel, () -> serve(channel));
-      if (connection != null && engine.config().get(Settings.TLS_AUTH_CLIENTS_USER).equals("CN")) {
-        connection.authenticate(CertificateCommonName.of(session));
+    private void secured(Channel channel, SSLSession session) {
+      Connection connection = serve(channel);
+      if (connection != null) {
+        boolean byName = engine.config().get(Settings.TLS_AUTH_CLIENTS_USER).equals("CN");
+        connection.authenticate(byName ? CertificateCommonName.of(session) : null);
       }
-    }
-
-    @Override
-    public void leave() {
-      engine.sessionRegistry().leave();
-    }
-
-    @Override
-    public void refused(Channel channel, String why) {
-      rejectionLog.log(channel, why);
     }
   }
 }

@@ -24,7 +24,11 @@ final class OpenFileLimit {
   /** The links of the cluster bus, and the files of the Raft log. */
   private static final int CLUSTER_FILES = 128;
 
+  /** The part of {@link #OWN_FILES} for connections that have not authenticated. */
+  private static final int MIN_UNAUTHENTICATED = 16;
+
   private final LongSupplier limit;
+  private volatile long maxClients; // by the limit when it was last read
   private final long reserved;
   private final int perClient;
 
@@ -49,16 +53,24 @@ final class OpenFileLimit {
    * @param limit reads the limit of open files, which an operator may raise while the server runs
    * @throws ConfigException if the limit has no room for one client
    */
-  static void enforce(Config config, int eventLoops, LongSupplier limit) {
+  static OpenFileLimit enforce(Config config, int eventLoops, LongSupplier limit) {
     OpenFileLimit files = new OpenFileLimit(config, eventLoops, limit);
     files.lower(config);
     config.onChange(Settings.MAXCLIENTS, files::check);
+    return files;
+  }
+
+  /** The number of unauthenticated connections that fit beside so many clients. */
+  long unauthenticatedBeside(int clients) {
+    return Math.min(Integer.MAX_VALUE, Math.max(0, maxClients - clients))
+        + MIN_UNAUTHENTICATED / perClient;
   }
 
   private void lower(Config config) {
     long wanted = config.number(Settings.MAXCLIENTS);
     long files = limit.getAsLong();
     long most = clientsWithin(files);
+    maxClients = most;
     if (most < 1) {
       throw new ConfigException(
           "Your current 'ulimit -n' of "
@@ -83,6 +95,7 @@ final class OpenFileLimit {
 
   private void check(long wanted) {
     long most = clientsWithin(limit.getAsLong());
+    maxClients = most;
     if (wanted > most) {
       throw new ConfigException(
           "The operating system is not able to handle the specified number of clients, try with "

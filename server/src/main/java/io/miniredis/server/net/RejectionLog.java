@@ -1,5 +1,6 @@
 package io.miniredis.server.net;
 
+import io.miniredis.server.net.tls.TlsHandshakes;
 import io.netty.channel.Channel;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -10,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * Logs rejected connections: ten a second, and then the number of the others, so that a flood of
  * connections does not flood the log. Thread-safe.
  */
-final class RejectionLog {
+final class RejectionLog implements TlsHandshakes.Failures {
   private static final Logger LOG = LoggerFactory.getLogger(RejectionLog.class);
   private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int MAX_LINES = 10; // lines in a window
@@ -22,7 +23,8 @@ final class RejectionLog {
       new AtomicReference<>(new Window(System.nanoTime(), 0, 0));
 
   /** Logs a rejection. */
-  void log(Channel channel, String why) {
+  @Override
+  public void log(Channel channel, String why) {
     long now = System.nanoTime();
     Window w = window.updateAndGet(before -> next(before, now));
     if (w.count > MAX_LINES) {

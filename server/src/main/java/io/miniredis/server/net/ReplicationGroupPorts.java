@@ -7,18 +7,19 @@ import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.memory.HeapLease;
+import io.miniredis.server.net.preauth.PreAuthGuard;
+import io.miniredis.server.net.tls.TlsHandshakes;
 import io.miniredis.server.settings.ConfigException;
 import io.miniredis.server.tls.TlsContext;
 import io.miniredis.server.tls.TlsContextHolder;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplicationGroupPorts {
   private static final int RELAY_BYTES = 4096; // two channels with their pipelines
   private static final int SENTINEL_BYTES = 4096;
+  private static final int SENTINEL_READ_BYTES = 2048; // per turn, so a flood delays others little
 
   private final Engine engine;
   private final Config config;
@@ -39,12 +41,11 @@ final class ReplicationGroupPorts {
   private final ChannelHandler plain;
   private final ChannelHandler secure;
   private final RejectionLog rejections;
-  private final BooleanSupplier acquireSlot;
+  private final TlsHandshakes handshakes;
 
   /**
    * @param node null until the server has joined its group
    * @param plain serves a connection as the ordinary port does; {@code secure} as that for TLS
-   * @param acquireSlot takes one of the {@code maxclients} slots, or counts a rejection
    */
   ReplicationGroupPorts(
       Engine engine,
@@ -52,9 +53,9 @@ final class ReplicationGroupPorts {
       TlsContextHolder tls,
       ChannelHandler plain,
       ChannelHandler secure,
-      BooleanSupplier acquireSlot,
+      TlsHandshakes handshakes,
       RejectionLog rejections) {
-    this.acquireSlot = acquireSlot;
+    this.handshakes = handshakes;
     this.engine = engine;
     this.config = engine.config();
     this.relayBuffers =
@@ -108,51 +109,101 @@ final class ReplicationGroupPorts {
     };
   }
 
+  /**
+   * On a server with a password, a client of an open Sentinel port gets its slot with its first
+   * command. So silent connections cannot take the slots of those who know the password.
+   */
   private void acceptSentinelClient(SocketChannel channel, ClusterNode joined) {
     boolean hasPassword = !config.get(Settings.SENTINEL_PASSWORD).isEmpty();
-    if (!admit(channel, joined, hasPassword)) {
+    if (!mayConnect(channel, joined, hasPassword)) {
       return;
     }
-    channel.closeFuture().addListener(closed -> engine.sessionRegistry().leave());
-    countUntilClosed(channel, SENTINEL_BYTES);
-    TlsContext context = tls.context();
-    if (context != null && joined.endpoints().usesTls()) {
-      countUntilClosed(channel, ClientBufferUsage.TLS_BYTES);
-      channel.pipeline().addLast(new SslHandler(context.accept()));
+    PreAuthGuard.install(channel, engine.preAuthBudget()).ticket().add(SENTINEL_BYTES / 4);
+    channel
+        .config()
+        .setRecvByteBufAllocator(
+            new FixedRecvByteBufAllocator(SENTINEL_READ_BYTES).maxMessagesPerRead(1));
+    TlsContext context = joined.endpoints().usesTls() ? tls.context() : null;
+    int bytes = SENTINEL_BYTES + (context == null ? 0 : PreAuthGuard.TLS_BYTES);
+    Runnable serve =
+        () -> {
+          var connection =
+              new SentinelConnection(
+                  channel,
+                  joined.sentinel(),
+                  rejections,
+                  () -> admitSentinelClient(channel, bytes));
+          channel.pipeline().addLast(connection);
+          if (!hasPassword && !engine.users().needPassword() && !connection.admit()) {
+            AdmissionControl.refuse(channel, AdmissionControl.TOO_MANY);
+          }
+        };
+    if (context == null) {
+      serve.run();
+    } else {
+      handshakes.begin(channel, context, session -> serve.run());
     }
-    channel.pipeline().addLast(new SentinelConnection(channel, joined.sentinel(), rejections));
+  }
+
+  private boolean admitSentinelClient(Channel channel, int bytes) {
+    if (!AdmissionControl.acquireSlot(engine)) {
+      return false;
+    }
+    Runnable leave = occupy(channel, bytes);
+    channel.closeFuture().addListener(closed -> leave.run());
+    return true;
   }
 
   private void acceptForLeader(SocketChannel channel, ClusterNode joined) {
     LeaderWatch watch = joined.leaderWatch();
-    ChannelHandler serveHere = joined.endpoints().usesTls() ? secure : plain;
+    boolean usesTls = joined.endpoints().usesTls();
+    ChannelHandler serveHere = usesTls ? secure : plain;
     if (watch.self().equals(watch.leader())) {
       channel.pipeline().addLast(serveHere);
-    } else if (admit(channel, joined, false)) { // the leader will see this node's address
-      countUntilClosed(channel, RELAY_BYTES);
-      channel
-          .pipeline()
-          .addLast(
-              new LeaderRelay(
-                  channel,
-                  watch,
-                  relayBuffers,
-                  config.sourceAddress(),
-                  serveHere,
-                  line -> refuse(channel, joined, line),
-                  engine.sessionRegistry()::leave));
+    } else if (mayConnect(channel, joined, false)) { // the leader will see this node's address
+      LeaderRelay relay =
+          new LeaderRelay(
+              channel,
+              watch,
+              relayBuffers,
+              config.sourceAddress(),
+              serveHere,
+              line -> refuse(channel, joined, line));
+      if (usesTls || engine.users().needPassword()) {
+        PreAuthGuard.install(channel, engine.preAuthBudget()).ticket().add(RELAY_BYTES / 2);
+        relay.admitLater(usesTls, () -> admitRelayed(channel));
+      } else if (AdmissionControl.acquireSlot(engine)) {
+        relay.onEnd(occupy(channel, RELAY_BYTES));
+      } else {
+        close(channel, joined, AdmissionControl.TOO_MANY);
+        return;
+      }
+      channel.pipeline().addLast(relay);
     }
   }
 
-  /** Counts the heap of a connection that has no session. */
-  private void countUntilClosed(Channel channel, int bytes) {
-    HeapLease lease = new HeapLease(engine.memory());
-    lease.add(bytes);
-    channel.closeFuture().addListener(closed -> lease.close());
+  /** The leader may have run its commands already, so it is too late to refuse the client. */
+  private Runnable admitRelayed(Channel channel) {
+    engine.sessionRegistry().admit(Long.MAX_VALUE);
+    return occupy(channel, RELAY_BYTES);
   }
 
-  /** Counts a connection, or refuses it by protected mode or {@code maxclients}. */
-  private boolean admit(Channel channel, ClusterNode joined, boolean hasOwnPassword) {
+  /**
+   * Counts the heap of a connection that has a slot but no session. Returns the action that frees
+   * both.
+   */
+  private Runnable occupy(Channel channel, int bytes) {
+    PreAuthGuard.release(channel);
+    HeapLease lease = new HeapLease(engine.memory());
+    lease.add(bytes);
+    return () -> {
+      lease.close();
+      engine.sessionRegistry().leave();
+    };
+  }
+
+  /** Refuses a connection by protected mode or {@code maxclients}, or prepares it. */
+  private boolean mayConnect(Channel channel, ClusterNode joined, boolean hasOwnPassword) {
     String refusal =
         hasOwnPassword
             ? null
@@ -161,7 +212,7 @@ final class ReplicationGroupPorts {
       refuse(channel, joined, refusal);
       return false;
     }
-    if (!acquireSlot.getAsBoolean()) {
+    if (!AdmissionControl.hasFreeSlot(engine)) {
       close(channel, joined, AdmissionControl.TOO_MANY);
       return false;
     }

@@ -2,6 +2,7 @@ package io.miniredis.server.net;
 
 import io.miniredis.server.cluster.sentinel.Sentinel;
 import io.miniredis.server.cluster.sentinel.SentinelSession;
+import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -10,16 +11,35 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 
 /** Moves the bytes of one client of the Sentinel port. Runs on the connection's event loop. */
 final class SentinelConnection extends ChannelInboundHandlerAdapter
     implements SentinelSession.Transport {
+  /** Replies are short, and no budget counts those of a client that needs no password. */
+  private static final int SEND_BUFFER_BYTES = 16 * 1024;
+
   private final Channel channel;
   private final RejectionLog rejections;
   private final SentinelSession session;
+  private final BooleanSupplier admission;
+  private boolean admitted;
 
-  SentinelConnection(Channel channel, Sentinel sentinel, RejectionLog rejections) {
+  /**
+   * @param admission takes a {@code maxclients} slot for the connection
+   */
+  SentinelConnection(
+      Channel channel, Sentinel sentinel, RejectionLog rejections, BooleanSupplier admission) {
+    this.admission = admission;
+    channel.config().setOption(ChannelOption.SO_SNDBUF, SEND_BUFFER_BYTES);
+    channel
+        .config()
+        .setWriteBufferWaterMark(
+            new WriteBufferWaterMark(SEND_BUFFER_BYTES / 2, SEND_BUFFER_BYTES));
     this.channel = channel;
     this.rejections = rejections;
     session = sentinel.open(this);
@@ -37,6 +57,19 @@ final class SentinelConnection extends ChannelInboundHandlerAdapter
   }
 
   @Override
+  public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+    if (event instanceof ChannelInputShutdownEvent) { // the last record of TLS
+      channel.close();
+    }
+  }
+
+  @Override
+  public boolean admit() {
+    admitted = admitted || admission.getAsBoolean();
+    return admitted;
+  }
+
+  @Override
   public void execute(Runnable task) {
     NetworkServer.executeIfOpen(channel.eventLoop(), task);
   }
@@ -44,11 +77,19 @@ final class SentinelConnection extends ChannelInboundHandlerAdapter
   @Override
   public void send(byte[] bytes, boolean last) {
     if (!channel.isWritable()) {
-      channel.close(); // the peer does not read
+      if (channel.isOpen()) { // the peer does not read
+        rejections.log(channel, "on the Sentinel port: it does not read its replies");
+        PreAuthGuard.resetOnClose(channel);
+        channel.close();
+      }
       return;
     }
     ChannelFuture sent = channel.writeAndFlush(Unpooled.wrappedBuffer(bytes));
-    if (last) {
+    boolean floods = !admitted && bytes.length > SentinelSession.MAX_UNSENT_BYTES;
+    if (floods) {
+      PreAuthGuard.logLongPipeline(channel);
+    }
+    if (last || floods) {
       sent.addListener(ChannelFutureListener.CLOSE);
     }
   }

@@ -8,8 +8,7 @@ import org.junit.jupiter.api.Test;
 class AcceptBackpressureTest {
   @Test
   void aListenerPausesAfterEachBatchUntilTheEventLoopHasCaughtUp() {
-    EmbeddedChannel listener =
-        new EmbeddedChannel(new AcceptBackpressure(() -> 2, channel -> false));
+    EmbeddedChannel listener = new EmbeddedChannel(new AcceptBackpressure(() -> 2));
     for (int batch = 0; batch < 2; batch++) {
       listener.writeInbound(new EmbeddedChannel());
       assertThat(listener.config().isAutoRead()).isTrue();
@@ -23,18 +22,5 @@ class AcceptBackpressureTest {
       assertThat(listener.config().isAutoRead()).isTrue();
     }
     assertThat(listener.inboundMessages()).hasSize(4);
-  }
-
-  @Test
-  void theEndOfABatchDoesNotEndAPauseOfAnotherReason() {
-    EmbeddedChannel listener =
-        new EmbeddedChannel(new AcceptBackpressure(() -> 1, channel -> true));
-    EmbeddedChannel connection = new EmbeddedChannel();
-
-    listener.writeInbound(connection);
-    connection.runPendingTasks();
-    listener.runPendingTasks();
-
-    assertThat(listener.config().isAutoRead()).isFalse();
   }
 }

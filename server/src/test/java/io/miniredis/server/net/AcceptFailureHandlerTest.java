@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class AcceptFailureHandlerTest {
   @Test
   void failuresPauseAcceptingAndAreLoggedOnce() {
-    EmbeddedChannel listener = new EmbeddedChannel(new AcceptFailureHandler(channel -> false));
+    EmbeddedChannel listener = new EmbeddedChannel(new AcceptFailureHandler());
     listener.freezeTime();
     TestLogs.takeWarnings();
 

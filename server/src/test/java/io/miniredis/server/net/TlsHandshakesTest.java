@@ -13,6 +13,7 @@ import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
@@ -50,7 +51,7 @@ class TlsHandshakesTest {
                 "tls-key-file " + own.key(),
                 "tls-auth-clients no"));
     settings.addAll(List.of(more));
-    return new TestServer(settings.toArray(String[]::new)).start();
+    return new TestServer(settings.toArray(String[]::new)).heapLimit(16 << 20).start();
   }
 
   private void leaveHalfOpen(TestServer server, int connections, boolean withHello)
@@ -77,52 +78,38 @@ class TlsHandshakesTest {
   }
 
   @Test
-  void theyTakeTheirPlacesAmongTheClientsButNoSession() throws IOException {
-    try (TestServer server = server()) {
+  void theyTakeNoSlotsAndNoSessions() throws IOException {
+    try (TestServer server = server("maxclients 2")) {
       leaveHalfOpen(server, 3, false);
       leaveHalfOpen(server, 3, true);
-      Await.until("all count", () -> server.engine().sessionRegistry().count() == 6);
+      Await.until("all count", () -> server.engine().preAuthBudget().size() == 6);
       assertThat(server.engine().sessionRegistry().all()).isEmpty();
-      close();
-      Await.until("their places are free", () -> server.engine().sessionRegistry().count() == 0);
-      assertThat(server.client(authority.clientContext()).send("PING")).isEqualTo("+PONG");
-    }
-  }
-
-  @Test
-  void stalledHandshakesAreEvictedForNewClients() throws IOException {
-    try (TestServer server = server("maxclients 5")) {
-      // The first handshake of a JVM can take longer than the grace period.
-      try (TestClient first = server.client(authority.clientContext())) {
-        first.send("PING");
-      }
-      Await.until("it is gone", () -> server.engine().sessionRegistry().count() == 0);
-      leaveHalfOpen(server, 2, false);
-      leaveHalfOpen(server, 3, true);
-      Await.until("all count", () -> server.engine().sessionRegistry().count() == 5);
-      assertThat(server.client().readToEnd()).startsWith("-ERR max number of clients reached");
-      awaitGrace();
       assertThat(server.client().send("PING")).isEqualTo("+PONG");
       assertThat(server.client(authority.clientContext()).send("PING")).isEqualTo("+PONG");
-      Await.until("five are left", () -> server.engine().sessionRegistry().count() == 5);
+      close();
+      Await.until("their budget is free", () -> server.engine().preAuthBudget().size() == 0);
     }
-  }
-
-  private static void awaitGrace() {
-    long due = System.nanoTime() + 1_100_000_000L;
-    Await.until("a second has passed", () -> System.nanoTime() > due);
   }
 
   @Test
   @Tag("slow")
   void aFloodOfThemKeepsNobodyOut() throws IOException {
     try (TestServer server = server()) {
-      leaveHalfOpen(server, 30, true);
-      leaveHalfOpen(server, 670, false);
+      assertThat(server.client(authority.clientContext()).send("PING")).isEqualTo("+PONG");
+      leaveHalfOpen(server, 40, true); // the smallest budget has room for 32
       TestClient client = server.client(authority.clientContext());
-      assertThat(client.send("PING")).isEqualTo("+PONG");
-      assertThat(server.engine().sessionRegistry().count()).isLessThan(600);
-      assertThat(server.client().send("PING")).isEqualTo("+PONG");
+      assertThat(client.timeout(Duration.ofMinutes(1)).send("PING")).isEqualTo("+PONG");
+      assertThat(server.engine().preAuthBudget().size()).isLessThan(40);
+    }
+  }
+
+  @Test
+  void aLargeCommandMayFollowTheHandshakeAndAuthAtOnce() {
+    try (TestServer server = server("requirepass secret")) {
+      TestClient client = server.client(authority.clientContext());
+      String value = "v".repeat(1_500_000);
+      client.writeRaw(TestClient.encode("AUTH", "secret") + TestClient.encode("SET", "k", value));
+      assertThat(client.readMany(2)).containsExactly("+OK", "+OK");
     }
   }
 
@@ -145,7 +132,7 @@ class TlsHandshakesTest {
   void onesThatAreThereWhenTheServerEndsEnd() throws IOException {
     TestServer server = server();
     leaveHalfOpen(server, 20, true);
-    Await.until("all count", () -> server.engine().sessionRegistry().count() == 20);
+    Await.until("all count", () -> server.engine().preAuthBudget().size() == 20);
     server.close();
     for (SocketChannel channel : halfOpen) {
       ByteBuffer in = ByteBuffer.allocate(8192);

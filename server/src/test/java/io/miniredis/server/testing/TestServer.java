@@ -7,6 +7,7 @@ import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.EngineInvariants;
 import io.miniredis.server.engine.clock.ManualClock;
 import io.miniredis.server.faults.Faults;
+import io.miniredis.server.net.NetworkServer;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -124,6 +125,10 @@ public final class TestServer implements BeforeEachCallback, AfterEachCallback, 
 
   public Engine engine() {
     return EngineAccess.of(server);
+  }
+
+  public NetworkServer network() {
+    return EngineAccess.network(server);
   }
 
   public ServerParts parts() {

@@ -2,11 +2,11 @@ package io.miniredis.console.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.sun.net.httpserver.Headers;
-import com.sun.net.httpserver.HttpExchange;
+import io.miniredis.server.http.HttpExchange;
 import java.io.BufferedWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.StringWriter;
 import java.io.Writer;
@@ -40,7 +40,7 @@ public final class Exchange {
   private Runnable check = () -> {};
   private ByteArrayOutputStream body = new ByteArrayOutputStream();
   private boolean authenticated;
-  private boolean streaming;
+  private @Nullable OutputStream stream; // once the response has begun
   private long lastWrite = System.nanoTime();
 
   /** Wraps a request, and sets the headers that every response has. */
@@ -55,21 +55,20 @@ public final class Exchange {
     this.http = http;
     this.peer = peer;
     this.threads = threads;
-    Headers headers = http.getResponseHeaders();
-    headers.set("Content-Security-Policy", contentSecurityPolicy);
-    headers.set("Cache-Control", "no-store");
-    headers.set("X-Content-Type-Options", "nosniff");
-    headers.set("Referrer-Policy", "same-origin");
-    headers.set("Cross-Origin-Opener-Policy", "same-origin");
-    headers.set("Cross-Origin-Resource-Policy", "same-origin");
+    http.setHeader("Content-Security-Policy", contentSecurityPolicy);
+    http.setHeader("Cache-Control", "no-store");
+    http.setHeader("X-Content-Type-Options", "nosniff");
+    http.setHeader("Referrer-Policy", "same-origin");
+    http.setHeader("Cross-Origin-Opener-Policy", "same-origin");
+    http.setHeader("Cross-Origin-Resource-Policy", "same-origin");
   }
 
   public String path() {
-    return Objects.toString(http.getRequestURI().getRawPath(), "");
+    return http.path();
   }
 
   public @Nullable String header(String name) {
-    return http.getRequestHeaders().getFirst(name);
+    return http.headers(name).stream().findFirst().orElse(null);
   }
 
   /** The address of the browser, also behind a trusted proxy. */
@@ -80,6 +79,7 @@ public final class Exchange {
   /** Lifts the limits for strangers: the request has a valid token. */
   public void authenticated() {
     authenticated = true;
+    http.authenticated();
     threads.authenticated();
   }
 
@@ -89,8 +89,8 @@ public final class Exchange {
 
   /** Refuses a request with another method. */
   public void requireMethod(String method) {
-    if (!http.getRequestMethod().equals(method)) {
-      http.getResponseHeaders().set("Allow", method);
+    if (!http.method().equals(method)) {
+      http.setHeader("Allow", method);
       throw new Refusal(405, "This path only accepts " + method + ".");
     }
   }
@@ -104,7 +104,7 @@ public final class Exchange {
   private boolean readBodyBeyond(int bytes) throws IOException {
     byte[] piece = new byte[PIECE_BYTES];
     while (body.size() <= bytes) {
-      int length = http.getRequestBody().read(piece);
+      int length = http.body().read(piece);
       if (length < 0) {
         return false;
       }
@@ -152,7 +152,7 @@ public final class Exchange {
   /** Sends a refusal, as the last event if the response has begun. */
   public void refuse(Refusal refusal) throws IOException {
     var event = Map.of("refusal", String.valueOf(refusal.getMessage()), "status", refusal.status());
-    if (streaming) {
+    if (stream != null) {
       write(event, "\n");
     } else {
       StringWriter json = new StringWriter();
@@ -166,27 +166,21 @@ public final class Exchange {
 
   /** Closing with unread input would reset the connection, and the browser would lose the reply. */
   private void discardBody() throws IOException {
-    http.getResponseBody().flush();
     byte[] piece = new byte[PIECE_BYTES];
     int length = 0;
     for (int left = MAX_DISCARDED_BYTES; left > 0 && length >= 0; left -= length) {
-      length = http.getRequestBody().read(piece);
+      length = http.body().read(piece);
     }
   }
 
-  void send(int status, String type, byte[] content) throws IOException {
-    http.getResponseHeaders().set("Content-Type", type + "; charset=utf-8");
-    if (http.getRequestMethod().equals("HEAD")) {
-      http.sendResponseHeaders(status, -1);
-    } else {
-      http.sendResponseHeaders(status, content.length);
-      http.getResponseBody().write(content);
-    }
+  void send(int status, String type, byte[] content) {
+    http.setHeader("Content-Type", type + "; charset=utf-8");
+    http.send(status, content);
   }
 
-  void redirect(String location) throws IOException {
-    http.getResponseHeaders().set("Location", location);
-    http.sendResponseHeaders(302, -1);
+  void redirect(String location) {
+    http.setHeader("Location", location);
+    http.send(302, new byte[0]);
   }
 
   /** Sends one event of a stream. */
@@ -205,23 +199,22 @@ public final class Exchange {
   }
 
   private void writeLine(@Nullable Object event) throws IOException {
-    if (!streaming) {
-      http.getResponseHeaders().set("X-Accel-Buffering", "no"); // for nginx
+    if (stream == null) {
+      http.setHeader("X-Accel-Buffering", "no"); // for nginx
       begin("application/x-ndjson");
     }
     write(event, "\n");
     check.run();
   }
 
-  private void begin(String type) throws IOException {
-    streaming = true;
-    http.getResponseHeaders().set("Content-Type", type + "; charset=utf-8");
-    http.sendResponseHeaders(200, 0);
+  private void begin(String type) {
+    http.setHeader("Content-Type", type + "; charset=utf-8");
+    stream = http.stream();
   }
 
   /** Writes in pieces, since JSON takes six bytes for each control character of a binary value. */
   private void write(@Nullable Object value, String end) throws IOException {
-    Writer out = new BufferedWriter(new OutputStreamWriter(http.getResponseBody(), UTF_8));
+    Writer out = new BufferedWriter(new OutputStreamWriter(Objects.requireNonNull(stream), UTF_8));
     if (value != null) {
       JsonWriter.write(value, out);
     }

@@ -1,49 +1,49 @@
 package io.miniredis.console.http;
 
 import io.miniredis.backport.Threads;
-import java.util.ArrayDeque;
+import io.miniredis.server.http.HttpExchange;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Queue;
-import java.util.concurrent.Executor;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
  * The threads of HTTP requests. A request that is overdue is interrupted, which closes its
  * connection.
  *
- * <p>The JDK's server reads a request on its thread, so every request is anonymous at first.
- * Anonymous requests have a small share of the threads, and a short deadline. While others wait for
- * that share, the deadline shrinks with their number. So a stranger who sends slowly delays a user
- * by a moment, and cannot keep the user out.
+ * <p>Every request is anonymous at first. Anonymous requests have a small share of the threads, and
+ * never wait for their peer: they get a thread when their input has arrived, and their response is
+ * buffered.
  *
  * <p>A request with a valid token leaves the share. It may take any time while it makes progress,
  * so live views stay open.
  */
-public final class RequestThreads implements Executor, AutoCloseable {
-  static final int MAX_ANONYMOUS = 32;
+public final class RequestThreads implements AutoCloseable {
+  private static final int MAX_ANONYMOUS = 16;
   private static final int MAX_THREADS = 128;
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
   private static final long ANONYMOUS_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final long CONTENDED_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long CHECK_MILLIS = 100;
 
-  private final Queue<Runnable> waiting = new ArrayDeque<>();
-  private final Map<Thread, Long> anonymousSince = new LinkedHashMap<>(); // the oldest is first
+  private final Set<HttpExchange> waiting = new LinkedHashSet<>();
+  private final Map<Thread, Long> anonymousSince = new HashMap<>();
   private final Map<Thread, Long> lastProgress = new HashMap<>();
   private int starting;
   private final LongSupplier nanos;
+  private final Consumer<HttpExchange> handler;
   private final ExecutorService pool =
       Executors.newCachedThreadPool(Threads.daemons("mini-redis-console"));
   private final ScheduledExecutorService watchdog =
       Executors.newSingleThreadScheduledExecutor(Threads.daemons("mini-redis-console-watchdog"));
 
-  public RequestThreads(LongSupplier nanos) {
+  public RequestThreads(LongSupplier nanos, Consumer<HttpExchange> handler) {
+    this.handler = handler;
     this.nanos = nanos;
     var unused =
         watchdog.scheduleWithFixedDelay(
@@ -51,10 +51,14 @@ public final class RequestThreads implements Executor, AutoCloseable {
   }
 
   /** Runs a request as soon as there is a thread for it. */
-  @Override
-  public synchronized void execute(Runnable request) {
+  public synchronized void execute(HttpExchange request) {
+    request.onDisconnect(() -> cancel(request));
     waiting.add(request);
     startWaiting();
+  }
+
+  private synchronized void cancel(HttpExchange request) {
+    waiting.remove(request);
   }
 
   private void startWaiting() {
@@ -62,16 +66,17 @@ public final class RequestThreads implements Executor, AutoCloseable {
         && !pool.isShutdown()
         && starting + anonymousSince.size() < MAX_ANONYMOUS
         && starting + anonymousSince.size() + lastProgress.size() < MAX_THREADS) {
-      Runnable request = waiting.remove();
+      HttpExchange request = waiting.iterator().next();
+      waiting.remove(request);
       pool.execute(() -> run(request));
       starting++;
     }
   }
 
-  private void run(Runnable request) {
+  private void run(HttpExchange request) {
     begin();
     try {
-      request.run();
+      handler.accept(request);
     } finally {
       end();
     }
@@ -102,16 +107,14 @@ public final class RequestThreads implements Executor, AutoCloseable {
 
   private synchronized void interruptOverdue() {
     long now = nanos.getAsLong();
-    long contended = CONTENDED_NANOS / (1 + 2 * waiting.size() / MAX_ANONYMOUS);
-    int wanted = waiting.size();
-    for (Map.Entry<Thread, Long> request : anonymousSince.entrySet()) {
-      if (now - request.getValue() > (wanted-- > 0 ? contended : ANONYMOUS_NANOS)) {
-        request.getKey().interrupt();
-      }
-    }
-    lastProgress.forEach(
+    interruptBefore(now - ANONYMOUS_NANOS, anonymousSince);
+    interruptBefore(now - PATIENCE_NANOS, lastProgress);
+  }
+
+  private static void interruptBefore(long deadline, Map<Thread, Long> times) {
+    times.forEach(
         (thread, since) -> {
-          if (now - since > PATIENCE_NANOS) {
+          if (since - deadline < 0) {
             thread.interrupt();
           }
         });

@@ -3,6 +3,7 @@ package io.miniredis.cluster.bus;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.netty.channel.Channel;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -38,7 +39,7 @@ final class InboundLink extends Link {
     peer.receive(payload);
     trust = peer;
     bus.security.add(peer, channel);
-    bus.authenticated(channel);
+    PreAuthGuard.release(channel);
     return true;
   }
 

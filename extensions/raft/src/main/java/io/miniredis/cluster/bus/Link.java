@@ -1,7 +1,6 @@
 package io.miniredis.cluster.bus;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.miniredis.server.tls.TlsContext;
 import io.netty.buffer.ByteBuf;
@@ -29,7 +28,6 @@ abstract class Link extends ByteToMessageDecoder {
   private static final int HEADER_BYTES = Integer.BYTES + Long.BYTES;
   private static final int MAX_HANDSHAKE_BYTES = 512;
   private static final int MAX_PAYLOAD_BYTES = 1 << 30;
-  private static final int HANDSHAKE_SECONDS = 10;
 
   boolean authenticated;
   @Nullable PeerTrust trust;
@@ -88,22 +86,6 @@ abstract class Link extends ByteToMessageDecoder {
     ByteBuf frame = channel.alloc().buffer(HEADER_BYTES + payload.length);
     channel.writeAndFlush(
         frame.writeInt(payload.length).writeLong(id).writeBytes(payload), channel.voidPromise());
-  }
-
-  @Override
-  public void handlerAdded(ChannelHandlerContext context) {
-    var timeout =
-        context
-            .executor()
-            .schedule(
-                () -> {
-                  if (!authenticated) {
-                    context.close();
-                  }
-                },
-                HANDSHAKE_SECONDS,
-                SECONDS);
-    context.channel().closeFuture().addListener(closed -> timeout.cancel(false));
   }
 
   @Override

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A connection to one service of another node, with its open requests. For the bus thread only. */
 final class OutboundLink extends Link {
+  private static final int HANDSHAKE_SECONDS = 10;
   private static final long RECONNECT_NANOS = MILLISECONDS.toNanos(50);
   private static final long MAX_SILENCE_NANOS = SECONDS.toNanos(5);
   private static final long MAX_DETOUR_NANOS = SECONDS.toNanos(5);
@@ -52,6 +53,14 @@ final class OutboundLink extends Link {
   void connected(Channel connection) {
     channel = connection;
     connection.closeFuture().addListener(done -> closedByPeer());
+    Runnable giveUp =
+        () -> {
+          if (!authenticated) {
+            connection.close();
+          }
+        };
+    var timeout = connection.eventLoop().schedule(giveUp, HANDSHAKE_SECONDS, SECONDS);
+    connection.closeFuture().addListener(done -> timeout.cancel(false));
     if (closed == null) {
       send(connection, 0, transcript.getBytes(UTF_8));
     } else {

@@ -3,6 +3,7 @@ package io.miniredis.cluster.bus;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.miniredis.server.admission.PreAuthBudget;
 import io.miniredis.server.cluster.spi.BusAccess;
 import io.miniredis.server.cluster.spi.ClusterBus;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -10,6 +11,7 @@ import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.net.AcceptFailureHandler;
+import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -32,7 +34,6 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -58,7 +59,6 @@ public final class TcpBus implements ClusterBus {
   private static final int REQUEST_MILLIS = 5000;
   private static final int CONNECT_MILLIS = 2000;
   private static final int EXPIRY_MILLIS = 100;
-  static final int MAX_HANDSHAKES = 48; // of inbound connections
 
   private record Route(NodeAddress node, BusService service) {}
 
@@ -79,7 +79,7 @@ public final class TcpBus implements ClusterBus {
       new ConcurrentHashMap<>();
   private final Map<Route, OutboundLink> links = new HashMap<>();
   private final Set<OutboundLink> draining = new HashSet<>(); // already replaced in links
-  private final Set<Channel> handshakes = new LinkedHashSet<>(); // of the bus thread
+  private volatile PreAuthBudget budget = new PreAuthBudget(0); // until it shares a server's
   private @Nullable Renewal renewal; // of the bus thread
   private volatile Consumer<NodeAddress> disconnectListener = node -> {};
   private volatile boolean quarantined = true;
@@ -124,6 +124,11 @@ public final class TcpBus implements ClusterBus {
   }
 
   @Override
+  public void share(PreAuthBudget serversBudget) {
+    budget = serversBudget;
+  }
+
+  @Override
   public void start(Function<byte[], CompletableFuture<byte[]>> handler) throws IOException {
     serve(
         BusService.NODE,
@@ -134,7 +139,7 @@ public final class TcpBus implements ClusterBus {
         new ServerBootstrap()
             .group(loop)
             .channel(NioServerSocketChannel.class)
-            .handler(new AcceptFailureHandler(listener -> false))
+            .handler(new AcceptFailureHandler())
             .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childHandler(pipeline(this::accept))
             .bind(address)
@@ -176,21 +181,13 @@ public final class TcpBus implements ClusterBus {
     return bind.endsWith("*") ? new InetSocketAddress(port) : new InetSocketAddress(bind, port);
   }
 
-  /** Strangers must not use up the descriptors, so the oldest unfinished handshake gives way. */
+  /** Its TLS handshake begins at once: Raft must not wait in a queue with other ports' peers. */
   private Link accept(NioSocketChannel channel) {
-    handshakes.add(channel);
-    channel.closeFuture().addListener(closed -> handshakes.remove(channel));
-    if (handshakes.size() > MAX_HANDSHAKES) {
-      Channel oldest = handshakes.iterator().next();
-      handshakes.remove(oldest);
-      oldest.close();
+    PreAuthGuard guard = PreAuthGuard.install(channel, budget);
+    if (security.tlsContext() != null) {
+      guard.ticket().add(PreAuthGuard.HANDSHAKE_BYTES);
     }
     return new InboundLink(this, channel.remoteAddress().getAddress());
-  }
-
-  /** Notes that a peer has proved that it belongs to the cluster. */
-  void authenticated(Channel channel) {
-    handshakes.remove(channel);
   }
 
   private ChannelInitializer<NioSocketChannel> pipeline(Function<NioSocketChannel, Link> link) {

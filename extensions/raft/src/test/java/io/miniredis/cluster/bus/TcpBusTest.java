@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.cluster.testing.Addresses;
+import io.miniredis.server.admission.PreAuthBudget;
 import io.miniredis.server.cluster.spi.BusSecrets;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
@@ -221,15 +222,18 @@ class TcpBusTest {
 
   @Test
   void silentStrangersHoldFewDescriptorsAndLockNoNodeOut() throws IOException {
-    echo(address, secret("same"));
+    PreAuthBudget budget = new PreAuthBudget(0);
+    budget.limitConnections(() -> 8);
+    echo(address, secret("same")).share(budget);
     List<Socket> strangers = new ArrayList<>();
     try {
-      for (int i = 0; i <= TcpBus.MAX_HANDSHAKES; i++) {
+      for (int i = 0; i < 8; i++) {
         strangers.add(new Socket(address.host(), address.busPort()));
       }
       assertThat(ask(secret("same"), MESSAGE)).isEqualTo(MESSAGE);
-      strangers.get(0).setSoTimeout(1000); // well before the time limit of a handshake
+      strangers.get(0).setSoTimeout(30_000);
       assertThat(strangers.get(0).getInputStream().read()).isEqualTo(-1);
+      assertThat(budget.size()).isEqualTo(7);
     } finally {
       for (Socket stranger : strangers) {
         stranger.close();

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * PING and INFO get an error first, since redis-py and redis-rb give up at an error reply.
  */
 public final class SentinelSession {
+  /** Replies beyond this size are sent before the next command of a pipeline runs. */
+  public static final int MAX_UNSENT_BYTES = 4 * 1024;
+
   private static final int MAX_INPUT_BYTES = 32 * 1024;
   private static final int MAX_ARGUMENTS = 128;
   private static final int MAX_ECHO_LENGTH = 64;
@@ -42,6 +45,9 @@ public final class SentinelSession {
   public interface Transport {
     /** Runs a task on the connection's thread. Any thread may call it. */
     void execute(Runnable task);
+
+    /** Notes that the client may run commands; false if {@code maxclients} has no slot for it. */
+    boolean admit();
 
     /** Sends bytes, and closes the connection after them if they are the last. */
     void send(byte[] bytes, boolean last);
@@ -119,6 +125,9 @@ public final class SentinelSession {
           && decoder.decode(input, at, input.length)) {
         at = decoder.end();
         runDecoded();
+        if (out.size() > MAX_UNSENT_BYTES && !closing) {
+          flush();
+        }
       }
     } catch (ProtocolException e) {
       fail("ERR " + e.getMessage());
@@ -275,11 +284,16 @@ public final class SentinelSession {
       throw WRONG_PASSWORD;
     }
     authenticated = !password.isEmpty();
+    requireAuthentication();
   }
 
   private void requireAuthentication() {
     if (!authenticated && !password.isEmpty()) {
       throw NO_AUTH;
+    }
+    if (!connection.admit()) {
+      closing = true;
+      throw CommandError.of("ERR max number of clients reached");
     }
   }
 
@@ -352,7 +366,7 @@ public final class SentinelSession {
   private void flush() {
     if (out.size() > 0 || closing) {
       byte[] bytes = out.toBytes();
-      out.clear();
+      out.trim();
       connection.send(bytes, closing);
     }
   }

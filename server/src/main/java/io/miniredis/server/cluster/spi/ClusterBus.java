@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.spi;
 
+import io.miniredis.server.admission.PreAuthBudget;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -21,6 +22,9 @@ public interface ClusterBus extends AutoCloseable {
    * Messages have about 1 MB at most, unless a client publishes a larger one.
    */
   CompletableFuture<byte[]> request(NodeAddress node, byte[] message);
+
+  /** Sets the budget for peers that have not authenticated, before {@link #start}. */
+  default void share(PreAuthBudget budget) {}
 
   /** The access control of this bus; null if only nodes of the same JVM can reach it. */
   default @Nullable BusAccess access() {

@@ -2,6 +2,8 @@ package io.miniredis.server.engine.client;
 
 import io.miniredis.server.acl.Users;
 import java.util.Collection;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -13,7 +15,9 @@ public final class SessionRegistry {
   private static final int IN_FLIGHT_BYTES = 16 * 1024;
 
   private final ConcurrentSkipListMap<Long, Session> byId = new ConcurrentSkipListMap<>();
-  private final AtomicInteger count = new AtomicInteger();
+  private final AtomicInteger count = new AtomicInteger(); // of the slots of maxclients
+  private final AtomicInteger sessionsWithSlot = new AtomicInteger();
+  private final Set<Session> withoutSlot = ConcurrentHashMap.newKeySet();
   private final AtomicLong lastId = new AtomicLong();
 
   /** Counts one more client; false if there are {@code max} already. */
@@ -37,12 +41,36 @@ public final class SessionRegistry {
 
   /** Adds a session for all to see; its connection must be ready by then. */
   public void opened(Session session) {
+    sessionsWithSlot.incrementAndGet();
     byId.put(session.id(), session);
+  }
+
+  /** As {@link #opened}, for a client that is not admitted before it has authenticated. */
+  public void openedWithoutSlot(Session session) {
+    withoutSlot.add(session);
+    byId.put(session.id(), session);
+  }
+
+  /** Gives a session a slot, unless it has one; false if there are {@code max} clients already. */
+  public boolean admit(Session session, long max) {
+    if (!withoutSlot.contains(session)) {
+      return true;
+    }
+    if (!admit(max)) {
+      return false;
+    }
+    if (withoutSlot.remove(session)) {
+      sessionsWithSlot.incrementAndGet();
+    } else {
+      leave(); // another thread has killed it
+    }
+    return true;
   }
 
   /** Removes a session whose connection has ended. */
   public void closed(Session session) {
-    if (byId.remove(session.id()) != null) {
+    if (byId.remove(session.id()) != null && !withoutSlot.remove(session)) {
+      sessionsWithSlot.decrementAndGet();
       count.decrementAndGet();
     }
   }
@@ -123,7 +151,18 @@ public final class SessionRegistry {
     return byId.values();
   }
 
+  /** The number of clients, with those that have not authenticated yet. */
   public int count() {
+    return count.get() + withoutSlot.size();
+  }
+
+  /** The number of clients that count for {@code maxclients}. */
+  public int slots() {
     return count.get();
+  }
+
+  /** The number of sessions that count for {@code maxmemory}. */
+  public int sessionsWithSlot() {
+    return sessionsWithSlot.get();
   }
 }

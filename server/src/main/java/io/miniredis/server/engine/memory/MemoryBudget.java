@@ -304,7 +304,7 @@ public final class MemoryBudget {
 
   /** The bytes that are used, without the buffers of clients. */
   public long stored() {
-    long bytes = startup() + sessionRegistry.count() * Session.IDLE_BYTES;
+    long bytes = startup() + sessionRegistry.sessionsWithSlot() * Session.IDLE_BYTES;
     for (int i = 0; i < parts.size(); i++) { // no iterator: this runs for commands
       bytes += parts.get(i).getAsLong();
     }
@@ -321,7 +321,7 @@ public final class MemoryBudget {
 
   /** The bytes that clients use: their sessions, unexecuted input, and unread replies. */
   public long clients() {
-    return sessionRegistry.count() * Session.IDLE_BYTES + buffered();
+    return sessionRegistry.sessionsWithSlot() * Session.IDLE_BYTES + buffered();
   }
 
   private long buffered() {

@@ -7,11 +7,23 @@ public final class TlsDetector {
   private static final int HANDSHAKE = 0x16; // the type of the first record (RFC 8446, 5.1)
   private static final int MAJOR_VERSION = 3;
 
+  private static final int HEADER_BYTES = 5; // the type, the version and the length
+  private static final int MAX_RECORD_BYTES = 1 << 14;
+
   private TlsDetector() {}
 
   /** Whether the first byte can begin a TLS record. */
   static boolean mayBegin(ByteBuf in) {
     return in.isReadable() && in.getByte(in.readerIndex()) == HANDSHAKE;
+  }
+
+  /** Whether the bytes are only a part of a first record that may be valid. */
+  static boolean isIncomplete(ByteBuf in) {
+    if (in.readableBytes() < HEADER_BYTES) {
+      return true;
+    }
+    int length = in.getUnsignedShort(in.readerIndex() + HEADER_BYTES - Short.BYTES);
+    return begins(in) && length <= MAX_RECORD_BYTES && in.readableBytes() < HEADER_BYTES + length;
   }
 
   /** Whether the bytes begin a TLS handshake; no command begins like that. */

@@ -1,7 +1,9 @@
 package io.miniredis.server.net.tls;
 
+import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.miniredis.server.tls.TlsContext;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
@@ -9,70 +11,42 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The TLS handshake of one connection. It allocates nothing for a peer that has not begun a
- * handshake. After the handshake it adds the connection to the pipeline, and stays there to handle
- * TLS errors.
+ * The TLS handshake of one connection. It begins when the peer's first record is complete, and the
+ * budget has room for it. After the handshake it adds the connection to the pipeline, and stays
+ * there to handle TLS errors.
  *
- * <p>Only the peer's time counts for the time limit: its timer stands still while the handshake
- * waits for a worker, or runs there.
+ * <p>Only the peer's time counts for the budget's deadline, not the wait for room or for a worker.
  */
 final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(TlsHandshakeHandler.class);
   private static final long CLOSE_MILLIS = 500; // for the peer to read our last record
 
-  final long number; // in the order of their start
-
   private final TlsHandshakes all;
+  private final PreAuthGuard guard;
   private final TlsContext context;
-  private final TlsHandshakes.Admission admission;
-  private final AtomicBoolean hasPlace = new AtomicBoolean(true);
-  private volatile @Nullable ChannelHandlerContext ctx;
-  private volatile long silentSince = System.nanoTime(); // since when the server waits for the peer
-  private volatile int tasks; // that workers have; changed by the event loop
-  private volatile boolean abandoned;
-  private long nanosLeft = TimeUnit.MILLISECONDS.toNanos(TlsHandshakes.LIMIT_MILLIS);
-  private @Nullable ScheduledFuture<?> limit;
+  private final Consumer<SSLSession> secured;
+  private @Nullable ByteBuf early; // the input until the handshake begins; on the heap
+  private boolean queued;
+  private int tasks; // that workers have
+  private @Nullable Runnable lastTask;
   private @Nullable SslHandler tls;
   private boolean done;
 
-  /** Begins with a connection that has a {@code maxclients} slot. */
   TlsHandshakeHandler(
-      TlsHandshakes all, long number, TlsContext context, TlsHandshakes.Admission admission) {
+      TlsHandshakes all, PreAuthGuard guard, TlsContext context, Consumer<SSLSession> secured) {
     this.all = all;
-    this.number = number;
+    this.guard = guard;
     this.context = context;
-    this.admission = admission;
-  }
-
-  @Override
-  public void handlerAdded(ChannelHandlerContext ctx) {
-    this.ctx = ctx;
-    startTimer(ctx);
-    all.began(this, ctx.channel());
-  }
-
-  private void startTimer(ChannelHandlerContext ctx) {
-    limit =
-        ctx.executor()
-            .schedule(() -> refuse("the handshake timed out"), nanosLeft, TimeUnit.NANOSECONDS);
-  }
-
-  private void stopTimer() {
-    if (limit != null) {
-      nanosLeft = limit.getDelay(TimeUnit.NANOSECONDS);
-      limit.cancel(false);
-      limit = null;
-    }
+    this.secured = secured;
   }
 
   @Override
@@ -82,63 +56,71 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
       return;
     }
     ByteBuf in = (ByteBuf) message;
-    if (!TlsDetector.mayBegin(in)) {
-      in.release();
-      refuse("plaintext connection on the TLS port");
-      return;
+    ByteBuf first = early == null ? Unpooled.buffer(in.readableBytes()) : early;
+    early = first.writeBytes(in);
+    in.release();
+    if (!TlsDetector.mayBegin(first)) {
+      refuse(ctx, "plaintext connection on the TLS port");
+    } else if (!queued && !TlsDetector.isIncomplete(first)) {
+      queued = true;
+      guard.suspend();
+      guard.ticket().reserve(PreAuthGuard.HANDSHAKE_BYTES, () -> onLoop(ctx, () -> begin(ctx)));
     }
-    SslHandler handler = new SslHandler(context.accept(), task -> work(ctx, task));
-    handler.setHandshakeTimeoutMillis(0); // TlsHandshakes has its own time limit
-    handler.setCloseNotifyFlushTimeoutMillis(CLOSE_MILLIS);
-    tls = handler;
-    ctx.pipeline().addFirst(handler, new UnflushedWrites());
-    ctx.pipeline().fireChannelRead(message);
   }
 
-  /** Gives a task to a worker, which drops it if the connection has ended meanwhile. */
+  private void begin(ChannelHandlerContext ctx) {
+    ByteBuf first = early;
+    early = null;
+    if (first == null || !ctx.channel().isActive()) {
+      return;
+    }
+    try {
+      SslHandler handler = new SslHandler(context.accept(), task -> work(ctx, task));
+      handler.setHandshakeTimeoutMillis(0); // the budget has the deadline
+      handler.setCloseNotifyFlushTimeoutMillis(CLOSE_MILLIS);
+      tls = handler;
+      ChannelHandlerContext socket = ctx.pipeline().context(guard);
+      ctx.pipeline()
+          .addAfter(socket.name(), null, new UnflushedWrites())
+          .addAfter(socket.name(), null, handler);
+      guard.resume();
+      socket.fireChannelRead(first).fireChannelReadComplete();
+    } catch (RuntimeException e) {
+      exceptionCaught(ctx, e);
+    }
+  }
+
+  /** Gives a task to a worker. */
   void work(ChannelHandlerContext ctx, Runnable task) {
-    tasks = tasks + 1;
-    stopTimer();
-    all.work(
+    tasks++;
+    if (!done) {
+      guard.suspend();
+    }
+    lastTask =
         () -> {
-          if (abandoned) {
-            return;
-          }
           try {
             task.run();
           } finally {
-            afterWork(ctx);
+            onLoop(ctx, this::afterWork);
           }
-        });
+        };
+    all.work(lastTask);
   }
 
-  private void afterWork(ChannelHandlerContext ctx) {
-    try {
-      ctx.executor()
-          .execute(
-              () -> {
-                silentSince = System.nanoTime();
-                tasks = tasks - 1;
-                if (tasks == 0 && !done) {
-                  startTimer(ctx);
-                }
-              });
-    } catch (RejectedExecutionException e) {
-      // the server is shutting down
+  private void afterWork() {
+    if (--tasks == 0) {
+      lastTask = null;
+      if (!done) {
+        guard.resume();
+      }
     }
   }
 
-  /** Whether the server has waited longer than that for the peer. */
-  boolean isStalled(long nanos) {
-    return tasks == 0 && System.nanoTime() - silentSince > nanos;
-  }
-
-  /** Closes the connection, and frees its slot at once. */
-  void evict() {
-    releaseSlot();
-    ChannelHandlerContext c = ctx;
-    if (c != null) {
-      c.executor().execute(() -> refuse("too many pending handshakes"));
+  private static void onLoop(ChannelHandlerContext ctx, Runnable task) {
+    try {
+      ctx.executor().execute(task);
+    } catch (RejectedExecutionException e) {
+      // the server is shutting down
     }
   }
 
@@ -148,10 +130,12 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
       if (completion.isSuccess()) {
         succeeded(ctx);
       } else {
-        refuse(reason(completion.cause()));
+        refuse(ctx, reason(completion.cause()));
       }
     } else if (event instanceof SslCloseCompletionEvent) {
       ctx.executor().execute(() -> endInput(ctx)); // after the commands that came with it
+    } else if (event instanceof ChannelInputShutdownEvent && !done) {
+      ctx.close(); // a relay that has handed over allows half-closure
     } else {
       ctx.fireUserEventTriggered(event);
     }
@@ -168,27 +152,27 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
 
   private void succeeded(ChannelHandlerContext ctx) {
     SslHandler handler = tls;
-    if (done || handler == null || !hasPlace.compareAndSet(true, false)) {
+    if (done || handler == null || !ctx.channel().isActive()) {
       return; // it has been evicted
     }
-    end();
+    done = true;
+    guard.resume();
+    guard.ticket().endReservation(PreAuthGuard.TLS_BYTES);
     if (!context.resumes()) {
       handler.engine().getSession().invalidate();
     }
-    admission.admit(ctx.channel(), handler.engine().getSession());
+    secured.accept(handler.engine().getSession());
   }
 
-  private void refuse(String why) {
-    ChannelHandlerContext c = ctx;
-    if (done || c == null) {
+  private void refuse(ChannelHandlerContext ctx, String why) {
+    if (done) {
       return;
     }
-    end();
-    abandoned = true;
-    if (c.channel().isActive()) {
-      admission.refused(c.channel(), why);
+    done = true;
+    if (ctx.channel().isActive()) {
+      all.failures.log(ctx.channel(), why);
     }
-    c.close();
+    ctx.close();
   }
 
   private static String reason(@Nullable Throwable cause) {
@@ -213,25 +197,11 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
     return text == null || text.equals("Unexpected exception");
   }
 
-  private void end() {
-    done = true;
-    stopTimer();
-    all.ended(this);
-  }
-
-  private void releaseSlot() {
-    if (hasPlace.compareAndSet(true, false)) {
-      admission.leave();
-    }
-  }
-
   @Override
   public void handlerRemoved(ChannelHandlerContext ctx) {
-    abandoned = true;
-    if (!done) {
-      end();
+    if (lastTask != null) {
+      all.cancel(lastTask);
     }
-    releaseSlot();
   }
 
   @Override
@@ -239,12 +209,12 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
     Throwable within = cause instanceof DecoderException ? cause.getCause() : cause;
     if (within instanceof SSLException) {
       LOG.debug("TLS error on the connection from {}", ctx.channel().remoteAddress(), within);
-      refuse(reason(within));
+      refuse(ctx, reason(within));
       ctx.close();
     } else if (done) {
       ctx.fireExceptionCaught(cause);
     } else {
-      refuse(String.valueOf(cause.getMessage()));
+      refuse(ctx, String.valueOf(cause.getMessage()));
     }
   }
 }

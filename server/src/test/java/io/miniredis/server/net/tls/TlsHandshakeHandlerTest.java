@@ -2,6 +2,7 @@ package io.miniredis.server.net.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.admission.PreAuthBudget;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.testing.TestCertificates;
@@ -10,53 +11,31 @@ import io.miniredis.server.tls.TlsContext;
 import io.miniredis.testkit.Await;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.ssl.SslHandler;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One TLS handshake, with a manual clock. */
+/** One TLS handshake. */
 class TlsHandshakeHandlerTest {
   @TempDir private Path directory;
   private TestCertificates authority;
   private TlsContext context;
-  private final Door door = new Door();
-  private final TlsHandshakes handshakes = new TlsHandshakes(door);
-
-  /** Records the results of handshakes. */
-  private static final class Door implements TlsHandshakes.Admission {
-    private int admitted;
-    private int left;
-    private final List<String> refused = new ArrayList<>();
-
-    @Override
-    public void admit(Channel channel, SSLSession session) {
-      admitted++;
-    }
-
-    @Override
-    public void leave() {
-      left++;
-    }
-
-    @Override
-    public void refused(Channel channel, String why) {
-      refused.add(why);
-    }
-  }
+  private final PreAuthBudget budget = new PreAuthBudget(0);
+  private final List<String> refused = new ArrayList<>();
+  private final TlsHandshakes handshakes =
+      new TlsHandshakes(budget, (channel, why) -> refused.add(why));
 
   @BeforeEach
   void prepare() throws Exception {
@@ -72,14 +51,13 @@ class TlsHandshakeHandlerTest {
   @AfterEach
   void end() {
     handshakes.close();
-    assertThat(handshakes.size()).isZero();
+    assertThat(budget.size()).isZero();
   }
 
   private EmbeddedChannel connect() {
     EmbeddedChannel channel = new EmbeddedChannel();
-    channel.freezeTime();
-    channel.pipeline().addLast(handshakes.begin(context));
-    assertThat(handshakes.size()).isEqualTo(1);
+    handshakes.begin(channel, context, session -> {});
+    assertThat(budget.size()).isEqualTo(1);
     return channel;
   }
 
@@ -92,35 +70,18 @@ class TlsHandshakeHandlerTest {
   }
 
   @Test
-  void aSilentPeerIsDisconnectedAfterTenSeconds() {
+  void theHandshakeBeginsOnlyWhenTheFirstRecordIsComplete() throws Exception {
     EmbeddedChannel channel = connect();
-    channel.advanceTimeBy(9_999, TimeUnit.MILLISECONDS);
-    channel.runScheduledPendingTasks();
-    assertThat(channel.isOpen()).isTrue();
-    channel.advanceTimeBy(1, TimeUnit.MILLISECONDS);
-    channel.runScheduledPendingTasks();
-    assertThat(channel.isOpen()).isFalse();
-    assertThat(door.refused).containsExactly("the handshake timed out");
-    assertThat(door.left).isEqualTo(1);
-  }
-
-  @Test
-  void aPeerThatStopsDuringTheHandshakeIsDisconnectedToo() throws Exception {
-    EmbeddedChannel channel = connect();
+    CompletableFuture<Void> busy = occupyWorkers();
     ByteBuf hello = hello();
-    channel.writeInbound(hello.readRetainedSlice(1));
-    channel.advanceTimeBy(5, TimeUnit.SECONDS);
-    channel.runScheduledPendingTasks();
-    channel.writeInbound(hello.readRetainedSlice(40));
-    hello.release();
-    assertThat(channel.isOpen()).isTrue();
-    channel.advanceTimeBy(5, TimeUnit.SECONDS);
-    channel.runScheduledPendingTasks();
-    channel.runPendingTasks();
-    assertThat(channel.isOpen()).isFalse();
-    assertThat(door.refused).containsExactly("the handshake timed out");
-    assertThat(door.left).isEqualTo(1);
+    while (hello.isReadable()) {
+      assertThat(channel.pipeline().get(SslHandler.class)).isNull();
+      channel.writeInbound(hello.readRetainedSlice(1));
+    }
+    assertThat(channel.pipeline().get(SslHandler.class)).isNotNull();
+    channel.pipeline().firstContext().close();
     channel.finishAndReleaseAll();
+    busy.complete(null);
   }
 
   /** Keeps all workers busy until the result is completed. */
@@ -146,26 +107,6 @@ class TlsHandshakeHandlerTest {
   }
 
   @Test
-  void theWaitForAWorkerDoesNotCountForTheTimeLimit() {
-    EmbeddedChannel channel = connect();
-    CompletableFuture<Void> busy = occupyWorkers();
-    channel.advanceTimeBy(4, TimeUnit.SECONDS);
-    work(channel, () -> {});
-    channel.advanceTimeBy(1, TimeUnit.MINUTES);
-    channel.runPendingTasks();
-    busy.complete(null);
-    awaitWorkers();
-    channel.runPendingTasks();
-
-    channel.advanceTimeBy(5_999, TimeUnit.MILLISECONDS);
-    channel.runPendingTasks();
-    assertThat(channel.isOpen()).isTrue();
-    channel.advanceTimeBy(1, TimeUnit.MILLISECONDS);
-    channel.runPendingTasks();
-    assertThat(door.refused).containsExactly("the handshake timed out");
-  }
-
-  @Test
   void theWorkOfAClosedHandshakeIsDropped() {
     EmbeddedChannel channel = connect();
     CompletableFuture<Void> busy = occupyWorkers();
@@ -184,26 +125,14 @@ class TlsHandshakeHandlerTest {
     channel.writeInbound(Unpooled.copiedBuffer(new byte[] {'P', 'I', 'N', 'G'}));
     assertThat(channel.isOpen()).isFalse();
     assertThat(channel.<Object>readOutbound()).isNull();
-    assertThat(door.refused).containsExactly("plaintext connection on the TLS port");
-    assertThat(door.left).isEqualTo(1);
+    assertThat(refused).containsExactly("plaintext connection on the TLS port");
   }
 
   @Test
-  void aDisconnectReleasesTheSlotOnce() {
+  void aDisconnectIsNoFailure() {
     EmbeddedChannel channel = connect();
     channel.close();
     channel.runPendingTasks();
-    assertThat(door.left).isEqualTo(1);
-    assertThat(door.refused).isEmpty();
-    assertThat(door.admitted).isZero();
-    assertThat(handshakes.evictStalled()).isFalse();
-  }
-
-  @Test
-  void newHandshakesAreNotEvicted() {
-    EmbeddedChannel channel = connect();
-    assertThat(handshakes.evictStalled()).isFalse();
-    channel.close();
-    channel.runPendingTasks();
+    assertThat(refused).isEmpty();
   }
 }

@@ -1,0 +1,313 @@
+package io.miniredis.server.admission;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The memory and file descriptors of all connections that have not authenticated, on every port of
+ * a server. They count neither for {@code maxmemory} nor for {@code maxclients}, so they cannot
+ * cost a key, a write or a client's slot. Thread-safe; no peer is called under the lock.
+ *
+ * <p>A connection is charged for its objects, and for every byte that it has sent or been sent. Any
+ * of these may still be in a buffer, and those of the kernel cannot be measured. A login takes a
+ * few hundred bytes, or a few thousand with TLS.
+ *
+ * <p>A new connection is never refused, since it may be a real client. While the budget suffices,
+ * none is closed. Beyond it, the oldest gives way, among:
+ *
+ * <ol>
+ *   <li>those with far more traffic than a login needs, while they hold a quarter of the budget;
+ *   <li>those for which the server has waited longer than the deadline;
+ *   <li>all, if the budget is exceeded by a quarter, or descriptors run out.
+ * </ol>
+ *
+ * <p>A TLS handshake is too expensive to begin at once for thousands of peers, which may all be
+ * real. So it {@linkplain Ticket#reserve reserves} its memory in 3/4 of the budget, and waits for
+ * an earlier one to finish or to miss the deadline.
+ */
+public final class PreAuthBudget {
+  /** The traffic that one connection may cause, and the most that it is charged for. */
+  public static final long MAX_TRAFFIC = 1 << 20;
+
+  static final long DEADLINE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  static final long LOGIN_TRAFFIC = 24 << 10;
+
+  private static final Logger LOG = LoggerFactory.getLogger(PreAuthBudget.class);
+  private static final long LOG_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final String USED_UP = "the budget for such connections is used up";
+  private static final long MIN_BYTES = 1 << 20;
+  private static final long MAX_BYTES = 16 << 20;
+
+  /** A connection. Any thread may call it. */
+  public interface Peer {
+    /** Closes the connection, whose ticket has ended, unless it has authenticated meanwhile. */
+    void evict(String reason);
+  }
+
+  private final long limit;
+  private final @Nullable LongSupplier clock;
+  private volatile @Nullable LongSupplier maxConnections;
+
+  // The oldest is first in each.
+  private final Set<Ticket> all = new LinkedHashSet<>();
+  private final Set<Ticket> awaited = new LinkedHashSet<>(); // it is the peer's turn
+  private final Set<Ticket> heavy = new LinkedHashSet<>();
+  private final Set<Ticket> reserving = new LinkedHashSet<>();
+  private final Set<Ticket> queued = new LinkedHashSet<>();
+
+  private long used;
+  private long heavyBytes;
+  private long reservedBytes;
+  private long nextLog;
+  private long unlogged;
+
+  /** Creates the budget of a server with so many bytes of working memory. */
+  public PreAuthBudget(long workingBytes) {
+    this(Math.max(MIN_BYTES, Math.min(MAX_BYTES, workingBytes / 4)), null);
+  }
+
+  /**
+   * @param clock in nanoseconds; null for real time, which a server's test clock must not stop
+   */
+  PreAuthBudget(long limit, @Nullable LongSupplier clock) {
+    this.limit = limit;
+    this.clock = clock;
+    nextLog = now();
+  }
+
+  private long now() {
+    return clock == null ? System.nanoTime() : clock.getAsLong();
+  }
+
+  /** Limits the number of connections, by the file descriptors that clients leave. */
+  public void limitConnections(LongSupplier max) {
+    maxConnections = max;
+  }
+
+  /** The number of connections. */
+  public synchronized int size() {
+    return all.size();
+  }
+
+  /** Adds a connection, which is charged nothing yet. */
+  public synchronized Ticket open(Peer peer) {
+    Ticket ticket = new Ticket(peer);
+    all.add(ticket);
+    ticket.resume();
+    return ticket;
+  }
+
+  /** Applies the deadline. Call it several times per second. */
+  public void tick() {
+    enforce(true);
+  }
+
+  /** Evicts connections after a client has taken a file descriptor. */
+  public void enforce() {
+    enforce(false);
+  }
+
+  private void enforce(boolean withReservations) {
+    List<Runnable> actions = new ArrayList<>(0);
+    synchronized (this) {
+      if (all.isEmpty()) {
+        return;
+      }
+      long now = now();
+      grant(actions);
+      if (withReservations) {
+        for (Ticket holder : List.copyOf(reserving)) {
+          if (!queued.isEmpty() && holder.isOverdue(now)) {
+            evict(holder, "its TLS handshake has stalled, and others are waiting", actions);
+            grant(actions);
+          }
+        }
+      }
+      while (evictNext(now, actions)) {
+        grant(actions);
+      }
+    }
+    actions.forEach(Runnable::run);
+  }
+
+  private boolean evictNext(long now, List<Runnable> actions) {
+    LongSupplier max = maxConnections;
+    if (max != null && all.size() > max.getAsLong()) {
+      evict(oldestOfAll(), "file descriptors are running out; raise 'ulimit -n'", actions);
+    } else if (used <= limit) {
+      return false;
+    } else if (heavyBytes > limit / 4 && heavy.size() > 1) {
+      evict(oldest(heavy), USED_UP, actions);
+    } else if (!awaited.isEmpty() && oldest(awaited).isOverdue(now)) {
+      evict(oldest(awaited), USED_UP, actions);
+    } else if (used > limit + limit / 4 && all.size() > 1) {
+      evict(oldestOfAll(), USED_UP, actions);
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  /** Spares those that wait for the server, unless they are the majority. */
+  private Ticket oldestOfAll() {
+    return oldest(2 * awaited.size() > all.size() ? awaited : all);
+  }
+
+  private static Ticket oldest(Set<Ticket> tickets) {
+    return tickets.iterator().next();
+  }
+
+  private static void evict(Ticket ticket, String reason, List<Runnable> actions) {
+    ticket.remove();
+    actions.add(() -> ticket.peer.evict(reason));
+  }
+
+  private void grant(List<Runnable> actions) {
+    while (!queued.isEmpty() && reservedBytes + oldest(queued).reservation <= limit / 4 * 3) {
+      Ticket ticket = oldest(queued);
+      queued.remove(ticket);
+      reserving.add(ticket);
+      reservedBytes += ticket.reservation;
+      used += ticket.reservation;
+      actions.add(Objects.requireNonNull(ticket.onGranted));
+    }
+  }
+
+  /** Logs that a connection was closed: one line in ten seconds, which counts the others. */
+  public void logClosed(@Nullable Object peer, @Nullable Object local, String reason) {
+    long others;
+    synchronized (this) {
+      if (now() - nextLog < 0) {
+        unlogged++;
+        return;
+      }
+      nextLog = now() + LOG_PAUSE_NANOS;
+      others = unlogged;
+      unlogged = 0;
+    }
+    LOG.warn(
+        "Closed a connection that has not authenticated (addr={} laddr={}): {}{}."
+            + " If the peer is unknown, restrict access to this port",
+        peer,
+        local,
+        reason,
+        others == 0 ? "" : ". " + others + " more were closed since the last such warning");
+  }
+
+  /** The share of one connection. Its methods have no effect once it has ended. */
+  public final class Ticket {
+    private final Peer peer;
+    private long bytes; // of its objects
+    private long traffic;
+    private long reservation;
+    private @Nullable Runnable onGranted;
+    private long awaitedSince;
+
+    private Ticket(Peer peer) {
+      this.peer = peer;
+    }
+
+    /** Charges further objects. */
+    public void add(long more) {
+      synchronized (PreAuthBudget.this) {
+        if (all.contains(this)) {
+          bytes += more;
+          used += more;
+        }
+      }
+      enforce();
+    }
+
+    /** Sets the bytes that the connection has sent and been sent so far. */
+    public void traffic(long total) {
+      synchronized (PreAuthBudget.this) {
+        if (all.contains(this)) {
+          long more = Math.min(total, MAX_TRAFFIC) - traffic;
+          traffic += more;
+          used += more;
+          if (traffic > LOGIN_TRAFFIC) {
+            heavyBytes += heavy.add(this) ? traffic : more;
+          }
+        }
+      }
+      enforce();
+    }
+
+    /** Suspends the deadline, since it is the server's turn. */
+    public void suspend() {
+      synchronized (PreAuthBudget.this) {
+        awaited.remove(this);
+      }
+    }
+
+    /** Starts a new deadline after {@link #suspend}. */
+    public void resume() {
+      synchronized (PreAuthBudget.this) {
+        if (all.contains(this) && awaited.add(this)) {
+          awaitedSince = now();
+        }
+      }
+    }
+
+    private boolean isOverdue(long now) {
+      return now - awaitedSince > DEADLINE_NANOS && awaited.contains(this);
+    }
+
+    /**
+     * Reserves memory, once, in the order of the requests.
+     *
+     * @param granted runs on any thread, maybe at once
+     */
+    public void reserve(long more, Runnable granted) {
+      synchronized (PreAuthBudget.this) {
+        if (all.contains(this)) {
+          reservation = more;
+          onGranted = granted;
+          queued.add(this);
+        }
+      }
+      enforce();
+    }
+
+    /** Ends the reservation, of which so many bytes stay in use. */
+    public void endReservation(long keptBytes) {
+      synchronized (PreAuthBudget.this) {
+        unreserve();
+      }
+      add(keptBytes);
+    }
+
+    private void unreserve() {
+      queued.remove(this);
+      if (reserving.remove(this)) {
+        reservedBytes -= reservation;
+        used -= reservation;
+      }
+    }
+
+    /** Ends it, since the connection has authenticated or closed. */
+    public void close() {
+      synchronized (PreAuthBudget.this) {
+        remove();
+      }
+      enforce();
+    }
+
+    private void remove() {
+      if (all.remove(this)) {
+        awaited.remove(this);
+        unreserve();
+        used -= bytes + traffic;
+        heavyBytes -= heavy.remove(this) ? traffic : 0;
+      }
+    }
+  }
+}

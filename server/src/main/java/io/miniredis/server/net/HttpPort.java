@@ -1,0 +1,101 @@
+package io.miniredis.server.net;
+
+import io.miniredis.server.admission.PreAuthBudget;
+import io.miniredis.server.http.HttpExchange;
+import io.miniredis.server.http.HttpListener;
+import io.miniredis.server.net.preauth.PreAuthGuard;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * The port of the metrics or of the console. It has its own thread, so it answers while commands
+ * block the event loops.
+ *
+ * <p>The JDK's HTTP server cannot share the {@link PreAuthBudget}: it hides its connections, and
+ * gives a thread to each request from its first byte.
+ */
+final class HttpPort implements HttpListener {
+  private static final int MIN_READ = 1024;
+  private static final int MAX_READ = 16 * 1024;
+  private static final int END_SECONDS = 2;
+
+  private final EventLoopGroup loop;
+  private final int port;
+
+  /**
+   * @param transport prepares a new connection, and then runs the action that serves it
+   */
+  HttpPort(
+      String bind,
+      int port,
+      PreAuthBudget budget,
+      BiConsumer<Channel, Runnable> transport,
+      Consumer<HttpExchange> handler)
+      throws IOException {
+    var address =
+        new InetSocketAddress(bind.equals("*") ? null : InetAddress.getByName(bind), port);
+    loop =
+        new MultiThreadIoEventLoopGroup(
+            1, new DefaultThreadFactory("mini-redis-http", true), NioIoHandler.newFactory());
+    ChannelFuture bound =
+        new ServerBootstrap()
+            .group(loop)
+            .channel(NioServerSocketChannel.class)
+            .handler(new AcceptFailureHandler())
+            // No pool: it would keep direct memory that a small server needs for its clients.
+            .childOption(ChannelOption.ALLOCATOR, new UnpooledByteBufAllocator(false))
+            .childOption(
+                ChannelOption.RECVBUF_ALLOCATOR,
+                new AdaptiveRecvByteBufAllocator(MIN_READ, MIN_READ, MAX_READ))
+            .childHandler(
+                new ChannelInitializer<SocketChannel>() {
+                  @Override
+                  protected void initChannel(SocketChannel channel) {
+                    PreAuthGuard.installForHttp(channel, budget);
+                    transport.accept(
+                        channel,
+                        () ->
+                            channel
+                                .pipeline()
+                                .addLast(new HttpConnection(channel, budget, handler)));
+                  }
+                })
+            .bind(address)
+            .awaitUninterruptibly();
+    if (!bound.isSuccess()) {
+      close();
+      throw new IOException(bound.cause().getMessage(), bound.cause());
+    }
+    this.port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
+    NettyThreadLocals.remove();
+  }
+
+  @Override
+  public int port() {
+    return port;
+  }
+
+  @Override
+  public void close() {
+    loop.shutdownGracefully(0, END_SECONDS, TimeUnit.SECONDS)
+        .awaitUninterruptibly(END_SECONDS, TimeUnit.SECONDS);
+    NettyThreadLocals.remove();
+  }
+}
