@@ -378,8 +378,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       }
       ChannelFuture sent =
           channel.writeAndFlush(chunked ? bytes("0\r\n\r\n") : Unpooled.EMPTY_BUFFER);
+      // No browser pipelines, and each request of a peer that does not read would cost work.
+      boolean floods = PreAuthGuard.of(channel) != null && input.isReadable();
       guard().resume();
-      if (responseHeaders.containsKey("Connection")) {
+      if (floods || responseHeaders.containsKey("Connection")) {
         endAfter(sent);
       } else {
         sent.addListener(

@@ -46,8 +46,10 @@ class HttpPortTest {
   private void echo(HttpExchange exchange) {
     requests.incrementAndGet();
     try (exchange) {
-      if (exchange.path().equals("/user")) {
+      if (!exchange.path().equals("/anonymous")) {
         exchange.authenticated();
+      }
+      if (exchange.path().equals("/user")) {
         byte[] body = exchange.body().readAllBytes();
         exchange.stream().write(body);
       } else {
@@ -80,6 +82,11 @@ class HttpPortTest {
             "HTTP/1.1 200 OK\r\nContent-Length: 8\r\n\r\n[1, 2]ab"
                 + "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n[]cde"
                 + "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 2\r\n\r\n");
+  }
+
+  @Test
+  void onlyTheFirstRequestOfAnUnauthenticatedPipelineIsAnswered() {
+    assertThat(ask("GET /anonymous HTTP/1.1\r\n\r\n".repeat(3))).containsOnlyOnce("HTTP/1.1 200");
   }
 
   @ParameterizedTest
