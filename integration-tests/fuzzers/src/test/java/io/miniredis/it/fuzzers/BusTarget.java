@@ -12,6 +12,7 @@ import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
+import io.miniredis.server.cluster.topology.ConfigVersion;
 import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.config.Config;
@@ -92,10 +93,10 @@ final class BusTarget extends Target {
   @Override
   List<String> seeds() {
     String greeting = frame(0, "mini-redis-bus/1 NODE 127.0.0.1:7000@17000 nonce");
-    var change = Map.of("name", new ClusterMetadata.Change(1, "value"));
+    var users = new ConfigVersion("group", 1, 2);
     NodeAddress leader = new NodeAddress("127.0.0.1", 7000, 17000);
-    var group = new GroupInfo("group", 1, 1, SlotSet.range(5, 900), leader, List.of(leader));
-    var gossip = new ClusterMetadata(Map.of("group", group), Set.of("id"), change, change);
+    var group = new GroupInfo("group", 1, 1, SlotSet.range(5, 900), leader, List.of(leader), users);
+    var gossip = new ClusterMetadata(Map.of("group", group), Set.of("id"), Map.of("new", "old"), 1);
     var entries =
         AppendEntriesRequest.newBuilder()
             .setGroupId("group")
