@@ -125,6 +125,16 @@ class BadMasterTest extends ReplicationTestBase {
     assertThat(run(replica, "CONFIG GET dbfilename")).contains("dump.rdb");
   }
 
+  /** WAIT and a shutdown send it, and Redis flags REPLCONF as administrative. */
+  @Test
+  void aMasterMayAskForAnAcknowledgement() throws IOException {
+    String stream =
+        TestClient.encode("REPLCONF", "GETACK", "*") + TestClient.encode("APPEND", "k", "er");
+    MiniRedis replica = replicaWithOldData(fakeMaster(FULL + bulk(RDB) + stream, "").port());
+
+    Await.until("the next command has run", () -> run(replica, "GET k").equals("newer"));
+  }
+
   /** Redis 8 propagates the commands of search so, such as _FT.DICTADD. */
   @Test
   void theStreamMayHaveTheInternalNameOfACommand() throws IOException {

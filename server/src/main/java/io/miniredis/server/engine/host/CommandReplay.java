@@ -183,7 +183,7 @@ public final class CommandReplay {
     if (!row.spec().acceptsCount(argc)) {
       return "wrong number of arguments for '" + row.spec().fullName() + "'";
     }
-    if (followsMaster && row.spec().is(CommandFlag.ADMIN) && !row.spec().is(CommandFlag.WRITE)) {
+    if (followsMaster && administers(row.spec())) {
       return "NOPERM a master may not run the administrative command '"
           + row.spec().fullName()
           + "'";
@@ -195,6 +195,11 @@ public final class CommandReplay {
       dispatcher.state().memory().reservations().releaseAll();
     }
     return error();
+  }
+
+  /** A master asks for acknowledgements with REPLCONF, which changes only its own connection. */
+  private boolean administers(CommandSpec spec) {
+    return spec.is(CommandFlag.ADMIN) && !spec.is(CommandFlag.WRITE) && !call.argIs(0, "REPLCONF");
   }
 
   /**
