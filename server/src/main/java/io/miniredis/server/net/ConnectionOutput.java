@@ -46,6 +46,7 @@ final class ConnectionOutput {
       Math.max(DIRECT_MEMORY / 2, DIRECT_MEMORY - Math.max(8 << 20, DIRECT_MEMORY / 4));
 
   private final Channel channel;
+  private final boolean secure;
   private final Clock clock;
   private final OutputBufferLimiter outputBufferLimiter;
   private final MemoryBudget memory;
@@ -54,6 +55,8 @@ final class ConnectionOutput {
   private boolean unflushed; // there are writes since the last flush
   private boolean separated;
   private long sent;
+  private long writesSinceDrained;
+  private long sentWhenDrained;
   private volatile @Nullable PacedWrites paced; // in the pipeline since the first large reply
   private @Nullable PendingWriteQueue backlog; // created on first use
 
@@ -65,6 +68,7 @@ final class ConnectionOutput {
       MemoryBudget memory,
       LoopBinding loop) {
     this.channel = channel;
+    this.secure = channel.pipeline().get(SslHandler.class) != null;
     this.clock = clock;
     this.outputBufferLimiter = outputBufferLimiter;
     this.memory = memory;
@@ -127,6 +131,7 @@ final class ConnectionOutput {
   }
 
   private void send(Object message, ChannelPromise promise) {
+    writesSinceDrained++;
     if (!separated) {
       channel.write(message, promise);
       return;
@@ -146,7 +151,7 @@ final class ConnectionOutput {
     if (channel instanceof UnixChannel
         && channel instanceof SocketChannel socket
         && channel.isActive()
-        && channel.pipeline().get(SslHandler.class) == null) {
+        && !secure) {
       channel.config().setOption(Cork.TCP_CORK, 1);
       // With unread input, a close alone would reset the connection, and discard the reply.
       written.addListener(done -> socket.shutdownOutput());
@@ -270,11 +275,24 @@ final class ConnectionOutput {
    */
   long heapBytes() {
     var buffer = channel.unsafe().outboundBuffer();
-    long writes = (buffer == null ? 0 : buffer.size()) + (backlog == null ? 0 : backlog.size());
+    long writes =
+        Math.max(buffer == null ? 0 : buffer.size(), writesInTls())
+            + (backlog == null ? 0 : backlog.size());
     PacedWrites handler = paced;
     return handler == null
         ? writes * WRITE_OVERHEAD
         : (writes + handler.waitingWrites()) * WRITE_OVERHEAD + handler.chunkBytes();
+  }
+
+  /** TLS queues the writes for a slow peer, and tells only their bytes. So this is an estimate. */
+  private long writesInTls() {
+    long bytes = secure ? pendingDirect() : 0;
+    if (bytes == 0) {
+      writesSinceDrained = 0;
+      sentWhenDrained = sent;
+      return 0;
+    }
+    return (long) (writesSinceDrained * Math.min(1, (double) bytes / (sent - sentWhenDrained)));
   }
 
   /** Whether replies wait on the heap. For any thread. */
