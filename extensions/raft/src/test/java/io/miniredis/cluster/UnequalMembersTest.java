@@ -85,7 +85,9 @@ class UnequalMembersTest {
 
     start(2, 4);
     awaitAlarm(2, "insufficient-memory");
-    assertThat(send(2, "CLUSTER", "FAILOVER")).contains("insufficient-memory", "heapLimit");
+    patiently( // it may still be trying to load a snapshot
+        "it refuses to lead",
+        () -> send(2, "CLUSTER", "FAILOVER").matches(".*insufficient-memory.*heapLimit.*"));
     assertThat(field(1, "cluster_memory_limit")).isEqualTo(6 * MIB);
     assertThat(field(1, "evicted_keys")).isEqualTo(evicted);
 

@@ -266,7 +266,8 @@ public final class SlotRouter implements ClusterRouting {
     if (users.areOverdue()) {
       return "CLUSTERDOWN This shard does not have the users of its cluster yet";
     }
-    return member.leader() == null ? noLeader() : LoadingState.REPLY;
+    return requireNonNullElse(
+        member.alarms().refusal(), member.leader() == null ? noLeader() : LoadingState.REPLY);
   }
 
   @Override
