@@ -6,7 +6,7 @@ export const h = /** @type {CreateElement} */ (createElement);
 
 /**
  * @param {object | Child} value
- * @returns {value is preact.HTMLAttributes}
+ * @returns {value is preact.JSX.HTMLAttributes}
  */
 const isProps = (value) => value?.constructor === Object && !isValidElement(value);
 
@@ -24,7 +24,7 @@ export const tags = /** @type {Tags} */ (new Proxy({}, { get: (_, tag) => factor
  * Makes a form's handler from a function that takes the form's fields, all of which are text.
  *
  * @param {(fields: Fields) => void} handle
- * @returns {preact.SubmitEventHandler<HTMLFormElement>}
+ * @returns {preact.JSX.SubmitEventHandler<HTMLFormElement>}
  */
 export const onSubmit = (handle) => (event) => {
   event.preventDefault();

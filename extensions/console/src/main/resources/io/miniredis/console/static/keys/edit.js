@@ -17,7 +17,7 @@ const { input, label, p, span, textarea } = tags;
  */
 export function BytesField({ label: text, name, bytes = '', rows = 1 }) {
   const plain = toPlainText(bytes);
-  /** @type {preact.KeyboardEventHandler<HTMLTextAreaElement>} */
+  /** @type {preact.JSX.KeyboardEventHandler<HTMLTextAreaElement>} */
   const submitOnEnter = (event) => {
     if (event.key === 'Enter' && (rows === 1 || event.ctrlKey || event.metaKey)) {
       event.preventDefault();

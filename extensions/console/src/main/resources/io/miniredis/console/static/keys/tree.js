@@ -114,7 +114,7 @@ async function findExactly(candidates) {
 
 /** @param {{ search: TextSearch, type?: string }} props */
 function Filters({ search, type = '' }) {
-  /** @type {preact.GenericEventHandler<HTMLSelectElement>} */
+  /** @type {preact.JSX.GenericEventHandler<HTMLSelectElement>} */
   const onChange = ({ currentTarget }) => go({ type: currentTarget.value || null, after: null });
   const types = [...TYPES].map(([name, { title }]) => option({ value: name }, title));
   return div(
@@ -150,7 +150,7 @@ function Orders({ order, onRefresh }) {
 
 /** @param {{ delimiter: Bytes }} props */
 function Delimiter({ delimiter }) {
-  /** @type {preact.GenericEventHandler<HTMLInputElement>} */
+  /** @type {preact.JSX.GenericEventHandler<HTMLInputElement>} */
   const onChange = ({ currentTarget }) => {
     localStorage.delimiter = toBytes(currentTarget.value);
     go({ delimiter: localStorage.delimiter, prefix: null, after: null });

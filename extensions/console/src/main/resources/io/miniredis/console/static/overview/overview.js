@@ -46,7 +46,7 @@ export function Overview({ params }) {
  */
 function NodePicker({ node }) {
   const { members, node: usual } = useStore(health);
-  /** @type {preact.GenericEventHandler<HTMLSelectElement>} */
+  /** @type {preact.JSX.GenericEventHandler<HTMLSelectElement>} */
   const onChange = ({ currentTarget }) => go({ node: currentTarget.value });
   const options = members.map(({ address, role, state }) =>
     option(

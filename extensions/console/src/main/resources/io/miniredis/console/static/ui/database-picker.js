@@ -21,7 +21,7 @@ export function DatabasePicker({ changes }) {
   const keys = data?.keys ?? {};
   const first = Array(Math.min(data?.count ?? 1, MAX_EMPTY)).keys();
   const numbers = [...new Set([...first, ...Object.keys(keys).map(Number), current])];
-  /** @type {preact.GenericEventHandler<HTMLSelectElement>} */
+  /** @type {preact.JSX.GenericEventHandler<HTMLSelectElement>} */
   const onChange = ({ currentTarget }) => {
     location.hash = href(view, { db: Number(currentTarget.value) || null });
   };
