@@ -268,6 +268,7 @@ public final class ClusterNode implements ReplicationRole {
             view,
             member,
             readIndex,
+            heartbeats,
             syntax,
             engine.users(),
             engine.access(),
@@ -877,7 +878,7 @@ public final class ClusterNode implements ReplicationRole {
 
   private void readIndexPassed() {
     pausedCommands.release();
-    if (enforced.isOutOfDate()) {
+    if (enforced.isOutOfDate() || enforced.wasBehind()) {
       maintainConfig.run();
     }
   }
@@ -900,6 +901,7 @@ public final class ClusterNode implements ReplicationRole {
   private void tick() {
     member.flush();
     warnOfClockJump();
+    users.tick(); // before this node asks for news, so that it notices having been suspended
     router.tick();
     readIndex.tick();
     heartbeats.tick();
@@ -915,7 +917,6 @@ public final class ClusterNode implements ReplicationRole {
     keys.tick();
     longRequests.tick();
     definitions.tick();
-    users.tick();
     consistency.tick();
     maintain.run();
     maintainConfig.run();

@@ -188,6 +188,20 @@ class SharedSettingsTest {
   }
 
   @Test
+  void aShardThatWasCutOffDisconnectsWhoeverUsedTheRevokedPassword() {
+    EmbeddedCluster cluster = shards.start(2, 0);
+    shards.send(0, "ACL SETUSER app on >leaked +@all");
+    cluster.partition(cluster.node(1));
+    assertThat(shards.send(0, "ACL SETUSER app resetpass >fresh")).isEqualTo("+OK");
+    TestClient thief = shards.client(1);
+    assertThat(thief.send("AUTH", "app", "leaked")).isEqualTo("+OK");
+
+    cluster.heal();
+
+    assertThat(thief.read()).isEqualTo("closed");
+  }
+
+  @Test
   void configGetShowsNoPasswordThatIsNotInForce() {
     EmbeddedReplicationGroup group = nodes.start("requirepass first");
 

@@ -91,6 +91,7 @@ public final class ClusterUsers {
 
   /** For the timer. */
   public void tick() {
+    enforced.checkContact(/* hasCaughtUp= */ false);
     boolean awaitsShard = !areKnown() && !enforced.users().version().equals(ConfigVersion.NONE);
     int waited = awaitsShard ? Math.min(waitedTicks + 1, MAX_WAIT_TICKS + 1) : 0;
     waitedTicks = waited;
@@ -157,7 +158,9 @@ public final class ClusterUsers {
 
   /** Enforces the newest users that this node has heard of, if it can get them. It waits. */
   public void catchUp() {
+    boolean wasInTouch = enforced.isInTouch();
     enforced.update();
+    enforced.checkContact(wasInTouch && !areOutOfDate());
     GroupInfo source = areOutOfDate() ? newerCopy(enforced.users().version()) : null;
     if (source == null || source.usersVersion().equals(refused)) {
       return;

@@ -9,6 +9,7 @@ import io.miniredis.server.cluster.config.ConfigChange.Kind;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.group.ReadIndex;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.rpc.WireReader;
@@ -56,7 +57,6 @@ public final class ConfigCommands {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigCommands.class);
   private static final long MAX_RETRY_MILLIS = 10_000;
   private static final long RETRY_MILLIS = 20;
-  private static final long MAX_SPREAD_MILLIS = 2000;
 
   private static final CommandError NESTED =
       CommandError.of(
@@ -402,7 +402,11 @@ public final class ConfigCommands {
                 }));
   }
 
-  /** Waits a while until the connected nodes enforce a change. The others get it from the log. */
+  /**
+   * Waits until the connected nodes enforce a change. A node that takes longer than this waits
+   * knows that it was behind, and disconnects whoever may have used a revoked password after the
+   * reply.
+   */
   private void spread(ConfigChange change) {
     if (change.kind() == Kind.SAVE_FILES) {
       return;
@@ -421,7 +425,7 @@ public final class ConfigCommands {
             node.equals(view.self())
                 ? answer
                 : Timeouts.completeOnTimeout(
-                    answer, false, MAX_SPREAD_MILLIS, TimeUnit.MILLISECONDS));
+                    answer, false, ReadIndex.MAX_LAG_NANOS, TimeUnit.NANOSECONDS));
       }
     }
     answers.forEach(ClusterThreads::await);

@@ -4,10 +4,12 @@ import io.miniredis.server.acl.AclRuleException;
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
 import io.miniredis.server.cluster.gossip.ClusterView;
+import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReadIndex;
 import io.miniredis.server.cluster.topology.ConfigTable;
 import io.miniredis.server.cluster.topology.ConfigVersion;
+import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Setting;
@@ -33,6 +35,7 @@ public final class EnforcedConfig {
   private final ClusterView view;
   private final GroupMember member;
   private final ReadIndex readIndex;
+  private final Heartbeats heartbeats;
   private final ConfigLines syntax;
   private final Users users;
   private final AccessControl access;
@@ -41,6 +44,7 @@ public final class EnforcedConfig {
   private volatile ConfigTable enforcedUsers = ConfigTable.NONE;
   private volatile ConfigTable enforcedSettings = ConfigTable.NONE;
   private volatile @Nullable Session spared;
+  private volatile boolean wasBehind;
 
   /**
    * @param onChange must not block
@@ -49,6 +53,7 @@ public final class EnforcedConfig {
       ClusterView view,
       GroupMember member,
       ReadIndex readIndex,
+      Heartbeats heartbeats,
       ConfigLines syntax,
       Users users,
       AccessControl access,
@@ -57,6 +62,7 @@ public final class EnforcedConfig {
     this.view = view;
     this.member = member;
     this.readIndex = readIndex;
+    this.heartbeats = heartbeats;
     this.syntax = syntax;
     this.onChange = onChange;
     this.users = users;
@@ -77,6 +83,33 @@ public final class EnforcedConfig {
   /** Keeps a client connected if its own command deletes its user. Null ends that. */
   void spare(@Nullable Session client) {
     spared = client;
+  }
+
+  /** Whether this node hears of changes of users in time: from its leader, and from their home. */
+  boolean isInTouch() {
+    GroupInfo home = view.hasSlots() ? view.topology().owner(ClusterUsers.HOME_SLOT) : null;
+    return readIndex.isCaughtUp()
+        && (home == null
+            || home.members().contains(view.self())
+            || home.members().stream().anyMatch(heartbeats::isInTouchWith));
+  }
+
+  /** Whether this node was out of touch, and may not yet enforce what it has missed. */
+  public boolean wasBehind() {
+    return wasBehind;
+  }
+
+  /**
+   * Updates {@link #wasBehind}.
+   *
+   * @param hasCaughtUp whether this node enforces all that it has heard of while in touch
+   */
+  void checkContact(boolean hasCaughtUp) {
+    if (!isInTouch()) {
+      wasBehind = true;
+    } else if (hasCaughtUp) {
+      wasBehind = false;
+    }
   }
 
   /** Whether {@link #update} has something to do. */
@@ -170,7 +203,7 @@ public final class EnforcedConfig {
     try {
       boolean endsClients =
           user != null
-              && (wasOfFiles || (!readIndex.isCaughtUp() && revokes(user, users.parse(line))));
+              && (wasOfFiles || ((wasBehind || !isInTouch()) && revokes(user, users.parse(line))));
       User changed = users.adopt(line);
       if (endsClients) {
         access.endOtherClientsOf(changed, spared);

@@ -57,7 +57,7 @@ public final class Heartbeats {
     volatile @Nullable MemberReport report;
     volatile long lagBytes;
     long sentNanos = System.nanoTime() - INTERVAL_NANOS;
-    long answeredNanos = System.nanoTime();
+    volatile long answeredNanos = System.nanoTime();
     int unanswered;
     @Nullable String incompatibility; // why this node cannot join that one
 
@@ -129,6 +129,15 @@ public final class Heartbeats {
     return peer != null
         ? peer.link
         : new Link(true, 0, 0, other.equals(view.self()) ? member.offset() : 0);
+  }
+
+  /** Whether a node has answered the last heartbeat, and the next one is not seconds late. */
+  public boolean isInTouchWith(NodeAddress other) {
+    Peer peer = peers.get(other);
+    return peer != null
+        && peer.link.connected
+        && System.nanoTime() - peer.answeredNanos
+            < intervalNanos() - INTERVAL_NANOS + ReadIndex.MAX_LAG_NANOS;
   }
 
   /**
@@ -213,8 +222,12 @@ public final class Heartbeats {
   }
 
   public void tick() {
+    beat(intervalNanos());
+  }
+
+  private long intervalNanos() {
     long millis = config.number(Settings.CLUSTER_PING_INTERVAL);
-    beat(millis == 0 ? INTERVAL_NANOS : TimeUnit.MILLISECONDS.toNanos(millis));
+    return millis == 0 ? INTERVAL_NANOS : TimeUnit.MILLISECONDS.toNanos(millis);
   }
 
   private void beat(long interval) {

@@ -23,8 +23,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The monitor is the last lock that is taken, and nothing is called under it.
  */
 public final class ReadIndex {
+  /** How long a node counts as caught up after it was last known to be current. */
+  public static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(3);
+
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final long MAX_WAIT_MILLIS = 5000;
   private static final CommandError NOT_LEADER = CommandError.of("ERR This node is not the leader");
 
