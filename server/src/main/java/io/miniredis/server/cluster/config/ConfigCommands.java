@@ -26,6 +26,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -162,7 +163,7 @@ public final class ConfigCommands {
           commit.apply(
               new ConfigChange(Kind.REPLACE_USERS, loaded.stream().map(User::toLine).toList()));
           Map<String, String> next = files.withAclFile(loaded);
-          record(next, change -> send(change, () -> {}));
+          record(next, next, change -> send(change, () -> {}));
           files.set(next);
           return 0;
         });
@@ -187,8 +188,17 @@ public final class ConfigCommands {
     while (true) {
       List<ConfigVersion> versions = versions();
       Map<String, String> lines = contents.get();
-      record(lines, commit);
-      write.run();
+      Map<String, String> savedBefore =
+          view.committedState().savedFiles.getOrDefault(view.self(), Map.of());
+      record(lines, lines, commit);
+      try {
+        write.run();
+      } catch (RuntimeException e) { // a deployment that brings these lines is a change after all
+        Map<String, String> unwritten = new HashMap<>(view.committedState().files);
+        unwritten.putAll(savedBefore);
+        record(lines, unwritten, commit);
+        throw e;
+      }
       if (versions.equals(versions())) {
         files.set(atNextStart.apply(lines));
         return 0;
@@ -204,10 +214,11 @@ public final class ConfigCommands {
     return versions;
   }
 
-  private void record(Map<String, String> lines, Commit commit) {
+  /** Commits the {@code saved} line of each key in which {@code next} differs from the files. */
+  private void record(Map<String, String> next, Map<String, String> saved, Commit commit) {
     List<String> words = new ArrayList<>(List.of(view.self().toString()));
-    for (String key : ConfigLines.differences(lines, files.lines())) {
-      words.addAll(List.of(key, ConfigLines.get(lines, key)));
+    for (String key : ConfigLines.differences(next, files.lines())) {
+      words.addAll(List.of(key, ConfigLines.get(saved, key)));
     }
     if (words.size() > 1) {
       commit.apply(new ConfigChange(Kind.SAVE_FILES, words));

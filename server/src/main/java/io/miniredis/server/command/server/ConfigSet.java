@@ -1,6 +1,7 @@
 package io.miniredis.server.command.server;
 
 import io.miniredis.protocol.SharedReplies;
+import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Setting;
@@ -32,6 +33,15 @@ final class ConfigSet implements Command {
       CommandError.of(
           "ERR requirepass changes on all nodes, but cluster-secret only on this one: set the"
               + " secret on every node first, and the password by another command");
+
+  /** They decide who may use the cluster bus, and where clients send their passwords. */
+  private static final List<Setting<?>> GUARD_THE_GROUP =
+      List.of(
+          Settings.CLUSTER_SECRET,
+          Settings.CLUSTER_PREVIOUS_SECRET,
+          Settings.REPLICA_ANNOUNCE_IP,
+          Settings.REPLICA_ANNOUNCE_PORT,
+          Settings.CLUSTER_ANNOUNCE_HOSTNAME);
 
   private final LoadingState loading;
 
@@ -70,12 +80,27 @@ final class ConfigSet implements Command {
             || names(pairs, Settings.CLUSTER_PREVIOUS_SECRET))) {
       throw SECRET_FIRST; // the new secret would cut the connections that show an open peer
     }
+    requireUsers(pairs);
     try {
       replication.set(call, pairs, loading.isOn());
     } catch (ConfigException e) {
       throw ConfigSubcommands.of(e);
     }
     call.reply().simple(SharedReplies.OK);
+  }
+
+  /** The files of an empty member may admit a stranger, whose settings would outlast it. */
+  private void requireUsers(List<Config.Pair> pairs) {
+    ClusterNode node = cluster.node();
+    for (Setting<?> setting : GUARD_THE_GROUP) {
+      if (node != null && !node.hasUsers() && names(pairs, setting)) {
+        throw CommandError.of(
+            "ERR "
+                + setting.name()
+                + " cannot be changed until this node has the users of its group. Change its"
+                + " configuration, and restart it");
+      }
+    }
   }
 
   private static boolean names(List<Config.Pair> pairs, Setting<?> setting) {
