@@ -9,8 +9,11 @@ import io.miniredis.stack.json.value.JsonKind;
 import io.miniredis.stack.json.value.JsonNode;
 import io.miniredis.stack.json.value.JsonNodes;
 import io.miniredis.stack.json.value.JsonUpdates;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
@@ -21,6 +24,9 @@ final class JsonArrayCommands {
   private static final KeyspaceEvent INSERT = KeyspaceEvent.module("json.arrinsert");
   private static final KeyspaceEvent POP = KeyspaceEvent.module("json.arrpop");
   private static final KeyspaceEvent TRIM = KeyspaceEvent.module("json.arrtrim");
+
+  /** With fewer elements, searching an array again costs less than remembering the result. */
+  private static final int SHORT_ARRAY = 32;
 
   private JsonArrayCommands() {}
 
@@ -175,12 +181,19 @@ final class JsonArrayCommands {
     if (!arrays.hasKey) {
       throw JsonErrors.NO_PATH;
     }
+    Map<JsonNode, Integer> known = new HashMap<>(); // $[0,0,0] selects one array several times
+    Function<JsonNode, Integer> search = array -> indexOf(array, wanted, start, stop);
     arrays
         .requireMatch()
         .reply(
             JsonKind.ARRAY,
             JsonErrors::expected,
-            array -> call.reply().integer(indexOf(array, wanted, start, stop)));
+            array ->
+                call.reply()
+                    .integer(
+                        array.size() < SHORT_ARRAY
+                            ? search.apply(array)
+                            : known.computeIfAbsent(array, search)));
   }
 
   private static int indexOf(JsonNode array, JsonNode wanted, long start, long stop) {

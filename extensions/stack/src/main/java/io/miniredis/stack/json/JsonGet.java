@@ -8,15 +8,20 @@ import io.miniredis.server.engine.spec.KeySpec;
 import io.miniredis.server.value.HeapReservation;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.stack.json.path.JsonPath;
+import io.miniredis.stack.json.path.PathEvaluation;
 import io.miniredis.stack.json.value.JsonException;
 import io.miniredis.stack.json.value.JsonNode;
 import io.miniredis.stack.json.value.JsonNodes;
 import io.miniredis.stack.json.value.JsonPrinter;
 import io.miniredis.stack.json.value.JsonValue;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** JSON.GET and JSON.MGET. */
@@ -91,7 +96,8 @@ final class JsonGet {
       call.reply().nil();
     } else if (format != JsonReplyFormat.STRING) {
       call.reply().array(paths.size());
-      paths.forEach(path -> replyExpanded(JsonPath.parse(path).values(document.root(), heap)));
+      PathEvaluation evaluation = new PathEvaluation(document.root(), heap, paths.size());
+      paths.forEach(path -> replyExpanded(JsonPath.parse(path).values(evaluation)));
     } else if (paths.size() == 1) {
       JsonPath path = JsonPath.parse(paths.get(0));
       replyText(result(heap, path.values(document.root(), heap), path.isLegacy()));
@@ -115,9 +121,10 @@ final class JsonGet {
     paths.forEach(path -> parsed.put(JsonNodes.of(path), JsonPath.parse(path)));
     boolean areLegacy = paths.stream().allMatch(JsonPath::hasLegacySyntax);
     Map<JsonNode, JsonNode> results = new LinkedHashMap<>();
+    PathEvaluation evaluation = new PathEvaluation(root, heap, parsed.size());
     parsed.forEach(
         (name, path) ->
-            results.put(name, result(heap, path.values(root, heap), areLegacy && path.isLegacy())));
+            results.put(name, result(heap, path.values(evaluation), areLegacy && path.isLegacy())));
     return JsonNodes.object(results);
   }
 
@@ -152,19 +159,37 @@ final class JsonGet {
     int last = call.argc() - 1;
     JsonPath path = parseOrNull(JsonArguments.text(call, last));
     HeapReservation heap = call.memory().newReservation();
+    // A key that is repeated thousands of times is evaluated twice, and its second result is kept.
+    Set<JsonValue> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    Map<JsonValue, Optional<JsonNode>> repeated = new IdentityHashMap<>(0);
+    long keptBytes = 0;
     call.reply().array(last - 1);
     for (int key = 1; key < last; key++) {
-      heap.rewind(0);
+      heap.rewind(keptBytes);
       JsonValue document =
           JsonArguments.hasOtherType(call, key) ? null : call.find(key, JsonValue.TYPE);
       if (document == null || path == null) {
         call.reply().nil();
         continue;
       }
-      List<JsonNode> matches = path.values(document.root(), heap);
-      boolean isAbsent = matches.isEmpty() && path.isLegacy();
-      JsonReply.text(call, isAbsent ? null : result(heap, matches, path.isLegacy()));
+      Optional<JsonNode> result = repeated.get(document);
+      if (result == null) {
+        result = resultIfAny(heap, path, document.root());
+        if (!seen.add(document)) {
+          repeated.put(document, result);
+          keptBytes += result.map(JsonNode::length).orElse(0);
+        }
+      }
+      JsonReply.text(call, result.orElse(null));
     }
+  }
+
+  private static Optional<JsonNode> resultIfAny(
+      HeapReservation heap, JsonPath path, JsonNode root) {
+    List<JsonNode> matches = path.values(root, heap);
+    return matches.isEmpty() && path.isLegacy()
+        ? Optional.empty()
+        : Optional.of(result(heap, matches, path.isLegacy()));
   }
 
   private static @Nullable JsonPath parseOrNull(String path) {

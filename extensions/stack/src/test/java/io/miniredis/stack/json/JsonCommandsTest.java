@@ -6,6 +6,8 @@ import io.miniredis.server.testing.TranscriptTest;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.time.Duration;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class JsonCommandsTest extends TranscriptTest {
@@ -139,6 +141,30 @@ class JsonCommandsTest extends TranscriptTest {
     assertThat(send("JSON.SET k $.* \"" + "x".repeat(60_000) + "\"")).contains("maximum allowed");
     assertThat(send("JSON.GET k INDENT " + "x".repeat(60_000))).contains("maximum allowed");
     assertThat(send("JSON.NUMINCRBY k $[" + "0,".repeat(200) + "0] 1")).contains("too complex");
+  }
+
+  @Test
+  void thePathsOfOneCommandShareTheBoundOnWork() {
+    send("JSON.SET k $ [" + ("[\"" + "x".repeat(1000) + "\"],").repeat(99) + "0]");
+    assertThat(send("JSON.GET k" + paths(100, "$..a"))).contains("\"$..a99\":[]");
+    assertThat(send("JSON.GET k" + paths(10_000, "$.a"))).contains("\"$.a9999\":[]");
+    assertThat(send("JSON.GET k" + paths(10_000, "$..a"))).contains("too complex");
+  }
+
+  private static String paths(int count, String prefix) {
+    return IntStream.range(0, count).mapToObj(i -> " " + prefix + i).collect(Collectors.joining());
+  }
+
+  /** Searching each time would take minutes. */
+  @Test
+  void aRepeatedKeyOrArrayIsSearchedOnlyOnceMore() {
+    send("JSON.SET k $ [[" + "0,".repeat(300_000) + "1],[1]]");
+    send("JSON.SET other $ [[2]]");
+    assertThat(send("JSON.ARRINDEX k $[" + "0,".repeat(20_000) + "1] 1"))
+        .isEqualTo("[" + ":300000 ".repeat(20_000) + ":0]");
+    assertThat(send("JSON.MGET" + " k other".repeat(5_000) + " $[0][?(@>0)]"))
+        .isEqualTo("[" + "'[1]' '[2]' ".repeat(5_000).strip() + "]");
+    assertThat(send("JSON.MGET k k k absent")).isEqualTo("[nil nil nil]");
   }
 
   @Test

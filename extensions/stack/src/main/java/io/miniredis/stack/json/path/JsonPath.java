@@ -73,9 +73,12 @@ public final class JsonPath {
 
   /** The values that the path selects or computes. */
   public List<JsonNode> values(JsonNode root, HeapReservation heap) {
-    return isRoot()
-        ? List.of(root)
-        : expression.evaluate(root, new PathEvaluation(root, heap)).nodes();
+    return isRoot() ? List.of(root) : values(new PathEvaluation(root, heap));
+  }
+
+  /** The same, within what other paths have left of an evaluation's steps. */
+  public List<JsonNode> values(PathEvaluation evaluation) {
+    return expression.evaluate(evaluation.root(), evaluation).nodes();
   }
 
   /**

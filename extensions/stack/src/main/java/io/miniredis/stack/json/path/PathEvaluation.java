@@ -14,13 +14,18 @@ import java.util.function.Supplier;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * The state of one evaluation of a path. It bounds the work, since a short path such as {@code
- * $..*..*..*..*} can ask for more matches than any heap holds. The bounds count steps and not time,
- * so that a replay has the same outcome. Lists and new values count for a {@link HeapReservation}.
+ * The state of one evaluation of a path, or of all paths of a command. It bounds the work, since a
+ * short path such as {@code $..*..*..*..*} can ask for more matches than any heap holds. The bounds
+ * count steps and not time, so that a replay has the same outcome. Lists and new values count for a
+ * {@link HeapReservation}.
  */
-final class PathEvaluation {
+public final class PathEvaluation {
   private static final long BASE_STEPS = 50_000_000;
   private static final int STEPS_PER_BYTE = 16;
+
+  /** So many paths of a command each add the steps for the size of the document. */
+  private static final int FULL_PATHS = 16;
+
   private static final int BASE_MATCHES = 1_000_000;
   private static final int BYTES_PER_STEP = 8;
   private static final int MAX_SCAN_LENGTH = 1024;
@@ -37,9 +42,14 @@ final class PathEvaluation {
   private long stepsLeft;
 
   PathEvaluation(JsonNode root, HeapReservation heap) {
+    this(root, heap, 1);
+  }
+
+  /** For several paths, which share the bound: thousands of them fit into one short command. */
+  public PathEvaluation(JsonNode root, HeapReservation heap, int paths) {
     this.heap = heap;
     this.root = root;
-    stepsLeft = BASE_STEPS + (long) STEPS_PER_BYTE * root.length();
+    stepsLeft = BASE_STEPS + (long) STEPS_PER_BYTE * root.length() * Math.min(paths, FULL_PATHS);
   }
 
   JsonNode root() {
