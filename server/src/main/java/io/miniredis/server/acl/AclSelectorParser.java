@@ -2,6 +2,7 @@ package io.miniredis.server.acl;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.miniredis.server.value.bytes.Case;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -128,7 +129,7 @@ final class AclSelectorParser {
       throw new AclRuleException(AFTER_ALL_KEYS); // before the syntax check, as in Redis
     }
     int tilde = rule.indexOf('~'); // without it, the pattern is empty
-    String uses = rule.substring(1, tilde < 0 ? rule.length() : tilde).toUpperCase(Locale.ROOT);
+    String uses = Case.upper(rule.substring(1, tilde < 0 ? rule.length() : tilde));
     if (!uses.matches("R|W|RW|WR")) {
       throw new AclRuleException(SYNTAX_ERROR);
     }

@@ -2,6 +2,7 @@ package io.miniredis.server.tls;
 
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.value.bytes.Case;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.InvalidPathException;
@@ -187,7 +188,7 @@ public final class TlsContext {
         enabled.stream().filter(s -> !CipherList.isBeforeTls13(s) && !s.endsWith("_SCSV")).toList();
     List<String> named =
         Stream.of(setting.split(":"))
-            .map(name -> name.strip().toUpperCase(Locale.ROOT))
+            .map(name -> Case.upper(name.strip()))
             .filter(name -> !name.isEmpty())
             .toList();
     if (!there.containsAll(named)) {

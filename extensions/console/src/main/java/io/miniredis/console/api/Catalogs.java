@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.server.console.ConsolePermissions;
+import io.miniredis.server.value.bytes.Case;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** Lists the queues and the indexes that a user may read. */
@@ -51,7 +51,7 @@ final class Catalogs {
   }
 
   private static String inLowerCase(String bytes) {
-    return new String(bytes.getBytes(ISO_8859_1), UTF_8).toLowerCase(Locale.ROOT);
+    return Case.lower(new String(bytes.getBytes(ISO_8859_1), UTF_8));
   }
 
   /** Replies with FT.INFO of the indexes. That command checks their prefixes against the ACL. */

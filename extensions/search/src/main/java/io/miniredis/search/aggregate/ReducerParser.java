@@ -1,12 +1,12 @@
 package io.miniredis.search.aggregate;
 
 import io.miniredis.backport.Lists;
-import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.argument.SearchOptions;
 import io.miniredis.search.argument.Utf8;
 import io.miniredis.server.engine.Randomness;
 import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.value.bytes.Case;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.miniredis.search.command;
 
-import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchOptions;
 import io.miniredis.search.argument.Utf8;
 import io.miniredis.search.execution.PartCodec;
@@ -21,6 +20,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.value.bytes.Case;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
 package io.miniredis.search.expression;
 
 import io.miniredis.backport.Lists;
-import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.value.bytes.Case;
 import io.miniredis.server.value.string.GeoHash;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;

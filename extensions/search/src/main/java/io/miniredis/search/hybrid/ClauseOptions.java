@@ -1,11 +1,11 @@
 package io.miniredis.search.hybrid;
 
-import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.argument.SearchOptions;
 import io.miniredis.search.expression.Values;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.value.bytes.Case;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

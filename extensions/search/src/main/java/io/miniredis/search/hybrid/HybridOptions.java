@@ -2,12 +2,12 @@ package io.miniredis.search.hybrid;
 
 import io.miniredis.search.aggregate.AggregatePlan;
 import io.miniredis.search.aggregate.CursorOptions;
-import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.query.QueryOptions;
 import io.miniredis.search.schema.IndexDefinition;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.value.bytes.Case;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

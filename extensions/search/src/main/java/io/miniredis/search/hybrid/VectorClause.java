@@ -1,6 +1,5 @@
 package io.miniredis.search.hybrid;
 
-import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.query.QueryNode;
 import io.miniredis.search.query.VectorQuery;
@@ -8,6 +7,7 @@ import io.miniredis.search.schema.Field;
 import io.miniredis.search.schema.FieldType;
 import io.miniredis.search.schema.IndexDefinition;
 import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.value.bytes.Case;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.miniredis.search.query;
 
-import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchError;
+import io.miniredis.server.value.bytes.Case;
 import java.util.Map;
 import java.util.Objects;
 

@@ -1,8 +1,8 @@
 package io.miniredis.search.query;
 
 import io.miniredis.backport.MoreMath;
-import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchError;
+import io.miniredis.server.value.bytes.Case;
 import io.miniredis.server.value.bytes.Slice;
 import org.jspecify.annotations.Nullable;
 

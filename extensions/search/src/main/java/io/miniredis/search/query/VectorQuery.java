@@ -1,10 +1,10 @@
 package io.miniredis.search.query;
 
-import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.schema.Field;
 import io.miniredis.search.schema.VectorOptions;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.value.bytes.Case;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Arrays;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.miniredis.search.schema;
 
-import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.argument.SearchOptions;
 import io.miniredis.search.argument.Utf8;
@@ -9,6 +8,7 @@ import io.miniredis.search.text.Language;
 import io.miniredis.search.text.Tokenizer;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.value.bytes.Case;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.Arrays;

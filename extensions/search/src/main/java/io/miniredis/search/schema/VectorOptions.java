@@ -1,9 +1,9 @@
 package io.miniredis.search.schema;
 
-import io.miniredis.search.argument.Case;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.argument.SearchOptions;
 import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.value.bytes.Case;
 import io.miniredis.stack.vector.DistanceMetric;
 import io.miniredis.stack.vector.VectorType;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.miniredis.search.text;
 
-import io.miniredis.search.argument.Case;
+import io.miniredis.server.value.bytes.Case;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.value.bytes.Case;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.stack.timeseries.value.Aggregator;
 import io.miniredis.stack.timeseries.value.DuplicatePolicy;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -91,7 +91,7 @@ final class TsArguments {
   List<String> list(int from) {
     return IntStream.range(from, call.argc())
         .mapToObj(i -> text(call, i))
-        .takeWhile(word -> !LIST_ENDS.contains(word.toUpperCase(Locale.ROOT)))
+        .takeWhile(word -> !LIST_ENDS.contains(Case.upper(word)))
         .toList();
   }
 

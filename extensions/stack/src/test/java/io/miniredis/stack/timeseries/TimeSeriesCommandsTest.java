@@ -12,6 +12,12 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class TimeSeriesCommandsTest extends TranscriptTest {
+  /** The JDK's upper case of ß takes quadratic time: minutes for this label. */
+  @Test
+  void aLongLabelInAFilterIsReadInLinearTime() {
+    assertThat(send("TS.MRANGE - + FILTER a=" + "ß".repeat(1_000_000))).isEqualTo("[]");
+  }
+
   @Test
   void samplesAreAddedInAnyOrder() {
     expect(

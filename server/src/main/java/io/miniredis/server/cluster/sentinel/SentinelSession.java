@@ -9,6 +9,7 @@ import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.cluster.sentinel.Sentinel.Node;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.value.bytes.Case;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -349,7 +350,7 @@ public final class SentinelSession {
   }
 
   private String keyword(int index) {
-    return words.get(index).toUpperCase(Locale.ROOT);
+    return Case.upper(words.get(index));
   }
 
   /** A word as an error may show it. */

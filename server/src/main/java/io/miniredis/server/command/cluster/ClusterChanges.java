@@ -10,7 +10,7 @@ import io.miniredis.server.engine.spec.AclCategory;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
-import java.util.Locale;
+import io.miniredis.server.value.bytes.Case;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -122,7 +122,7 @@ final class ClusterChanges {
     }
     String other = call.arg(call.argc() - 1).toString();
     SlotAssignment slots = node.slots();
-    switch (call.arg(3).toString().toUpperCase(Locale.ROOT)) {
+    switch (Case.upper(call.arg(3).toString())) {
       case "STABLE" -> change(call, () -> slots.setStable(slot));
       case "MIGRATING" -> change(call, () -> slots.setMigrating(slot, other));
       case "IMPORTING" -> change(call, () -> slots.setImporting(slot, other));

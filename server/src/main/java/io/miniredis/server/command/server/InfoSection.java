@@ -1,9 +1,9 @@
 package io.miniredis.server.command.server;
 
+import io.miniredis.server.value.bytes.Case;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Collection;
 import java.util.EnumSet;
-import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +45,7 @@ enum InfoSection {
     if (word.is("ALL") || word.is("EVERYTHING")) {
       return EnumSet.complementOf(EnumSet.of(SEARCH, HISTORY)); // MODULES has SEARCH's lines
     }
-    InfoSection one = find(word.toString().toUpperCase(Locale.ROOT));
+    InfoSection one = find(Case.upper(word.toString()));
     return one == null ? Set.of() : Set.of(one);
   }
 

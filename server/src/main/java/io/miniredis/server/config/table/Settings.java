@@ -1,10 +1,10 @@
 package io.miniredis.server.config.table;
 
 import io.miniredis.server.config.type.SettingNumbers;
+import io.miniredis.server.value.bytes.Case;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +93,7 @@ public final class Settings
 
   /** Finds a setting by its name or alias, in any case; null if there is none. */
   public static @Nullable Setting<?> find(String name) {
-    return BY_NAME.get(name.toLowerCase(Locale.ROOT));
+    return BY_NAME.get(Case.lower(name));
   }
 
   /**

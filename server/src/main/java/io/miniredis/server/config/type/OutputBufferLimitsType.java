@@ -2,6 +2,7 @@ package io.miniredis.server.config.type;
 
 import io.miniredis.server.config.type.OutputBufferLimits.Limit;
 import io.miniredis.server.settings.ConfigException;
+import io.miniredis.server.value.bytes.Case;
 import java.util.List;
 import java.util.Locale;
 
@@ -28,7 +29,7 @@ public final class OutputBufferLimitsType extends SettingType<OutputBufferLimits
   }
 
   private static OutputBufferLimits with(OutputBufferLimits old, String type, List<String> args) {
-    return switch (type.toLowerCase(Locale.ROOT)) {
+    return switch (Case.lower(type)) {
       case "normal" -> new OutputBufferLimits(limit(args), old.replica(), old.pubsub());
       case "slave", "replica" -> new OutputBufferLimits(old.normal(), limit(args), old.pubsub());
       case "pubsub" -> new OutputBufferLimits(old.normal(), old.replica(), limit(args));

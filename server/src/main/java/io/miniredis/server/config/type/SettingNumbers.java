@@ -1,6 +1,7 @@
 package io.miniredis.server.config.type;
 
 import io.miniredis.server.settings.ConfigException;
+import io.miniredis.server.value.bytes.Case;
 
 /** Parses numbers as Redis's configuration does. */
 public final class SettingNumbers {
@@ -64,7 +65,7 @@ public final class SettingNumbers {
   }
 
   private static long unit(String name) {
-    return switch (name.toLowerCase(java.util.Locale.ROOT)) {
+    return switch (Case.lower(name)) {
       case "", "b" -> 1;
       case "k" -> 1000;
       case "kb" -> 1L << 10;

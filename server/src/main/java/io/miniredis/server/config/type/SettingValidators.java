@@ -1,12 +1,12 @@
 package io.miniredis.server.config.type;
 
 import io.miniredis.server.settings.ConfigException;
+import io.miniredis.server.value.bytes.Case;
 import java.io.File;
 import java.math.BigDecimal;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
@@ -171,7 +171,7 @@ public final class SettingValidators {
 
   /** Checks options of SHUTDOWN, and sorts them; {@code default} is none. */
   public static List<String> shutdownOptions(List<String> options) {
-    List<String> given = options.stream().map(word -> word.toLowerCase(Locale.ROOT)).toList();
+    List<String> given = options.stream().map(Case::lower).toList();
     if (given.isEmpty() || !SHUTDOWN_OPTIONS.containsAll(given)) {
       throw new ConfigException(
           "argument(s) must be one of the following: " + String.join(", ", SHUTDOWN_OPTIONS));
@@ -189,7 +189,7 @@ public final class SettingValidators {
 
   /** Checks the kinds of statistics of a slot, and sorts them; all of them are {@code yes}. */
   public static List<String> slotStats(List<String> words) {
-    List<String> given = words.stream().map(word -> word.toLowerCase(Locale.ROOT)).toList();
+    List<String> given = words.stream().map(Case::lower).toList();
     if (given.isEmpty() || !List.of("no", "yes", "cpu", "net", "mem").containsAll(given)) {
       throw new ConfigException("argument(s) must be one of the following: no, yes, cpu, net, mem");
     }

@@ -1,4 +1,4 @@
-package io.miniredis.search.argument;
+package io.miniredis.server.value.bytes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

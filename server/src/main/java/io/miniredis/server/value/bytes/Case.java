@@ -1,11 +1,12 @@
-package io.miniredis.search.argument;
+package io.miniredis.server.value.bytes;
 
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 
 /**
  * Changes the case of a text in linear time. The JDK copies its whole result for each letter that
- * becomes several, such as ß and İ, so long texts are converted in pieces.
+ * becomes several, such as ß and İ, so long texts are converted in pieces. Use it for any text from
+ * a client whose length has no small limit.
  */
 public final class Case {
 
