@@ -67,12 +67,13 @@
       <artifactId>spring-test</artifactId>
       <scope>provided</scope>
     </dependency>
-
+    <!-- Used if the application's tests have it. -->
     <dependency>
       <groupId>io.miniredis</groupId>
       <artifactId>mini-redis-junit</artifactId>
-      <scope>test</scope>
+      <scope>provided</scope>
     </dependency>
+
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-data-redis-test</artifactId>

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * The server, cluster or replication group of an application that a framework starts for a test. It
- * is public for {@code mini-redis-quarkus} and {@code mini-redis-micronaut} only, which point the
+ * is public for the artifacts for Quarkus, Micronaut and Spring Boot only, which point the
  * application's clients to it. The annotations reset it as they reset any other server.
  */
 public final class ApplicationServer {
@@ -39,6 +39,23 @@ public final class ApplicationServer {
                     || Baselines.classesOf(test).stream()
                         .anyMatch(c -> c.getRequiredTestClass() == testClass))
         .flatMap(AnnotationExtension::connect);
+  }
+
+  /**
+   * As {@link #ofCurrentTest}, if code of the annotated class, or code that it inherits, is among
+   * the callers.
+   */
+  public static Optional<ApplicationServer> ofCallingTest() {
+    ExtensionContext test = CurrentTest.get();
+    if (test == null) {
+      return Optional.empty();
+    }
+    Class<?> testClass = test.getRequiredTestClass();
+    boolean isCalling =
+        StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+            .walk(
+                frames -> frames.anyMatch(f -> f.getDeclaringClass().isAssignableFrom(testClass)));
+    return isCalling ? AnnotationExtension.connect(test) : Optional.empty();
   }
 
   /**

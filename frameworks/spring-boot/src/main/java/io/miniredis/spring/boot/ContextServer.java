@@ -1,5 +1,6 @@
 package io.miniredis.spring.boot;
 
+import io.miniredis.junit.ApplicationServer;
 import io.miniredis.server.MiniRedis;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,16 +9,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.core.io.Resource;
+import org.springframework.util.ClassUtils;
 
 /**
  * The server of a Spring context, and the temporary copies of its data files. It starts at its
- * first use.
+ * first use. A context that an annotated test starts by hand uses the server of that test instead.
  */
 final class ContextServer {
   private static final Logger LOG = LoggerFactory.getLogger(ContextServer.class);
@@ -25,11 +28,22 @@ final class ContextServer {
   private final ConfigurableEnvironment environment;
   private final List<Path> copies = new ArrayList<>();
   private @Nullable MiniRedis server;
+  private @Nullable Object ofAnnotation; // a server, a cluster or a group, which JUnit stops
   private boolean isStarting;
   private boolean isClosed;
 
   ContextServer(ConfigurableEnvironment environment) {
     this.environment = environment;
+  }
+
+  /** Called on the thread that starts the context. A second server would fail no assertion. */
+  synchronized void joinCallingTest() {
+    ClassLoader loader = ContextServer.class.getClassLoader();
+    if (ClassUtils.isPresent("org.junit.jupiter.api.Test", loader)
+        && ClassUtils.isPresent("io.miniredis.junit.ApplicationServer", loader)) {
+      Optional<ApplicationServer> annotated = ApplicationServer.ofCallingTest();
+      ofAnnotation = annotated.isPresent() ? annotated.get().instance() : null;
+    }
   }
 
   /**
@@ -39,6 +53,16 @@ final class ContextServer {
    * @throws RuntimeException if a setting is invalid, or a data file is missing or damaged
    */
   synchronized @Nullable MiniRedis start() {
+    if (ofAnnotation instanceof MiniRedis joined) {
+      MiniRedisProperties.refuseAll(environment, "the test's annotation");
+      return joined;
+    }
+    if (ofAnnotation != null) {
+      throw new IllegalStateException(
+          "this Spring context would get a server of its own, not the cluster or replication group"
+              + " of the test's annotation. Start it with @SpringBootTest, or pass it the address"
+              + " and mini-redis.enabled=false");
+    }
     if (server == null && !isStarting) {
       if (isClosed) {
         throw new IllegalStateException("Mini-Redis does not start for a closed Spring context");

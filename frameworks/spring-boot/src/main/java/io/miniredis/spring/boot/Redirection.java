@@ -66,6 +66,7 @@ final class Redirection implements BeanDefinitionRegistryPostProcessor {
     } else if (hasAnnotation()) {
       properties.preferAnnotation();
     } else {
+      own.joinCallingTest();
       properties.redirectExisting(new Lookup(hasServer(beans) ? bean(beans) : own::start));
     }
   }
