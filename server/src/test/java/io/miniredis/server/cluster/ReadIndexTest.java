@@ -158,6 +158,7 @@ class ReadIndexTest {
     intruder.write("SUBSCRIBE", "secrets");
     Await.until("it waits", () -> second.engine().pausedCommands().held() == 1);
     write("ACL SETUSER default resetpass >secret");
+    leader.heartbeats().exchange(replica.self()); // it hears that its log has newer users
     catchUp();
     assertThat(intruder.read()).isEqualTo("closed");
     assertThat(second.client().send("PING")).startsWith("-NOAUTH");
