@@ -38,6 +38,7 @@ import org.slf4j.LoggerFactory;
 final class HttpConnection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
   private static final int EMPTY_LINE = 0x0d0a0d0a;
+  private static final short BARE_EMPTY_LINE = 0x0a0a;
   private static final int LINGER_SECONDS = 2;
 
   /** Beyond it the next response is the last, so that no request meets the guard's limit. */
@@ -112,7 +113,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     for (; scanned + Integer.BYTES <= input.readableBytes(); scanned++) {
       HttpRequestHead.require(
           scanned + Integer.BYTES < HttpRequestHead.MAX_BYTES, "the headers are too large");
-      if (input.getInt(from + scanned) == EMPTY_LINE) {
+      int last = input.getInt(from + scanned);
+      HttpRequestHead.require((short) last != BARE_EMPTY_LINE, "lines must end with CR LF");
+      if (last == EMPTY_LINE) {
         var head = new HttpRequestHead(input.toString(from, scanned, ISO_8859_1));
         input.skipBytes(scanned + Integer.BYTES);
         scanned = 0;
@@ -231,6 +234,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private boolean dispatched;
     private boolean responded;
     private boolean chunked;
+    private boolean pipelined; // more input came before the response began
 
     Request(HttpRequestHead head) {
       this.head = head;
@@ -307,13 +311,18 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       return bytes(text.append("\r\n"));
     }
 
+    private void writeHead(ByteBuf start) {
+      pipelined = input.isReadable();
+      channel.write(start);
+    }
+
     @Override
     public void send(int status, byte[] content) {
       setHeader("Content-Length", Integer.toString(content.length));
       ByteBuf start = responseHead(status);
       execute(
           () -> {
-            channel.write(start);
+            writeHead(start);
             channel.writeAndFlush(
                 head.method.equals("HEAD")
                     ? Unpooled.EMPTY_BUFFER
@@ -328,7 +337,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         setHeader("Transfer-Encoding", "chunked");
       }
       ByteBuf start = responseHead(200);
-      execute(() -> channel.writeAndFlush(start));
+      execute(
+          () -> {
+            writeHead(start);
+            channel.flush();
+          });
       return new OutputStream() {
         @Override
         public void write(int b) throws IOException {
@@ -379,7 +392,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       ChannelFuture sent =
           channel.writeAndFlush(chunked ? bytes("0\r\n\r\n") : Unpooled.EMPTY_BUFFER);
       // No browser pipelines, and each request of a peer that does not read would cost work.
-      boolean floods = PreAuthGuard.of(channel) != null && input.isReadable();
+      boolean floods = PreAuthGuard.of(channel) != null && pipelined;
       guard().resume();
       if (floods || responseHeaders.containsKey("Connection")) {
         endAfter(sent);

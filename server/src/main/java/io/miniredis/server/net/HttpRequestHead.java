@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /**
  * The request line and headers of an HTTP/1.x request (RFC 9112). Whatever a proxy might read
- * differently is refused: folded lines, bare line feeds, and two statements of the body's length.
+ * differently is refused: folded lines, bare line feeds, two hosts, and two lengths of the body.
  */
 final class HttpRequestHead {
   static final int MAX_BYTES = 8192;
@@ -43,6 +43,7 @@ final class HttpRequestHead {
     for (int i = 1; i < lines.length; i++) {
       require(HEADER.matcher(lines[i]).matches(), "invalid header");
     }
+    require(headers("Host").size() <= 1, "more than one Host");
     method = request.group(1);
     isVersion11 = request.group(3).equals("1");
     try {

@@ -13,6 +13,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -89,6 +91,39 @@ class HttpPortTest {
     assertThat(ask("GET /anonymous HTTP/1.1\r\n\r\n".repeat(3))).containsOnlyOnce("HTTP/1.1 200");
   }
 
+  @Test
+  void aRequestThatFollowsAResponseAtOnceIsNoPipeline() throws Exception {
+    BlockingQueue<HttpExchange> exchanges = new LinkedBlockingQueue<>();
+    try (HttpListener port =
+            server.network().httpPorts(false).listen("127.0.0.1", 0, exchanges::add);
+        TestClient client = new TestClient(port.port())) {
+      client.writeRaw("GET /first HTTP/1.1\r\n\r\n");
+      try (HttpExchange first = exchanges.take()) {
+        first.send(200, new byte[0]);
+        awaitTurn(port);
+        client.writeRaw("GET /second HTTP/1.1\r\n\r\n");
+        awaitTurn(port);
+      }
+      Await.until("the second request is served", () -> !exchanges.isEmpty());
+    }
+  }
+
+  /** Waits until the port's thread has done its tasks, and read its connections. */
+  private static void awaitTurn(HttpListener port) {
+    try (TestClient other = new TestClient(port.port())) {
+      other.writeRaw("?");
+      assertThat(other.readToEnd()).startsWith("HTTP/1.1 400 ");
+    }
+  }
+
+  @Test
+  void aRequestWithoutCarriageReturnsIsRefusedAtOnce() {
+    try (TestClient client = new TestClient(listener.port())) {
+      client.writeRaw("GET / HTTP/1.0\n\n");
+      assertThat(client.readToEnd()).startsWith("HTTP/1.1 400 ").endsWith("CR LF\n");
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -96,6 +131,7 @@ class HttpPortTest {
         "GET / HTTP/2.0\r\n\r\n",
         "GET /% HTTP/1.1\r\n\r\n",
         "GET / HTTP/1.1\r\nA: b\nContent-Length: 1\r\n\r\nx",
+        "GET / HTTP/1.1\r\nHost: a\r\nhost: b\r\n\r\n",
         "GET / HTTP/1.1\r\nA: b\r\n folded\r\n\r\n",
         "GET / HTTP/1.1\r\nContent-Length : 1\r\n\r\nx",
         "GET / HTTP/1.1\r\nContent-Length: +1\r\n\r\nx",
