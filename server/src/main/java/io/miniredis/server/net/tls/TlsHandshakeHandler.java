@@ -36,6 +36,7 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
   private final Consumer<SSLSession> secured;
   private @Nullable ByteBuf early; // the input until the handshake begins; on the heap
   private boolean queued;
+  private long turn; // with the workers; 0 until its first task
   private int tasks; // that workers have
   private @Nullable Runnable lastTask;
   private @Nullable SslHandler tls;
@@ -96,15 +97,19 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
     if (!done) {
       guard.suspend();
     }
+    if (turn == 0 || done) { // a renegotiation must not overtake new connections
+      turn = all.nextTurn();
+    }
     lastTask =
-        () -> {
-          try {
-            task.run();
-          } finally {
-            onLoop(ctx, this::afterWork);
-          }
-        };
-    all.work(lastTask);
+        all.work(
+            turn,
+            () -> {
+              try {
+                task.run();
+              } finally {
+                onLoop(ctx, this::afterWork);
+              }
+            });
   }
 
   private void afterWork() {

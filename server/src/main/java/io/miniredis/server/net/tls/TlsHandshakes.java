@@ -7,15 +7,19 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLSession;
 
 /**
  * Runs the TLS handshakes of a server's ports. Their cryptography runs on separate threads, not on
  * event loops, and the {@link PreAuthBudget} limits their number. Thread-safe.
+ *
+ * <p>The oldest handshake is served first. So a client that answers waits behind a flood of
+ * ClientHellos only once, and not again for each of its messages.
  */
 public final class TlsHandshakes implements AutoCloseable {
   private static final long IDLE_SECONDS = 10; // after which idle threads end
@@ -27,7 +31,21 @@ public final class TlsHandshakes implements AutoCloseable {
     void log(Channel channel, String why);
   }
 
+  /** Work for the threads, which take the lowest turn first. */
+  private record Task(long turn, Runnable work) implements Runnable, Comparable<Task> {
+    @Override
+    public void run() {
+      work.run();
+    }
+
+    @Override
+    public int compareTo(Task other) {
+      return Long.compare(turn, other.turn);
+    }
+  }
+
   final Failures failures;
+  private final AtomicLong turns = new AtomicLong();
   private final PreAuthBudget budget;
   private final ThreadPoolExecutor workers;
 
@@ -42,8 +60,7 @@ public final class TlsHandshakes implements AutoCloseable {
             threads,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(), // a handshake has one task at most, and removes it at its
-            // end
+            new PriorityBlockingQueue<>(), // a connection has one task at most
             new DefaultThreadFactory("mini-redis-tls", true));
     workers.allowCoreThreadTimeOut(true);
   }
@@ -65,8 +82,16 @@ public final class TlsHandshakes implements AutoCloseable {
     channel.pipeline().addLast(new TlsHandshakeHandler(this, guard, context, secured));
   }
 
-  void work(Runnable task) {
+  /** A turn after all earlier ones. */
+  long nextTurn() {
+    return turns.incrementAndGet();
+  }
+
+  /** Queues work, and returns the task for {@link #cancel}. */
+  Runnable work(long turn, Runnable work) {
+    Task task = new Task(turn, work);
     workers.execute(task);
+    return task;
   }
 
   void cancel(Runnable task) {

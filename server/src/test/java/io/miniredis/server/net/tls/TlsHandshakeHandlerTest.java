@@ -88,7 +88,7 @@ class TlsHandshakeHandlerTest {
   private CompletableFuture<Void> occupyWorkers() {
     CompletableFuture<Void> end = new CompletableFuture<>();
     for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
-      handshakes.work(end::join);
+      handshakes.work(handshakes.nextTurn(), end::join);
     }
     return end;
   }
@@ -101,7 +101,7 @@ class TlsHandshakeHandlerTest {
   /** Waits until the workers have ended, with all the tasks that they have. */
   private void awaitWorkers() {
     CountDownLatch last = new CountDownLatch(1);
-    handshakes.work(last::countDown);
+    handshakes.work(handshakes.nextTurn(), last::countDown);
     Await.latch(last);
     handshakes.close();
   }
@@ -117,6 +117,26 @@ class TlsHandshakeHandlerTest {
     busy.complete(null);
     awaitWorkers();
     assertThat(ran).isFalse();
+  }
+
+  @Test
+  void theNextStepOfAHandshakeOvertakesYoungerHandshakes() {
+    EmbeddedChannel channel = connect();
+    CountDownLatch hello = new CountDownLatch(1);
+    work(channel, hello::countDown);
+    Await.latch(hello);
+    CompletableFuture<Void> busy = occupyWorkers();
+    CompletableFuture<Void> flood = occupyWorkers();
+    CountDownLatch finished = new CountDownLatch(1);
+
+    work(channel, finished::countDown);
+    busy.complete(null);
+
+    Await.latch(finished);
+    flood.complete(null);
+    awaitWorkers();
+    channel.close();
+    channel.runPendingTasks();
   }
 
   @Test
