@@ -30,17 +30,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Floods all ports of a replication group at once with connections that never authenticate, and
+ * Floods ports of a replication group, all at once, with connections that never authenticate, and
  * that reconnect when they are closed. Meanwhile probes and new clients use each port. The servers
  * have the default heap, and are 500 KB below {@code maxmemory}.
  */
@@ -58,6 +57,18 @@ public final class ConnectionFlood {
     SLOW,
     /** Sends requests as fast as it can, or the first message of TLS, and never reads. */
     DEAF
+  }
+
+  /** The ports, by the names of their settings. */
+  enum Port {
+    PORT,
+    UNIXSOCKET,
+    TLS_PORT,
+    SENTINEL_PORT,
+    CLUSTER_PORT,
+    METRICS_PORT,
+    LEADER_PORT,
+    CONSOLE_PORT
   }
 
   /** A port, with the bytes for slow and for deaf connections. */
@@ -91,22 +102,34 @@ public final class ConnectionFlood {
     this.maxWait = maxWait;
   }
 
-  /** The arguments are the launcher, the connections per port, the seconds, and the kinds. */
+  /** The arguments are the launcher, the connections per port, the seconds, kinds and ports. */
   public static void main(String[] args) throws Exception {
+    List<String> words = new ArrayList<>(List.of(args).subList(3, args.length));
+    List<Kind> kinds = take(Kind.values(), words);
+    List<Port> ports = take(Port.values(), words);
+    if (!words.isEmpty()) {
+      System.err.println("neither a kind of connection nor a port: " + words);
+      System.exit(2);
+    }
     Path directory = Files.createTempDirectory("connection-flood");
     var flood = new ConnectionFlood(Path.of(args[0]), directory, MAX_WAIT);
-    List<Kind> kinds =
-        Stream.of(args).skip(3).map(name -> Kind.valueOf(name.toUpperCase(Locale.ROOT))).toList();
-    List<String> failures =
-        flood.run(
-            Integer.parseInt(args[1]),
-            kinds.isEmpty() ? List.of(Kind.values()) : kinds,
-            Duration.ofSeconds(Long.parseLong(args[2])),
-            64);
+    Duration time = Duration.ofSeconds(Long.parseLong(args[2]));
+    List<String> failures = flood.run(Integer.parseInt(args[1]), kinds, ports, time, 64);
     System.out.println(flood.report());
     failures.forEach(failure -> System.out.println("FAILED " + failure));
     Directories.delete(directory);
     System.exit(failures.isEmpty() ? 0 : 1);
+  }
+
+  /** Removes the names of constants from the words, and returns these, or all if none is named. */
+  private static <E extends Enum<E>> List<E> take(E[] constants, List<String> words) {
+    List<E> named = new ArrayList<>();
+    for (E constant : constants) {
+      if (words.remove(constant.name().toLowerCase(Locale.ROOT).replace('_', '-'))) {
+        named.add(constant);
+      }
+    }
+    return named.isEmpty() ? List.of(constants) : named;
   }
 
   String report() {
@@ -114,7 +137,8 @@ public final class ConnectionFlood {
   }
 
   /** Returns the failures. */
-  List<String> run(int connections, List<Kind> kinds, Duration time, int maxGrowthMb)
+  List<String> run(
+      int connections, List<Kind> kinds, List<Port> ports, Duration time, int maxGrowthMb)
       throws Exception {
     List<Peer> peers = new ArrayList<>();
     try {
@@ -126,7 +150,8 @@ public final class ConnectionFlood {
       for (Callable<String> check : checks.values()) {
         check.call(); // loads the classes
       }
-      for (Target target : targets(leader, follower, tls)) {
+      for (Port port : ports) {
+        Target target = target(port, leader, follower, tls);
         IntStream.range(0, connections)
             .forEach(i -> peers.add(new Peer(target, kinds.get(i % kinds.size()))));
       }
@@ -229,7 +254,7 @@ public final class ConnectionFlood {
     }
   }
 
-  private List<Target> targets(Node leader, Node follower, SSLContext tls) throws IOException {
+  private Target target(Port port, Node leader, Node follower, SSLContext tls) throws IOException {
     SSLEngine engine = tls.createSSLEngine();
     engine.setUseClientMode(true);
     ByteBuffer out = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
@@ -238,15 +263,20 @@ public final class ConnectionFlood {
     String command = "*2\r\n$4\r\nAUTH\r\n$9999\r\n" + VALUE;
     String commands = "HELLO\nSET x 5\n".repeat(1000);
     String head = "GET / HTTP/1.1\r\nX: " + VALUE;
-    return List.of(
-        new Target(address(leader.port), command, commands, true),
-        new Target(UnixDomainSocketAddress.of(socketOf(leader)), command, commands, true),
-        new Target(address(leader.tls), hello, hello, false),
-        new Target(address(leader.sentinel), command, commands, true),
-        new Target(address(leader.bus), "\0\0\1\377" + VALUE, "\0\0\1\377" + VALUE, true),
-        new Target(address(leader.metrics), head, get("/metrics").repeat(300), true),
-        new Target(address(follower.leaderPort), command, commands, true),
-        new Target(address(follower.console), head, get("/static/app.js").repeat(300), true));
+    String frame = "\0\0\1\377" + VALUE;
+    return switch (port) {
+      case PORT -> new Target(address(leader.port), command, commands, true);
+      case UNIXSOCKET ->
+          new Target(UnixDomainSocketAddress.of(socketOf(leader)), command, commands, true);
+      case TLS_PORT -> new Target(address(leader.tls), hello, hello, false);
+      case SENTINEL_PORT -> new Target(address(leader.sentinel), command, commands, true);
+      case CLUSTER_PORT -> new Target(address(leader.bus), frame, frame, true);
+      case METRICS_PORT ->
+          new Target(address(leader.metrics), head, get("/metrics").repeat(300), true);
+      case LEADER_PORT -> new Target(address(follower.leaderPort), command, commands, true);
+      case CONSOLE_PORT ->
+          new Target(address(follower.console), head, get("/static/app.js").repeat(300), true);
+    };
   }
 
   private static InetSocketAddress address(int port) {
@@ -396,7 +426,7 @@ public final class ConnectionFlood {
   private final class Peer {
     private final Target target;
     private final Kind kind;
-    private @Nullable SocketChannel channel;
+    private Optional<SocketChannel> channel = Optional.empty();
     private int sent;
 
     Peer(Target target, Kind kind) {
@@ -406,7 +436,7 @@ public final class ConnectionFlood {
 
     void act() {
       try {
-        SocketChannel open = channel == null ? connect() : channel;
+        SocketChannel open = channel.isEmpty() ? connect() : channel.get();
         if (open.finishConnect() && !proceed(open)) {
           disconnect();
         }
@@ -424,7 +454,7 @@ public final class ConnectionFlood {
       } catch (IOException e) {
         throw new UncheckedIOException("raise 'ulimit -n'", e);
       }
-      channel = open;
+      channel = Optional.of(open);
       sent = 0;
       connects++;
       open.configureBlocking(false);
@@ -449,13 +479,13 @@ public final class ConnectionFlood {
 
     void disconnect() {
       try {
-        if (channel != null) {
-          channel.close();
+        if (channel.isPresent()) {
+          channel.get().close();
         }
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
-      channel = null;
+      channel = Optional.empty();
     }
   }
 }

@@ -33,7 +33,11 @@ class ConnectionFloodTest {
 
     List<String> failures =
         flood.run(
-            150, List.of(ConnectionFlood.Kind.values()), Duration.ofSeconds(5), MAX_GROWTH_MB);
+            150,
+            List.of(ConnectionFlood.Kind.values()),
+            List.of(ConnectionFlood.Port.values()),
+            Duration.ofSeconds(5),
+            MAX_GROWTH_MB);
 
     assertThat(failures).as(flood.report()).isEmpty();
   }
