@@ -385,7 +385,13 @@ public final class Engine {
         new ClientTimeouts(
             config, sessionRegistry, outputBufferLimiter, pubsub, monitorClients, stats),
         new LoadSampler(
-            this::statsParts, stats, memory, databases, clientEviction, clientSideCaching),
+            this::statsParts,
+            stats,
+            memory,
+            databases,
+            clientEviction,
+            clientSideCaching,
+            preAuthBudget::size),
         clock,
         busy,
         timerQueue,

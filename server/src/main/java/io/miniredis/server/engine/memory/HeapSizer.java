@@ -14,6 +14,10 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>A small heap of objects needs a greater share. The young generation, and what it promotes
  * during one marking cycle, would take all the free room, and G1 would never stop marking.
+ *
+ * <p>A flood of connections needs a smaller share. They live long enough to be promoted, and G1
+ * counts that garbage as used at the end of marking, so each cycle would grow the heap further.
+ * Frequent marking is the lesser evil, as long as there are few objects to mark.
  */
 public final class HeapSizer {
   /** The system property that turns it on; {@code bin/mini-redis} sets it. */
@@ -26,6 +30,9 @@ public final class HeapSizer {
   private static final int USUAL_FREE_PERCENT = 40;
   private static final int MAX_FREE_PERCENT = 60;
   private static final int ROOMY_UPDATES = 100; // a queue that was drained may soon fill again
+  private static final int FLOOD_CONNECTIONS = 256;
+  private static final int FLOOD_FREE_PERCENT = 10;
+  private static final int FLOOD_UPDATES = 100; // they come in waves
 
   /** The controls of the garbage collector. They return at once. */
   interface Collector {
@@ -37,6 +44,7 @@ public final class HeapSizer {
   private final Collector collector;
   private int freePercent = USUAL_FREE_PERCENT;
   private int roomyUpdates; // for so many more, the share may exceed the usual one
+  private int floodUpdates; // for so many more, the share is that for a flood
   private long peak; // since the last collection
 
   public HeapSizer() {
@@ -52,11 +60,15 @@ public final class HeapSizer {
    *
    * @param used bytes of all data
    * @param flat bytes of it in arrays without references
+   * @param unauthenticated the number of connections that have not authenticated
    */
-  public void update(long used, long flat) {
+  public void update(long used, long flat, int unauthenticated) {
     roomyUpdates =
         used - flat >= COSTLY_OBJECT_BYTES ? ROOMY_UPDATES : Math.max(0, roomyUpdates - 1);
-    int most = roomyUpdates > 0 ? MAX_FREE_PERCENT : USUAL_FREE_PERCENT;
+    floodUpdates =
+        unauthenticated >= FLOOD_CONNECTIONS ? FLOOD_UPDATES : Math.max(0, floodUpdates - 1);
+    int whileCheap = floodUpdates > 0 ? FLOOD_FREE_PERCENT : USUAL_FREE_PERCENT;
+    int most = roomyUpdates > 0 ? MAX_FREE_PERCENT : whileCheap;
     long objects = Math.max(used - flat, MIN_OBJECT_BYTES);
     int percent = MoreMath.clamp(USUAL_FREE_PERCENT * objects / Math.max(used, 1), 1, most);
     if (percent != freePercent) {
