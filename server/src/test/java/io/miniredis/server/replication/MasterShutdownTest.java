@@ -44,10 +44,10 @@ class MasterShutdownTest extends ReplicationTestBase {
     Await.until("it waits", () -> !info(server, "shutdown_in_milliseconds").isEmpty());
   }
 
-  private TestClient heldWrite(MiniRedis server) {
+  private TestClient heldWrite(MiniRedis server, int blockedClients) {
     TestClient writer = client(server);
     writer.write("SET", "late", "1");
-    awaitInfo(server, "blocked_clients", "1");
+    awaitInfo(server, "blocked_clients", String.valueOf(blockedClients));
     return writer;
   }
 
@@ -65,7 +65,7 @@ class MasterShutdownTest extends ReplicationTestBase {
         CompletableFuture.supplyAsync(() -> EngineAccess.shutDown(master, List.of()));
     awaitWaiting(master);
     Await.until("it has sent GETACK", () -> !info(master, "master_repl_offset").equals(written));
-    TestClient writer = heldWrite(master);
+    TestClient writer = heldWrite(master, 1);
     String offset = info(master, "master_repl_offset");
 
     run(master, "CLIENT UNPAUSE");
@@ -89,7 +89,7 @@ class MasterShutdownTest extends ReplicationTestBase {
     MiniRedis master = server(PATIENT);
     laggingReplicaOf(master);
     TestClient stopper = beginShutdown(master);
-    TestClient writer = heldWrite(master);
+    TestClient writer = heldWrite(master, 2);
 
     assertThat(run(master, "SHUTDOWN ABORT")).isEqualTo("+OK");
 
@@ -100,15 +100,29 @@ class MasterShutdownTest extends ReplicationTestBase {
   }
 
   @Test
+  void aClientWhoseShutdownWaitsCountsAsBlocked() {
+    MiniRedis master = server(PATIENT);
+    laggingReplicaOf(master);
+
+    TestClient stopper = beginShutdown(master);
+
+    awaitInfo(master, "blocked_clients", "1");
+    run(master, "SHUTDOWN ABORT");
+    assertThat(stopper.read()).isEqualTo(FAILED);
+    assertThat(info(master, "blocked_clients")).isEqualTo("0");
+  }
+
+  @Test
   void abortLeavesAPauseOfClientsInPlace() {
     MiniRedis master = server(PATIENT);
     laggingReplicaOf(master);
     run(master, "CLIENT PAUSE 600000 WRITE");
-    beginShutdown(master);
+    TestClient stopper = beginShutdown(master);
 
     run(master, "SHUTDOWN ABORT");
 
-    TestClient writer = heldWrite(master);
+    assertThat(stopper.read()).isEqualTo(FAILED);
+    TestClient writer = heldWrite(master, 1);
     run(master, "CLIENT UNPAUSE");
     assertThat(writer.read()).isEqualTo("+OK");
   }

@@ -1,5 +1,6 @@
 package io.miniredis.server.command.server;
 
+import io.miniredis.server.engine.client.HoldReason;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.client.ClientType;
@@ -21,12 +22,14 @@ final class InfoClients {
     long watching = 0;
     long replicas = 0;
     long active = 0;
+    long blocked = engine.blockedClients().waiting() + engine.pausedCommands().held();
     long now = engine.clock().millis();
     for (Session session : engine.sessionRegistry().all()) {
       Transaction transaction = session.transactionIfAny();
       watching += transaction != null && transaction.watching() > 0 ? 1 : 0;
       replicas += session.type() == ClientType.REPLICA ? 1 : 0;
       active += now - session.lastMillis() < ACTIVE_MILLIS ? 1 : 0;
+      blocked += waitsInShutdown(session) ? 1 : 0;
       input = Math.max(input, session.clientConnection().inputCapacity());
       output = Math.max(output, session.clientConnection().outputBytes());
     }
@@ -36,7 +39,7 @@ final class InfoClients {
         .put("maxclients", engine.config().number(Settings.MAXCLIENTS))
         .put("client_recent_max_input_buffer", input)
         .put("client_recent_max_output_buffer", output)
-        .put("blocked_clients", engine.blockedClients().waiting() + engine.pausedCommands().held())
+        .put("blocked_clients", blocked)
         .put("tracking_clients", engine.clientSideCaching().clients())
         .put("pubsub_clients", engine.pubsub().subscribers())
         .put("watching_clients", watching)
@@ -45,6 +48,11 @@ final class InfoClients {
         .put("total_watched_keys", engine.watchedKeys().keys())
         .put("total_blocking_keys", engine.blockedClients().keys())
         .put("total_blocking_keys_on_nokey", engine.blockedClients().keysWakingOnDelete());
+  }
+
+  private static boolean waitsInShutdown(Session session) {
+    return session.holdReason() == HoldReason.OFFLOADED_WORK
+        && session.lastCommand() == Shutdown.SHUTDOWN;
   }
 
   /** INFO threads: a line for each event loop. A client counts from its first command on. */
