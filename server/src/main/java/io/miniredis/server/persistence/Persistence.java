@@ -49,8 +49,7 @@ public final class Persistence {
   private volatile @Nullable AppendOnlyFile appendOnly;
   private volatile RdbLoader.Outcome lastLoad = new RdbLoader.Outcome(0, 0, 0);
   private final boolean appendsAtStart; // CONFIG SET must not change which file is loaded
-  private volatile boolean
-      appends; // once CONFIG SET has begun its rewrite: a tick must not race it
+  private volatile boolean appends; // set after CONFIG SET has begun its rewrite, for the ticks
   private volatile boolean inMemory;
   private volatile boolean running;
   private volatile boolean savesAtEnd;

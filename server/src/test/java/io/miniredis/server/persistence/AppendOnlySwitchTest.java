@@ -1,5 +1,6 @@
 package io.miniredis.server.persistence;
 
+import io.miniredis.server.config.table.Settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
@@ -181,6 +182,22 @@ class AppendOnlySwitchTest {
     fsync = "always";
     digests.add(digest(client));
     checkImage();
+    persistence.disableSaveAtEnd();
+    persistence.end();
+    local.close();
+  }
+
+  @Test
+  void aTickDuringTheSwitchStartsNoSecondRewrite() throws Exception {
+    // This listener precedes that of the persistence, and the setting has its new value by then.
+    local.engine.config().onChange(Settings.APPENDONLY, value -> local.engine.serverCron().tick());
+    persistence.start();
+
+    set("appendonly", "yes");
+    on = true;
+    settle();
+
+    assertThat(persistence.info().rewrites()).isEqualTo(1);
     persistence.disableSaveAtEnd();
     persistence.end();
     local.close();
