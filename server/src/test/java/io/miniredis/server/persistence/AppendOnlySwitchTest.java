@@ -1,8 +1,8 @@
 package io.miniredis.server.persistence;
 
-import io.miniredis.server.config.table.Settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.testkit.Await;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.miniredis.server.command.server;
 
-import io.miniredis.server.engine.client.HoldReason;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.client.ClientType;
+import io.miniredis.server.engine.client.HoldReason;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.client.Transaction;
 import io.miniredis.server.engine.stats.CommandStats;
