@@ -8,6 +8,8 @@ import io.miniredis.testkit.FreePorts;
 import io.miniredis.testkit.Launcher;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -177,9 +179,13 @@ final class DockerKubelet implements AutoCloseable {
       String phase = docker("wait", container).equals("0") ? "Succeeded" : "Failed";
       api.patchStatus(name, "{\"phase\":\"" + phase + "\"}");
     } else if (isReady(pod.at("/spec/containers/0"), container)) {
+      // A rollout waits until the pod has been ready for minReadySeconds.
+      Instant since = Instant.now().minusSeconds(60).truncatedTo(ChronoUnit.SECONDS);
       api.patchStatus(
           name,
-          "{\"phase\":\"Running\",\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\"}]}");
+          """
+          {"phase":"Running","conditions":[{"type":"Ready","status":"True","lastTransitionTime":"%s"}]}"""
+              .formatted(since));
     }
   }
 
