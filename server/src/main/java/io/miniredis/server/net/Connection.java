@@ -931,6 +931,10 @@ final class Connection extends ChannelInboundHandlerAdapter
     }
   }
 
+  boolean isRunningHere() {
+    return isOnThisLoop() && running;
+  }
+
   private boolean isIdleHere() {
     return isOnThisLoop() && !running;
   }

@@ -255,8 +255,16 @@ final class EventLoopContext {
    * runs its tasks.
    */
   void closeKilled() {
+    Connection busy = null; // it has been killed during its own command, and is closed next time
     for (Connection connection = killed.poll(); connection != null; connection = killed.poll()) {
-      connection.discardReplies();
+      if (connection.isRunningHere()) {
+        busy = connection;
+      } else {
+        connection.discardReplies();
+      }
+    }
+    if (busy != null) {
+      killed.add(busy);
     }
   }
 
