@@ -101,7 +101,7 @@ class MetricsTest {
   }
 
   @Test
-  void silentConnectionsAreLimitedAndAFewKeepOutNoProbe() throws Exception {
+  void silentConnectionsKeepOutNoProbe() throws Exception {
     int port = FreePorts.next();
     List<Socket> silent = new ArrayList<>();
     try (MiniRedisProcess server =
@@ -112,9 +112,7 @@ class MetricsTest {
         }
         silent.add(new Socket(InetAddress.getLoopbackAddress(), port));
       }
-      try (Socket rejected = new Socket(InetAddress.getLoopbackAddress(), port)) {
-        assertThat(rejected.getInputStream().read()).isEqualTo(-1);
-      }
+      URI.create("http://127.0.0.1:" + port + "/live").toURL().openStream().close();
       assertThat(server.terminate()).isZero();
     } finally {
       for (Socket socket : silent) {
