@@ -11,7 +11,7 @@ import io.miniredis.server.engine.Outcome;
 import io.miniredis.server.engine.ServerControl;
 import io.miniredis.server.engine.client.NoConnection;
 import io.miniredis.server.engine.client.Session;
-import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.clock.Environment;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.persistence.disk.Disk;
@@ -81,7 +81,12 @@ public class ScalingBenchmark {
               setting("appendfsync", "no"))); // the speed of the disk is not the subject
       engine =
           new Engine(
-              config, Clock.system(), benchmark.getThreads(), 1, HeapLimits.ofWholeHeap(), this);
+              config,
+              Environment.system(),
+              benchmark.getThreads(),
+              1,
+              HeapLimits.ofWholeHeap(),
+              this);
       ServerParts parts = ServerParts.around(engine, Disk.real());
       Commands.define(parts);
       persistence = parts.persistence();

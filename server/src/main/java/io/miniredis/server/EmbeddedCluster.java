@@ -87,7 +87,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     hasSlots = options.hasSlots;
     size = options.size;
     network = hasSlots ? new LocalNetwork() : LocalNetwork.withMajorities();
-    time = new AdjustableClock(options.common().clock);
+    time = new AdjustableClock(options.common().environment.clock());
     journal = CommandJournal.of(options.common().config());
     clockAdvancer =
         new ClockAdvancer(

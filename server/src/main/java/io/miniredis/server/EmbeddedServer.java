@@ -83,11 +83,13 @@ final class EmbeddedServer implements MiniRedis {
     onFailure = builder.onFailure;
     HeapLimits heap =
         cluster == null ? builder.heapLimits : builder.heapLimits.dividedBy(cluster.size);
-    AdjustableClock time = cluster == null ? new AdjustableClock(builder.clock) : cluster.time;
+    AdjustableClock time =
+        cluster == null ? new AdjustableClock(builder.environment.clock()) : cluster.time;
     engine =
         new Engine(
             config,
-            isMember && cluster == null ? new CorrectedClock(time) : time,
+            builder.environment.withClock(
+                isMember && cluster == null ? new CorrectedClock(time) : time),
             loops > 0 ? loops : heap.eventLoops(Runtime.getRuntime().availableProcessors()),
             config.integer(Settings.DATABASES),
             heap,

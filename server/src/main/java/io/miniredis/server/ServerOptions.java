@@ -10,6 +10,7 @@ import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.SettingNumbers;
 import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.clock.Environment;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.settings.ConfigException;
 import java.io.ByteArrayInputStream;
@@ -32,7 +33,7 @@ public abstract sealed class ServerOptions<B extends ServerOptions<B>>
   Config settings = new Config();
   final List<ConfigDirective> directives = new ArrayList<>(); // of the calls, in their order
   HeapLimits heapLimits = HeapLimits.ofHalfTheHeap();
-  Clock clock = Clock.system();
+  Environment environment = Environment.system();
   boolean freeConsolePort;
 
   ServerOptions() {}
@@ -193,7 +194,7 @@ public abstract sealed class ServerOptions<B extends ServerOptions<B>>
    * once.
    */
   public B clock(InstantSource clock) {
-    this.clock = Clock.of(clock);
+    environment = environment.withClock(Clock.of(clock));
     return self();
   }
 
@@ -201,7 +202,7 @@ public abstract sealed class ServerOptions<B extends ServerOptions<B>>
   void copyTo(ServerOptions<?> other) {
     directives.forEach(other::apply);
     other.heapLimits = heapLimits;
-    other.clock = clock;
+    other.environment = environment;
     other.freeConsolePort = freeConsolePort;
   }
 

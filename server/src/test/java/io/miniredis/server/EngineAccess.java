@@ -3,6 +3,7 @@ package io.miniredis.server;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.net.NetworkServer;
 import java.util.Collection;
 import java.util.function.Consumer;
@@ -14,6 +15,12 @@ public final class EngineAccess {
   /** A builder whose server uses and changes this very object. */
   public static MiniRedis.Builder builder(Config config) {
     return MiniRedis.builder().config(config);
+  }
+
+  /** Gives the builder's servers other timers and background threads. */
+  public static MiniRedis.Builder scheduler(MiniRedis.Builder builder, Scheduler scheduler) {
+    builder.environment = builder.environment.withScheduler(scheduler);
+    return builder;
   }
 
   public static Engine of(MiniRedis server) {

@@ -32,7 +32,7 @@ import io.miniredis.server.engine.CommandSource;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.ServerControl;
-import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.clock.Environment;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.persistence.disk.Disk;
 import java.util.ArrayList;
@@ -138,7 +138,7 @@ public final class Commands {
   /** The parts of a server that has no network and loads no files, for programs that read these. */
   public static ServerParts offline(Config config, HeapLimits heap) {
     int databases = config.isOn(Settings.CLUSTER_ENABLED) ? 1 : config.integer(Settings.DATABASES);
-    Engine engine = new Engine(config, Clock.system(), 1, databases, heap, new NoServer());
+    Engine engine = new Engine(config, Environment.system(), 1, databases, heap, new NoServer());
     ServerParts parts = ServerParts.around(engine, Disk.real());
     define(parts);
     return parts;

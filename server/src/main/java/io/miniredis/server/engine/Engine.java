@@ -20,7 +20,10 @@ import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.client.SessionRegistry;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.clock.Downtime;
+import io.miniredis.server.engine.clock.Environment;
 import io.miniredis.server.engine.clock.MonotonicMillis;
+import io.miniredis.server.engine.clock.Scheduler;
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.engine.clock.TimerQueue;
 import io.miniredis.server.engine.cron.ActiveDefrag;
 import io.miniredis.server.engine.cron.ActiveExpiry;
@@ -77,6 +80,7 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,6 +90,7 @@ import org.jspecify.annotations.Nullable;
 public final class Engine {
   private final ServerConditions conditions = new ServerConditions();
   private final Config config;
+  private final Environment environment;
   private final Clock clock;
   private final CommandTable commands = new CommandTable();
   private final ServerControl serverControl;
@@ -153,14 +158,15 @@ public final class Engine {
    */
   public Engine(
       Config config,
-      Clock clock,
+      Environment environment,
       int eventLoops,
       int databaseCount,
       HeapLimits heapLimits,
       ServerControl serverControl) {
     this.serverControl = serverControl;
     this.config = config;
-    this.clock = clock;
+    this.environment = environment;
+    this.clock = environment.clock();
     this.monotonicMillis = new MonotonicMillis(clock);
     this.downtime = new Downtime(monotonicMillis);
     this.loading = new LoadingState(conditions, downtime);
@@ -451,6 +457,21 @@ public final class Engine {
 
   public Clock clock() {
     return clock;
+  }
+
+  /** The time of timeouts and retries, which the data's clock does not move. */
+  public Ticker ticker() {
+    return environment.scheduler().ticker();
+  }
+
+  /** Timers and background jobs. */
+  public Scheduler scheduler() {
+    return environment.scheduler();
+  }
+
+  /** The source of IDs and tokens. */
+  public RandomGenerator entropy() {
+    return environment.entropy();
   }
 
   public CommandTable commands() {

@@ -8,6 +8,7 @@ import io.miniredis.server.config.ConfigDirective;
 import io.miniredis.server.engine.client.ClientConnection;
 import io.miniredis.server.engine.client.DetachedReply;
 import io.miniredis.server.engine.client.Session;
+import io.miniredis.server.engine.clock.Environment;
 import io.miniredis.server.engine.clock.ManualClock;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.persistence.Persistence;
@@ -46,7 +47,9 @@ public final class LocalEngine {
 
   /** An engine with other limits than those of the JVM's heap. */
   public LocalEngine(HeapLimits limits, String... settings) {
-    engine = new Engine(config(settings), clock, 1, 16, limits, new Around());
+    engine =
+        new Engine(
+            config(settings), Environment.system().withClock(clock), 1, 16, limits, new Around());
 
     parts = ServerParts.around(engine, Disk.real());
     Commands.define(parts);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.clock.Environment;
 import io.miniredis.server.engine.clock.ManualClock;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.testkit.TestClient;
@@ -98,7 +99,7 @@ class EventLoopsTest {
     Engine engine =
         new Engine(
             new Config(),
-            new ManualClock(0),
+            Environment.system().withClock(new ManualClock(0)),
             3,
             16,
             HeapLimits.ofWholeHeap(),

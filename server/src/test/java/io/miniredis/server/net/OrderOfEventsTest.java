@@ -8,6 +8,7 @@ import io.miniredis.server.command.Commands;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.clock.Environment;
 import io.miniredis.server.engine.clock.ManualClock;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.persistence.disk.Disk;
@@ -37,7 +38,7 @@ class OrderOfEventsTest {
   private final Engine engine =
       new Engine(
           new Config(),
-          new ManualClock(1),
+          Environment.system().withClock(new ManualClock(1)),
           2,
           16,
           HeapLimits.ofWholeHeap(),

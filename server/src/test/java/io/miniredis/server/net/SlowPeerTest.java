@@ -7,6 +7,7 @@ import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.ServerControl;
+import io.miniredis.server.engine.clock.Environment;
 import io.miniredis.server.engine.clock.ManualClock;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.persistence.disk.Disk;
@@ -57,7 +58,12 @@ class SlowPeerTest {
   SlowPeerTest() {
     engine =
         new Engine(
-            new Config(), new ManualClock(0), 1, 16, HeapLimits.ofWholeHeap(), new NoLifecycle());
+            new Config(),
+            Environment.system().withClock(new ManualClock(0)),
+            1,
+            16,
+            HeapLimits.ofWholeHeap(),
+            new NoLifecycle());
     Commands.define(ServerParts.around(engine, Disk.real()));
     engine.sessionRegistry().admit(2);
     loop = new EventLoopContext(engine.dispatchers().getFirst(), Runnable::run, () -> {});

@@ -1,6 +1,6 @@
 /**
- * Time: the server's clock, and a queue of tasks for times to come. Uses no other package of the
- * engine.
+ * Time and threads: the data's clock, the ticker of timeouts, and the scheduler of timers and
+ * background jobs. Uses no other package of the engine.
  */
 @NullMarked
 package io.miniredis.server.engine.clock;

@@ -1,0 +1,57 @@
+package io.miniredis.server.engine.clock;
+
+import java.util.concurrent.Executor;
+
+/**
+ * The source of a server's timers and background threads. It is injected, so that a simulation can
+ * run several servers on one thread, in virtual time. Thread-safe.
+ */
+public interface Scheduler {
+  /** The time in which delays are counted. */
+  Ticker ticker();
+
+  /** Creates a loop, whose thread starts with its first task. The caller must close it. */
+  Loop newLoop(String threadName);
+
+  /**
+   * Runs slow or blocking jobs, such as disk access, concurrently and in no particular order. A job
+   * must not wait for another task: in a simulation they share one thread.
+   */
+  Executor background(String threadName);
+
+  /** As {@link #background(String)}, for jobs whose thread needs no name of its own. */
+  default Executor background() {
+    return background("mini-redis-background");
+  }
+
+  /** The operating system's time, and daemon threads. */
+  static Scheduler system() {
+    return SystemScheduler.INSTANCE;
+  }
+
+  /**
+   * One thread that runs tasks in the order of their submission. A task that throws is logged, and
+   * the loop continues.
+   */
+  interface Loop extends Executor, AutoCloseable {
+    /** Runs the task on this loop, once the delay has passed. */
+    Timer schedule(Runnable task, long delayMillis);
+
+    /** Whether the caller is a task of this loop. */
+    boolean inLoop();
+
+    /**
+     * Drops all tasks that have not begun, and all later ones. A running task is not interrupted;
+     * another thread waits a few seconds for its end.
+     */
+    @Override
+    void close();
+  }
+
+  /** A scheduled task. */
+  @FunctionalInterface
+  interface Timer {
+    /** Drops the task, unless it has begun. */
+    void cancel();
+  }
+}

@@ -1,0 +1,74 @@
+package io.miniredis.server.engine.clock;
+
+import io.miniredis.backport.Threads;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/** A loop on a daemon thread, in real time. */
+final class ThreadLoop implements Scheduler.Loop {
+  private static final long CLOSE_MILLIS = 5000;
+
+  private final String name;
+  private final ScheduledThreadPoolExecutor executor;
+  private volatile @Nullable Thread thread;
+
+  ThreadLoop(String name) {
+    this.name = name;
+    executor =
+        new ScheduledThreadPoolExecutor(1, this::newThread, new ThreadPoolExecutor.DiscardPolicy());
+    executor.setRemoveOnCancelPolicy(true);
+    executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+  }
+
+  private Thread newThread(Runnable worker) {
+    return Threads.daemons(name)
+        .newThread(
+            () -> {
+              thread = Thread.currentThread();
+              worker.run();
+            });
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    executor.execute(() -> run(task));
+  }
+
+  @Override
+  public Scheduler.Timer schedule(Runnable task, long delayMillis) {
+    Future<?> scheduled = executor.schedule(() -> run(task), delayMillis, TimeUnit.MILLISECONDS);
+    return () -> scheduled.cancel(false);
+  }
+
+  private void run(Runnable task) {
+    try {
+      if (!executor.isShutdown()) {
+        task.run();
+      }
+    } catch (RuntimeException | Error e) { // the executor would hide it in a future
+      LoggerFactory.getLogger(ThreadLoop.class).error("A task of the thread {} failed", name, e);
+    }
+  }
+
+  @Override
+  public boolean inLoop() {
+    return Thread.currentThread().equals(thread);
+  }
+
+  @Override
+  public void close() {
+    executor.shutdown();
+    Thread running = thread;
+    if (running != null && !inLoop()) {
+      try {
+        running.join(CLOSE_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}
