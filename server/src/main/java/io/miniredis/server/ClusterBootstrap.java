@@ -7,6 +7,7 @@ import io.miniredis.server.cluster.spi.ClusterProvider;
 import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.Config;
+import io.miniredis.server.config.ConnectionUri;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.net.NetworkServer;

@@ -13,6 +13,7 @@ import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.Config;
+import io.miniredis.server.config.ConnectionUri;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.clock.AdjustableClock;

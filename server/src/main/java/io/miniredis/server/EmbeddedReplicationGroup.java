@@ -2,6 +2,7 @@ package io.miniredis.server;
 
 import io.miniredis.server.NodeOptions.Ports;
 import io.miniredis.server.config.Config;
+import io.miniredis.server.config.ConnectionUri;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.faults.FaultCheck;

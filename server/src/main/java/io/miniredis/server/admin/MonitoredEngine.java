@@ -1,4 +1,4 @@
-package io.miniredis.server;
+package io.miniredis.server.admin;
 
 import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.command.server.UnlockedInfo;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param unavailability the reason why clients should not come; null if they may
  */
-record MonitoredEngine(
+public record MonitoredEngine(
     ServerParts server, NetworkServer network, Supplier<@Nullable String> unavailability)
     implements MonitoredServer {
 
@@ -33,7 +33,7 @@ record MonitoredEngine(
    * @return ends it
    * @throws IOException if it cannot listen there
    */
-  Runnable serve() throws IOException {
+  public Runnable serve() throws IOException {
     String bind = server.engine().config().get(Settings.METRICS_BIND);
     return ServiceLoader.load(EndpointProvider.class, EndpointProvider.class.getClassLoader())
         .findFirst()

@@ -1,19 +1,18 @@
-package io.miniredis.server;
+package io.miniredis.server.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import java.net.URLEncoder;
 import java.nio.file.Path;
 import java.util.List;
 
 /** The server's address and URI as clients need them to connect. */
-final class ConnectionUri {
+public final class ConnectionUri {
   private ConnectionUri() {}
 
   /** The address that a client on this machine connects to. */
-  static String host(Config config) {
+  public static String host(Config config) {
     List<String> names = config.get(Settings.BIND);
     String first = names.isEmpty() ? "*" : names.get(0);
     String name = first.startsWith("-") ? first.substring(1) : first;
@@ -29,7 +28,7 @@ final class ConnectionUri {
    * ({@code rediss://}) or the Unix socket in Lettuce's form: {@code
    * redis-socket:///run/redis.sock}.
    */
-  static String of(Config config, int port, int tlsPort) {
+  public static String of(Config config, int port, int tlsPort) {
     String socket = config.path(Settings.UNIXSOCKET);
     if (port == 0 && tlsPort == 0 && !socket.isEmpty()) {
       return "redis-socket://" + Path.of(socket).toAbsolutePath().normalize();
@@ -40,13 +39,13 @@ final class ConnectionUri {
   }
 
   /** {@code :password@}; empty without {@code requirepass}. */
-  static String userInfo(Config config) {
+  public static String userInfo(Config config) {
     String password = config.get(Settings.REQUIREPASS);
     return password.isEmpty() ? "" : ":" + encoded(password) + "@";
   }
 
   /** {@code host:port}, with brackets around an address of IPv6. */
-  static String authority(String host, int port) {
+  public static String authority(String host, int port) {
     return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
   }
 

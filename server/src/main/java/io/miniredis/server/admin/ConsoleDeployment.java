@@ -1,4 +1,4 @@
-package io.miniredis.server;
+package io.miniredis.server.admin;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -15,6 +15,7 @@ import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.cluster.topology.Topology;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.Config;
+import io.miniredis.server.config.ConnectionUri;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.console.ConsoleConnection;
 import io.miniredis.server.console.ConsoleNodes;
@@ -34,13 +35,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param takesClients false until a member has the users and the checks of its group
  */
-record ConsoleDeployment(ServerParts server, NetworkServer network, BooleanSupplier takesClients)
+public record ConsoleDeployment(
+    ServerParts server, NetworkServer network, BooleanSupplier takesClients)
     implements ConsoleNodes {
   private static final long START_MILLIS = 10_000;
   private static final long SURVEY_MILLIS = 1000;
 
   /** Makes a node answer the consoles of the others. */
-  static void answerOthers(ClusterNode node, ServerParts server, NetworkServer network) {
+  public static void answerOthers(ClusterNode node, ServerParts server, NetworkServer network) {
     ConsoleTunnels.accept(node, network);
     node.longRequests()
         .handle(

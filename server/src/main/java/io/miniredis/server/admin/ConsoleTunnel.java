@@ -1,4 +1,4 @@
-package io.miniredis.server;
+package io.miniredis.server.admin;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 

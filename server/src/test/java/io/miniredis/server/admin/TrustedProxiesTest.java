@@ -1,4 +1,4 @@
-package io.miniredis.server;
+package io.miniredis.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

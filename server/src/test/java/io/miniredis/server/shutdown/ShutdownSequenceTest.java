@@ -1,8 +1,10 @@
-package io.miniredis.server;
+package io.miniredis.server.shutdown;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miniredis.server.EngineAccess;
+import io.miniredis.server.MiniRedis;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;

@@ -1,4 +1,4 @@
-package io.miniredis.server;
+package io.miniredis.server.shutdown;
 
 import io.miniredis.server.engine.client.PausedCommands;
 import io.miniredis.server.engine.client.Session;

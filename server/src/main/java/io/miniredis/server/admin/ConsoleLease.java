@@ -1,4 +1,4 @@
-package io.miniredis.server;
+package io.miniredis.server.admin;
 
 import io.miniredis.server.console.ConsoleMemory;
 import io.miniredis.server.engine.memory.HeapLease;

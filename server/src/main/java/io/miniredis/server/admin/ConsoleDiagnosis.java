@@ -1,4 +1,4 @@
-package io.miniredis.server;
+package io.miniredis.server.admin;
 
 import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.cluster.group.Alarm;

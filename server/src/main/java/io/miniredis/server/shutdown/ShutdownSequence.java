@@ -1,4 +1,4 @@
-package io.miniredis.server;
+package io.miniredis.server.shutdown;
 
 import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.command.shared.ClusterMode;
@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends a server, by {@link MiniRedis#close}, SHUTDOWN or a signal: waits for replicas, drains
+ * Ends a server, by {@code MiniRedis.close()}, SHUTDOWN or a signal: waits for replicas, drains
  * commands and replies, writes the data, ends the threads. One thread at a time does this; other
  * callers wait for its outcome. An interrupt loses no data.
  *
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * script or a command may take a third of it, and the disk may stall for the rest. A slow disk that
  * makes progress is not given up, since that would lose intact data.
  */
-final class ShutdownSequence {
+public final class ShutdownSequence {
   private static final Logger LOG = LoggerFactory.getLogger(ShutdownSequence.class);
   private static final long MIN_MILLIS = 1000;
   private static final long THREADS_MILLIS = 2000; // for the event loops to end
@@ -60,7 +60,7 @@ final class ShutdownSequence {
     DATA_LOST
   }
 
-  ShutdownSequence(ServerParts parts, NetworkServer network) {
+  public ShutdownSequence(ServerParts parts, NetworkServer network) {
     this.cluster = parts.cluster();
     this.engine = parts.engine();
     this.network = network;
@@ -72,7 +72,7 @@ final class ShutdownSequence {
   }
 
   /** Has an action run when everything else has ended. */
-  void endWith(Runnable action) {
+  public void endWith(Runnable action) {
     Runnable earlier = last;
     last =
         () -> {
@@ -82,12 +82,12 @@ final class ShutdownSequence {
   }
 
   /** Whether the server is ending now; it may still continue if its data cannot be saved. */
-  boolean isUnderWay() {
+  public boolean isUnderWay() {
     return current.get() != null;
   }
 
   /** Whether the server has ended, or is ending irrevocably. */
-  boolean hasEnded() {
+  public boolean hasEnded() {
     return ended;
   }
 
@@ -99,7 +99,7 @@ final class ShutdownSequence {
   private record ReplicaWait(long deadline, CompletableFuture<Outcome> outcome) {}
 
   /** The milliseconds for which a shutdown still waits for replicas; -1 if none waits. */
-  long remainingMillis() {
+  public long remainingMillis() {
     ReplicaWait wait = waiting.get();
     return wait == null
         ? -1
@@ -107,7 +107,7 @@ final class ShutdownSequence {
   }
 
   /** Cancels a shutdown that waits for replicas; false if there is none. */
-  boolean abort() {
+  public boolean abort() {
     ReplicaWait wait = waiting.getAndSet(null);
     if (wait == null) {
       return false;
@@ -216,7 +216,7 @@ final class ShutdownSequence {
   }
 
   /** Ends the server. Returns false if not all data is written; the log has the cause. */
-  boolean close() {
+  public boolean close() {
     Outcome outcome = Outcome.CANCELLED;
     while (outcome == Outcome.CANCELLED) { // a concurrent SHUTDOWN may be cancelled
       outcome = end(this::closeNow, true).outcome();
@@ -242,7 +242,7 @@ final class ShutdownSequence {
    * @param otherwise runs after a shutdown without
    * @return false if the data could not be saved, or the shutdown was aborted: the server runs on
    */
-  boolean shutDown(Collection<String> options, Runnable then, Runnable otherwise) {
+  public boolean shutDown(Collection<String> options, Runnable then, Runnable otherwise) {
     End end = end(() -> begin(options), options.contains("now"));
     if (end.isOwn() && end.outcome() == Outcome.SAVED) {
       then.run();

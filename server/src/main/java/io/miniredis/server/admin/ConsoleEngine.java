@@ -1,4 +1,4 @@
-package io.miniredis.server;
+package io.miniredis.server.admin;
 
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.console.ConsoleMemory;
@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The server as its console sees it. */
-record ConsoleEngine(Engine engine, NetworkServer network, ConsoleNodes nodes)
+public record ConsoleEngine(Engine engine, NetworkServer network, ConsoleNodes nodes)
     implements ConsoleServer {
   private static final Logger LOG = LoggerFactory.getLogger(ConsoleEngine.class);
 
@@ -32,7 +32,7 @@ record ConsoleEngine(Engine engine, NetworkServer network, ConsoleNodes nodes)
    *
    * @throws IOException if it cannot listen there
    */
-  ConsoleProvider.Running serve() throws IOException {
+  public ConsoleProvider.Running serve() throws IOException {
     ConsoleProvider.Running console =
         ServiceLoader.load(ConsoleProvider.class, ConsoleProvider.class.getClassLoader())
             .findFirst()
@@ -51,7 +51,7 @@ record ConsoleEngine(Engine engine, NetworkServer network, ConsoleNodes nodes)
   }
 
   /** The address of the page, for a browser on this machine. */
-  static String uri(Engine engine, NetworkServer network) {
+  public static String uri(Engine engine, NetworkServer network) {
     String bind = engine.config().get(Settings.CONSOLE_BIND);
     String host = Set.of("*", "0.0.0.0", "::").contains(bind) ? "127.0.0.1" : bind;
     return String.format(

@@ -1,4 +1,4 @@
-package io.miniredis.server;
+package io.miniredis.server.admin;
 
 import io.miniredis.server.config.type.IpNetwork;
 import java.net.InetAddress;

@@ -1,7 +1,9 @@
-package io.miniredis.server;
+package io.miniredis.server.shutdown;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.EngineAccess;
+import io.miniredis.server.MiniRedis;
 import io.miniredis.server.testing.SlowSaveClock;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
