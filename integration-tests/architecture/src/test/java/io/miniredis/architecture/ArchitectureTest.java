@@ -357,7 +357,15 @@ class ArchitectureTest {
   @Test
   void noStaticStateChanges() {
     check(
-        fields().that().areStatic().should().beFinal().because("two servers may live in one JVM"));
+        fields()
+            .that()
+            .areStatic()
+            .and()
+            .doNotHaveFullName(
+                SERVER + ".value.bytes.Hashing.anySeeded") // only a simulation sets it
+            .should()
+            .beFinal()
+            .because("two servers may live in one JVM"));
   }
 
   @Test

@@ -260,8 +260,8 @@ public final class Call extends Arguments {
       return OffloadedTask.now(work);
     }
     if (!isResumed()) {
-      keys.session.slowWork(
-          OffloadedTask.start(keys.spec.fullName(), work, keys.session.clientConnection()));
+      return offload(
+          work, parts.scheduler().background("mini-redis-" + keys.spec.fullName()), null);
     }
     return offloaded();
   }

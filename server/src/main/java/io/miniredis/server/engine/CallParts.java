@@ -6,6 +6,7 @@ import io.miniredis.server.engine.blocking.WatchedKeys;
 import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.clock.MonotonicMillis;
+import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.engine.journal.JournalRecorder;
 import io.miniredis.server.engine.keyspace.CachedSettings;
 import io.miniredis.server.engine.keyspace.Databases;
@@ -27,6 +28,7 @@ record CallParts(
     ValueLimits limits,
     ServerConditions conditions,
     Clock clock,
+    Scheduler scheduler,
     MonotonicMillis monotonicMillis,
     Shards shards,
     Databases databases,

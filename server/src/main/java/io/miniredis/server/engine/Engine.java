@@ -171,7 +171,7 @@ public final class Engine {
     this.downtime = new Downtime(monotonicMillis);
     this.loading = new LoadingState(conditions, downtime);
     this.busy = new BusyScript(timerQueue, clock, conditions);
-    this.identity = new ServerIdentity(clock.millis());
+    this.identity = new ServerIdentity(clock.millis(), entropy());
     this.settingReplication = new SettingReplication(config);
     this.users = new Users(config, new CommandTableCatalog(commands));
     this.outputBufferLimiter = new OutputBufferLimiter(config);
@@ -180,8 +180,8 @@ public final class Engine {
     pubsub.onChange(this::pubsubChanged);
     this.slowCommandRecorder = new SlowCommandRecorder(config, clock);
     this.journal = new JournalRecorder(identity.runId(), conditions, this::specOf);
-    this.randomness = new Randomness(config);
-    this.hotKeys = new HotKeys(clock, conditions);
+    this.randomness = new Randomness(config, environment.random());
+    this.hotKeys = new HotKeys(clock, environment.random(), conditions);
     this.writeRefusal = new WriteRefusal(config, conditions);
     this.readGate = new ReadGate(loading, writeRefusal, this::cluster);
     this.live = CachedSettings.follow(config, limits);
@@ -200,10 +200,17 @@ public final class Engine {
     observedKeys = new ObservedKeys(shards, busy);
     watchedKeys = new WatchedKeys(shards, observedKeys, busy);
     clientSideCaching =
-        new ClientSideCaching(shards, sessionRegistry, config, busy, pubsub.mailbox(0), conditions);
+        new ClientSideCaching(
+            shards,
+            sessionRegistry,
+            config,
+            busy,
+            pubsub.mailbox(0),
+            conditions,
+            environment.random());
     keyChanges.observe(shards, observedKeys, clientSideCaching);
     databases = new Databases(shards.array(), databaseCount, keyChanges);
-    dataset = new Dataset(shards, databases, live, clock);
+    dataset = new Dataset(shards, databases, live, environment);
     blockedClients =
         new BlockedClients(
             observedKeys,
@@ -235,6 +242,7 @@ public final class Engine {
             limits,
             conditions,
             clock,
+            scheduler(),
             monotonicMillis,
             shards,
             databases,
@@ -334,7 +342,7 @@ public final class Engine {
 
   private EventLoopState newLoopState(Mailbox mailbox) {
     Reentry reentry = new Reentry();
-    LruLfuClock lruClock = new LruLfuClock(live);
+    LruLfuClock lruClock = new LruLfuClock(live, environment.random());
     EvictionSampler sampler =
         new EvictionSampler(
             shards,
@@ -342,6 +350,7 @@ public final class Engine {
             busy,
             config,
             lruClock,
+            environment.random(),
             locked -> reentry.serveAndUnlock.accept(locked));
     KeyEviction eviction =
         new KeyEviction(config, clock, memory, sampler, this::mayEvict, slowCommandRecorder, stats);

@@ -3,7 +3,6 @@ package io.miniredis.server.engine;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import java.util.Random;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
 
 /**
@@ -14,11 +13,13 @@ import java.util.random.RandomGenerator;
  * table: it sorts the elements, and picks from the sorted ones.
  */
 public final class Randomness {
+  private final RandomGenerator unseeded;
   private final boolean seeded;
   private final long seed;
   private final Random generator; // its algorithm is the same in every JDK
 
-  Randomness(Config config) {
+  Randomness(Config config, RandomGenerator unseeded) {
+    this.unseeded = unseeded;
     String text = config.get(Settings.RANDOM_SEED);
     seeded = !text.isEmpty();
     // Random's first numbers are alike for neighbouring seeds
@@ -30,9 +31,9 @@ public final class Randomness {
     return seeded;
   }
 
-  /** The generator for the current thread. */
+  /** The generator, which is thread-safe. */
   public RandomGenerator generator() {
-    return seeded ? generator : ThreadLocalRandom.current();
+    return seeded ? generator : unseeded;
   }
 
   /** Begins the seed's sequence again. */

@@ -5,6 +5,7 @@ import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.Transport;
 import io.miniredis.server.console.ConsoleConnection;
+import io.miniredis.server.engine.CronDriver;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.http.HttpListener;
@@ -51,7 +52,6 @@ import org.slf4j.LoggerFactory;
 /** The event loops and listening sockets of a server. */
 public final class NetworkServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NetworkServer.class);
-  private static final int SECOND_MILLIS = 1000;
   private static final int ACCEPT_DELAY_MILLIS = 500;
   private static final int STUCK_SECONDS = 2;
 
@@ -65,8 +65,7 @@ public final class NetworkServer implements AutoCloseable {
   private final NetworkBuffers buffers;
   private final Listeners listeners;
   private final FaultInjector faults;
-  private final IncrementalTask cronSlices;
-  private final DowntimeDetector downtimeDetector;
+  private final CronDriver cron;
   private volatile @Nullable Thread mainThread;
   private volatile boolean suspended;
   private volatile @Nullable PortReservation reservation;
@@ -119,15 +118,8 @@ public final class NetworkServer implements AutoCloseable {
                     .channel(transport.unixServerChannel()),
                 transport.unixAddress()));
     engine.clientEviction().setOffHeapLimit(buffers.maxUnread());
-    EventExecutor first = loops.first();
-    cronSlices = new IncrementalTask(first, engine.serverCron()::runSlice);
-    downtimeDetector = new DowntimeDetector(engine.monotonicMillis(), engine.downtime());
-    TimerWakeup.start(engine.clock(), engine.timerQueue(), engine.busy(), first, downtimeDetector);
-    first.execute(
-        () -> {
-          mainThread = Thread.currentThread();
-          scheduleTick(first);
-        });
+    loops.first().execute(() -> mainThread = Thread.currentThread());
+    cron = CronDriver.start(engine, NettyLoop.of(engine.scheduler(), loops.first()), this::tick);
     NettyThreadLocals.remove();
   }
 
@@ -177,29 +169,15 @@ public final class NetworkServer implements AutoCloseable {
     }
   }
 
-  /** Schedules the next tick by the current value of the setting. */
-  private void scheduleTick(EventExecutor loop) {
-    long millis = Math.max(1, SECOND_MILLIS / engine.config().integer(Settings.HZ));
-    loop.schedule(() -> tick(loop), millis, TimeUnit.MILLISECONDS);
-    downtimeDetector.expect(TimeUnit.MILLISECONDS.toNanos(millis));
+  private void tick() {
+    engine.clientEviction().setOffHeapLimit(buffers.maxUnread());
+    tls.reloadIfDue(engine.clock().nanos());
+    listeners.warnIfOpen(engine.users().needPassword());
   }
 
-  private void tick(EventExecutor loop) {
-    try {
-      downtimeDetector.check();
-      engine.preAuthBudget().tick();
-      engine.clientEviction().setOffHeapLimit(buffers.maxUnread());
-      engine.serverCron().tick();
-      cronSlices.start();
-      tls.reloadIfDue(engine.clock().nanos());
-      listeners.warnIfOpen(engine.users().needPassword());
-    } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-      LOG.error("A periodic server task failed", e);
-    } finally {
-      if (!loop.isShuttingDown()) {
-        scheduleTick(loop);
-      }
-    }
+  /** The periodic work, which runs on the first event loop. */
+  public CronDriver cron() {
+    return cron;
   }
 
   /**

@@ -43,7 +43,7 @@ public final class Persistence {
   private final BackupScheduler backupScheduler;
   private final DataReplacer replacer;
   final FunctionStore functionStore;
-  final PersistenceJobs jobs = new PersistenceJobs();
+  final PersistenceJobs jobs;
   private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.NEW);
 
   private volatile @Nullable AppendOnlyFile appendOnly;
@@ -64,6 +64,7 @@ public final class Persistence {
 
   public Persistence(Engine engine, Disk disk, FunctionStore functionStore) {
     this.functionStore = functionStore;
+    jobs = new PersistenceJobs(engine.scheduler());
     backups = new Backups(engine);
     backupScheduler = new BackupScheduler(engine, this, disk);
     replacer = new DataReplacer(engine, functionStore, backups);

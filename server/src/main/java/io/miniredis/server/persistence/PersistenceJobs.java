@@ -1,5 +1,6 @@
 package io.miniredis.server.persistence;
 
+import io.miniredis.server.engine.clock.Scheduler;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -54,13 +55,15 @@ final class PersistenceJobs {
     }
   }
 
+  private final Scheduler scheduler;
   private final Set<Kind> scheduled = ConcurrentHashMap.newKeySet();
   private final Work none = new Work(Kind.NONE, false);
   private final Work ended = new Work(Kind.NONE, false); // after the end: no job starts any more
   private final AtomicReference<Work> current = new AtomicReference<>(none);
   private volatile long begun;
 
-  PersistenceJobs() {
+  PersistenceJobs(Scheduler scheduler) {
+    this.scheduler = scheduler;
     none.done.complete(null);
     ended.done.complete(null);
   }
@@ -70,9 +73,9 @@ final class PersistenceJobs {
     return current.get().kind;
   }
 
-  /** The start of the running job, in nanoseconds. */
-  long begunNanos() {
-    return begun;
+  /** How long the running job has run, in nanoseconds. */
+  long elapsedNanos() {
+    return scheduler.ticker().nanos() - begun;
   }
 
   /** Starts a job on a thread of its own. Returns false if another job is running. */
@@ -80,19 +83,16 @@ final class PersistenceJobs {
     if (!reserve(kind, true)) {
       return false;
     }
-    Thread worker =
-        new Thread(
-            () -> {
-              try {
-                work.run();
-              } finally {
-                release();
-              }
-            },
-            "mini-redis-save");
-    worker.setDaemon(true);
+    Runnable job =
+        () -> {
+          try {
+            work.run();
+          } finally {
+            release();
+          }
+        };
     try {
-      worker.start();
+      scheduler.background("mini-redis-save").execute(job);
     } catch (OutOfMemoryError e) { // no more threads
       release();
       throw e;
@@ -141,7 +141,7 @@ final class PersistenceJobs {
     if (!current.compareAndSet(none, new Work(kind, inBackground))) {
       return false;
     }
-    begun = System.nanoTime();
+    begun = scheduler.ticker().nanos();
     scheduled.remove(kind);
     return true;
   }

@@ -193,7 +193,7 @@ final class SaveStatus {
         running == PersistenceJobs.Kind.SAVE || running == PersistenceJobs.Kind.SYNC,
         running == PersistenceJobs.Kind.REWRITE,
         isRewriteScheduled,
-        seconds(System.nanoTime() - jobs.begunNanos()),
+        seconds(jobs.elapsedNanos()),
         lastSaveFailed || savesGivenUp > 0,
         seconds(lastSaveNanos),
         rewrites,

@@ -6,6 +6,7 @@ import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.stats.ServerIdentity;
 import java.nio.ByteBuffer;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,18 +45,21 @@ final class Backlog {
 
   private final Config config;
   private final MemoryBudget memory;
+  private final RandomGenerator entropy;
   private final Runnable beforeGrowth;
   private volatile Chunk first = new Chunk(new byte[0], 0, 0, 0);
   private volatile Chunk last = first;
   private volatile boolean active;
-  private volatile String id = ServerIdentity.randomId();
+  private volatile String id;
   private volatile String previousId = NO_ID;
   private volatile long previousEnd = -1;
 
   /**
    * @param beforeGrowth runs before a chunk is added, and may drop replicas that lag too far
    */
-  Backlog(Config config, MemoryBudget memory, Runnable beforeGrowth) {
+  Backlog(Config config, MemoryBudget memory, RandomGenerator entropy, Runnable beforeGrowth) {
+    this.entropy = entropy;
+    this.id = ServerIdentity.randomId(entropy);
     this.config = config;
     this.memory = memory;
     this.beforeGrowth = beforeGrowth;
@@ -103,7 +107,7 @@ final class Backlog {
 
   /** Ends the history, so that no partial resynchronization can continue it. */
   void end() {
-    begin(ServerIdentity.randomId(), offset());
+    begin(ServerIdentity.randomId(entropy), offset());
     active = false;
   }
 

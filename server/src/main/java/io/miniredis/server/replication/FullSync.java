@@ -96,7 +96,8 @@ final class FullSync {
   private void synchronize() {
     AtomicBoolean begun = new AtomicBoolean();
     SnapshotTransfer transfer =
-        new SnapshotTransfer(engine.snapshotLimiter(), () -> in(ReplicaFeed.State.SNAPSHOT_RUNS));
+        new SnapshotTransfer(
+            engine.snapshotLimiter(), engine.entropy(), () -> in(ReplicaFeed.State.SNAPSHOT_RUNS));
     try (transfer) {
       transfer.open(
           snapshots,

@@ -77,7 +77,7 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
     this.snapshots = snapshots;
     config = engine.config();
     changeLog = engine.changeLog();
-    backlog = new Backlog(config, engine.memory(), this::dropLagging);
+    backlog = new Backlog(config, engine.memory(), engine.entropy(), this::dropLagging);
     fullSync = new FullSync(engine, snapshots, backlog, feeds::get, streamDatabase);
     config.onChange(Settings.MIN_REPLICAS_MAX_LAG, seconds -> countGoodReplicas());
   }
@@ -88,7 +88,8 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
   void follow() {
     if (!follows) {
       if (!backlog.isActive()) {
-        changeLog.betweenUnits(() -> backlog.begin(ServerIdentity.randomId(), backlog.offset()));
+        changeLog.betweenUnits(
+            () -> backlog.begin(ServerIdentity.randomId(engine.entropy()), backlog.offset()));
       }
       changeLog.betweenUnits(
           () -> {
@@ -172,7 +173,7 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
     LOG.warn(
         "A write could not be added to the replication stream; disconnecting all replicas for a full resynchronization");
     closeAll();
-    backlog.begin(ServerIdentity.randomId(), backlog.offset());
+    backlog.begin(ServerIdentity.randomId(engine.entropy()), backlog.offset());
   }
 
   /** Sends a command that publishes a message to the replicas, after the writes of its unit. */

@@ -122,7 +122,7 @@ public final class Replication implements ReplicationRole {
     link = null;
     engine.localWrites().clear();
     if (feeds.backlog.isActive()) {
-      feeds.rename(ServerIdentity.randomId());
+      feeds.rename(ServerIdentity.randomId(engine.entropy()));
       feeds.follow();
       LOG.info(
           "Setting secondary replication ID to {}, valid up to offset: {}. New replication ID is {}",

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +33,7 @@ final class SnapshotTransfer implements WritableByteChannel {
 
   private final SnapshotLimiter limiter;
   private final Supplier<List<ReplicaFeed>> receivers;
-  private final String mark = ServerIdentity.randomId(); // ends a snapshot of unknown length
+  private final String mark; // ends a snapshot of unknown length
   private @Nullable SyncFile file;
   private long stored;
   private @Nullable List<ReplicaFeed> sockets; // null until the first byte is sent
@@ -40,7 +41,9 @@ final class SnapshotTransfer implements WritableByteChannel {
   /**
    * @param receivers gives the replicas of this snapshot, from its moment on
    */
-  SnapshotTransfer(SnapshotLimiter limiter, Supplier<List<ReplicaFeed>> receivers) {
+  SnapshotTransfer(
+      SnapshotLimiter limiter, RandomGenerator entropy, Supplier<List<ReplicaFeed>> receivers) {
+    this.mark = ServerIdentity.randomId(entropy);
     this.limiter = limiter;
     this.receivers = receivers;
   }

@@ -8,8 +8,10 @@ import io.miniredis.server.config.ConfigDirective;
 import io.miniredis.server.engine.client.ClientConnection;
 import io.miniredis.server.engine.client.DetachedReply;
 import io.miniredis.server.engine.client.Session;
+import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.clock.Environment;
 import io.miniredis.server.engine.clock.ManualClock;
+import io.miniredis.server.engine.clock.SimulatedScheduler;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.persistence.disk.Disk;
@@ -24,6 +26,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * when the test says so: every race can be played in every order.
  */
 public final class LocalEngine {
+  private static final long SIMULATED_HEAP_BYTES = 64 << 20; // the same in every JVM
+
   public final ManualClock clock = new ManualClock(1_700_000_000_000L);
   private final AtomicInteger failures = new AtomicInteger();
   public final Engine engine;
@@ -47,10 +52,18 @@ public final class LocalEngine {
 
   /** An engine with other limits than those of the JVM's heap. */
   public LocalEngine(HeapLimits limits, String... settings) {
-    engine =
-        new Engine(
-            config(settings), Environment.system().withClock(clock), 1, 16, limits, new Around());
+    this(clock -> Environment.system().withClock(clock), limits, settings);
+  }
 
+  /** An engine on a simulated host, whose scheduler runs the cron, and replaces {@link #clock}. */
+  public LocalEngine(SimulatedScheduler.Host host, String... settings) {
+    this(unused -> host.environment(), HeapLimits.ofEmbedded(SIMULATED_HEAP_BYTES), settings);
+    CronDriver.start(engine, host.newLoop("mini-redis"), () -> {});
+  }
+
+  private LocalEngine(
+      Function<Clock, Environment> environment, HeapLimits limits, String... settings) {
+    engine = new Engine(config(settings), environment.apply(clock), 1, 16, limits, new Around());
     parts = ServerParts.around(engine, Disk.real());
     Commands.define(parts);
     dispatcher = engine.dispatchers().getFirst();
@@ -136,7 +149,7 @@ public final class LocalEngine {
     public static final String HELD = "(held)";
 
     public final Session session =
-        engine.sessionRegistry().make(this, engine.users(), clock.millis());
+        engine.sessionRegistry().make(this, engine.users(), engine.clock().millis());
     private final CommandDecoder decoder = new CommandDecoder();
     private final Deque<Answer> onTheWay = new ArrayDeque<>();
     private boolean gone;

@@ -3,6 +3,7 @@ package io.miniredis.server.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.client.OffloadedTask;
+import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.testkit.Await;
@@ -89,7 +90,8 @@ class LongScriptTest {
 
   @Test
   void theOutcomeOfSlowWorkIsOfOneCommandOnly() throws Exception {
-    OffloadedTask<Integer> kill = OffloadedTask.start("CLIENT KILL", () -> 1, client);
+    OffloadedTask<Integer> kill =
+        OffloadedTask.start(() -> 1, Scheduler.system().background(), null, client);
     client.session.slowWork(kill);
     kill.await();
     try (Script script = new Script()) {

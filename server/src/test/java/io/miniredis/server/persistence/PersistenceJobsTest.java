@@ -3,6 +3,7 @@ package io.miniredis.server.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.engine.clock.SimulatedScheduler;
 import io.miniredis.server.persistence.PersistenceJobs.Kind;
 import io.miniredis.testkit.Await;
 import org.junit.jupiter.api.AfterEach;
@@ -95,11 +96,13 @@ class PersistenceJobsTest {
 
   @Test
   void aRejectedJobDoesNotChangeTheStartTimeOfTheOther() {
-    PersistenceJobs work = new PersistenceJobs();
-    work.reserve(Kind.SAVE);
-    long begun = work.begunNanos();
-    assertThat(work.reserve(Kind.REWRITE)).isFalse();
-    assertThat(work.begunNanos()).isEqualTo(begun);
+    try (SimulatedScheduler simulation = new SimulatedScheduler(1)) {
+      PersistenceJobs work = new PersistenceJobs(simulation.newHost());
+      work.reserve(Kind.SAVE);
+      simulation.runFor(1);
+      assertThat(work.reserve(Kind.REWRITE)).isFalse();
+      assertThat(work.elapsedNanos()).isEqualTo(1_000_000);
+    }
   }
 
   @Test

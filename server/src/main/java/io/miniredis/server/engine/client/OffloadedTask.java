@@ -25,18 +25,6 @@ public final class OffloadedTask<T> extends FutureTask<T> {
     this.clientConnection = clientConnection;
   }
 
-  /** Starts the work in a thread of its own. */
-  public static <T> OffloadedTask<T> start(
-      String name, Callable<T> work, ClientConnection clientConnection) {
-    Executor ownThread =
-        task -> {
-          Thread thread = new Thread(task, "mini-redis-" + name);
-          thread.setDaemon(true);
-          thread.start();
-        };
-    return start(work, ownThread, null, clientConnection);
-  }
-
   /** Gives the work to an executor, which must run it sooner or later, or throw. */
   public static <T> OffloadedTask<T> start(
       Callable<T> work,

@@ -1,6 +1,7 @@
 package io.miniredis.server.engine.clock;
 
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The source of a server's timers and background threads. It is injected, so that a simulation can
@@ -12,6 +13,16 @@ public interface Scheduler {
 
   /** Creates a loop, whose thread starts with its first task. The caller must close it. */
   Loop newLoop(String threadName);
+
+  /** Makes the timers of a loop with a thread of its own, such as Netty's, follow the ticker. */
+  default Loop adopt(Loop realTime) {
+    return realTime;
+  }
+
+  /** Whether the cron ticks as time passes. If not, the scheduler's owner ticks it. */
+  default boolean ticksCron() {
+    return true;
+  }
 
   /**
    * Runs slow or blocking jobs, such as disk access, concurrently and in no particular order. A job
@@ -35,7 +46,11 @@ public interface Scheduler {
    */
   interface Loop extends Executor, AutoCloseable {
     /** Runs the task on this loop, once the delay has passed. */
-    Timer schedule(Runnable task, long delayMillis);
+    Timer schedule(Runnable task, long delay, TimeUnit unit);
+
+    default Timer schedule(Runnable task, long delayMillis) {
+      return schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+    }
 
     /** Whether the caller is a task of this loop. */
     boolean inLoop();

@@ -39,8 +39,8 @@ final class ThreadLoop implements Scheduler.Loop {
   }
 
   @Override
-  public Scheduler.Timer schedule(Runnable task, long delayMillis) {
-    Future<?> scheduled = executor.schedule(() -> run(task), delayMillis, TimeUnit.MILLISECONDS);
+  public Scheduler.Timer schedule(Runnable task, long delay, TimeUnit unit) {
+    Future<?> scheduled = executor.schedule(() -> run(task), delay, unit);
     return () -> scheduled.cancel(false);
   }
 

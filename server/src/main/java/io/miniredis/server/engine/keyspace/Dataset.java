@@ -1,11 +1,13 @@
 package io.miniredis.server.engine.keyspace;
 
 import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.clock.Environment;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,12 +22,15 @@ public final class Dataset {
   private final Databases databases;
   private final CachedSettings settings;
   private final Clock clock;
+  private final RandomGenerator random;
 
-  public Dataset(Shards shards, Databases databases, CachedSettings settings, Clock clock) {
+  public Dataset(
+      Shards shards, Databases databases, CachedSettings settings, Environment environment) {
     this.shards = shards;
     this.databases = databases;
     this.settings = settings;
-    this.clock = clock;
+    this.clock = environment.clock();
+    this.random = environment.random();
   }
 
   /** How many databases there are. */
@@ -119,7 +124,7 @@ public final class Dataset {
 
   /** The access bits of records, at the current time. */
   public LruLfuClock lruLfuClock() {
-    LruLfuClock access = new LruLfuClock(settings);
+    LruLfuClock access = new LruLfuClock(settings, random);
     access.configure();
     access.set(clock.millis());
     return access;

@@ -1,6 +1,6 @@
 package io.miniredis.server.engine.keyspace;
 
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
 
 /**
  * Reads and writes the access bits of records: the time of the last use, or, while an LFU
@@ -18,6 +18,7 @@ public final class LruLfuClock {
   private static final int FIRST_SECOND = 1 << 24; // frequencies are below
 
   private final CachedSettings settings;
+  private final RandomGenerator random;
   private boolean frequencies;
   private boolean ignoresReads;
   private int logFactor;
@@ -25,7 +26,8 @@ public final class LruLfuClock {
   private int second;
   private int minute;
 
-  public LruLfuClock(CachedSettings settings) {
+  public LruLfuClock(CachedSettings settings, RandomGenerator random) {
+    this.random = random;
     this.settings = settings;
   }
 
@@ -98,7 +100,7 @@ public final class LruLfuClock {
       return counter;
     }
     double above = Math.max(0, counter - NEW_COUNTER);
-    boolean grows = ThreadLocalRandom.current().nextDouble() * (above * logFactor + 1) < 1;
+    boolean grows = random.nextDouble() * (above * logFactor + 1) < 1;
     return grows ? counter + 1 : counter;
   }
 

@@ -2,7 +2,7 @@ package io.miniredis.server.engine.keyspace;
 
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.queue.QueueValue;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class QueueIndex {
   private static final long ENTRY_BYTES = 48;
 
-  private final Set<KeyEntry> queues = new HashSet<>();
+  private final Set<KeyEntry> queues = new LinkedHashSet<>();
   private int expiring;
   private long lastId; // the highest of any queue that was removed
 

@@ -10,8 +10,8 @@ import io.miniredis.server.engine.keyspace.KeyTable;
 import io.miniredis.server.engine.keyspace.LruLfuClock;
 import io.miniredis.server.engine.keyspace.Shard;
 import io.miniredis.server.engine.keyspace.Shards;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongConsumer;
+import java.util.random.RandomGenerator;
 
 /**
  * Chooses the keys to evict. For LRU and LFU it samples {@code maxmemory-samples} keys of every
@@ -26,6 +26,7 @@ public final class EvictionSampler {
   private final BusyScript busy;
   private final Config config;
   private final LruLfuClock access;
+  private final RandomGenerator random;
   private final LongConsumer unlock;
   private final EvictionPool pool = new EvictionPool();
   private MaxmemoryPolicy poolOf = MaxmemoryPolicy.NOEVICTION;
@@ -41,7 +42,9 @@ public final class EvictionSampler {
       BusyScript busy,
       Config config,
       LruLfuClock access,
+      RandomGenerator random,
       LongConsumer unlock) {
+    this.random = random;
     this.shards = shards;
     this.databases = databases;
     this.busy = busy;
@@ -256,7 +259,7 @@ public final class EvictionSampler {
    * often.
    */
   private int shardOfRandomKey(int database, long size, boolean expiring) {
-    long left = ThreadLocalRandom.current().nextLong(size);
+    long left = random.nextLong(size);
     int last = shards.count() - 1;
     for (int i = 0; i < last; i++) {
       DatabaseShard k = shards.at(i).databaseIfAny(database);
@@ -268,8 +271,8 @@ public final class EvictionSampler {
     return last;
   }
 
-  private static int randomEvictable(DatabaseShard k, boolean expiring) {
-    return k.randomEvictable(ThreadLocalRandom.current(), expiring);
+  private int randomEvictable(DatabaseShard k, boolean expiring) {
+    return k.randomEvictable(random, expiring);
   }
 
   /** Unlocks the shard of a hash, and serves clients that the deletion of a key wakes. */

@@ -5,7 +5,7 @@ import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.KeyFinder;
 import io.miniredis.server.metrics.ProcessStats;
 import java.util.List;
-import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 
 /** The measurement from HOTKEYS START to STOP. Not thread-safe. */
 final class HotKeySession {
@@ -16,14 +16,15 @@ final class HotKeySession {
   private final HotKeyOptions options;
   private final long startMillis;
   private final ProcessStats processAtStart = ProcessStats.read();
-  private final SplittableRandom random = new SplittableRandom();
+  private final RandomGenerator random;
   private final KeyCounter nanosByKey = new KeyCounter();
   private final KeyCounter bytesByKey = new KeyCounter();
   private long endMillis;
   private long nanos;
   private long bytes;
 
-  HotKeySession(HotKeyOptions options, long now) {
+  HotKeySession(HotKeyOptions options, long now, RandomGenerator random) {
+    this.random = random;
     this.options = options;
     startMillis = now;
     endMillis = options.seconds() == 0 ? Long.MAX_VALUE : now + (long) options.seconds() * MILLIS;

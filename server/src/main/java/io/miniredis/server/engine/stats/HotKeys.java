@@ -5,6 +5,7 @@ import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyFinder;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,11 +14,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HotKeys {
   private final Clock clock;
+  private final RandomGenerator random;
   private final ServerConditions conditions;
   private final KeyFinder keys = new KeyFinder();
   private @Nullable HotKeySession session;
 
-  public HotKeys(Clock clock, ServerConditions conditions) {
+  public HotKeys(Clock clock, RandomGenerator random, ServerConditions conditions) {
+    this.random = random;
     this.clock = clock;
     this.conditions = conditions;
   }
@@ -29,7 +32,7 @@ public final class HotKeys {
 
   /** Begins to measure, and drops earlier results. */
   public synchronized void start(HotKeyOptions options) {
-    session = new HotKeySession(options, clock.millis());
+    session = new HotKeySession(options, clock.millis(), random);
     conditions.update(ServerConditions.HOT_KEYS, () -> true);
   }
 

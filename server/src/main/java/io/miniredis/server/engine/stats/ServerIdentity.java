@@ -1,17 +1,18 @@
 package io.miniredis.server.engine.stats;
 
-import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.random.RandomGenerator;
 
 /** The run id, the start time and the supervisor of the server. Safe for use by all event loops. */
 public final class ServerIdentity {
   private static final int ID_BYTES = 20;
 
-  private final String runId = randomId();
+  private final String runId;
   private final long startedMillis;
   private volatile String supervisor = "no";
 
-  public ServerIdentity(long startedMillis) {
+  public ServerIdentity(long startedMillis, RandomGenerator entropy) {
+    this.runId = randomId(entropy);
     this.startedMillis = startedMillis;
   }
 
@@ -36,9 +37,9 @@ public final class ServerIdentity {
   }
 
   /** A new id of 40 hexadecimal digits. */
-  public static String randomId() {
+  public static String randomId(RandomGenerator entropy) {
     byte[] bytes = new byte[ID_BYTES];
-    new SecureRandom().nextBytes(bytes);
+    entropy.nextBytes(bytes);
     return HexFormat.of().formatHex(bytes);
   }
 }

@@ -14,10 +14,10 @@ import io.miniredis.server.pubsub.Mailbox;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +45,7 @@ public final class ClientSideCaching {
   private final Mailbox anyLoop;
   private final AtomicInteger clients = new AtomicInteger();
   private final AtomicLong keys = new AtomicLong();
+  private final RandomGenerator random;
   private final ServerConditions conditions;
   private BooleanSupplier isHeapFull = () -> false; // set before any command runs
 
@@ -54,7 +55,9 @@ public final class ClientSideCaching {
       Config config,
       BusyScript busy,
       Mailbox anyLoop,
-      ServerConditions conditions) {
+      ServerConditions conditions,
+      RandomGenerator random) {
+    this.random = random;
     this.shards = shards;
     this.tables = new TrackingTable[shards.count()];
     Arrays.setAll(tables, i -> new TrackingTable());
@@ -278,21 +281,21 @@ public final class ClientSideCaching {
     for (int i = 0;
         evicted && (i < MAX_EVICTED || isHeapFull.getAsBoolean()) && isOverLimit();
         i++) {
-      int random = ThreadLocalRandom.current().nextInt();
+      int pick = random.nextInt();
       evicted = false;
       for (int s = 0; s < shards.count() && !evicted; s++) {
-        evicted = evictFrom((random + s) & (shards.count() - 1), random >>> 8);
+        evicted = evictFrom((pick + s) & (shards.count() - 1), pick >>> 8);
       }
     }
   }
 
-  private boolean evictFrom(int index, int random) {
+  private boolean evictFrom(int index, int pick) {
     Shard shard = shards.at(index);
     if (!shard.tryLock()) { // a script may hold the lock for long
       return false;
     }
     try {
-      TrackedKey key = tables[index].removeAny(random);
+      TrackedKey key = tables[index].removeAny(pick);
       if (key != null) {
         invalidate(key, null);
       }

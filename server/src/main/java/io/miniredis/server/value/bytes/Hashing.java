@@ -3,6 +3,7 @@ package io.miniredis.server.value.bytes;
 import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
 
 import java.security.SecureRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * SipHash-1-3 (Aumasson and Bernstein, 2012) with a random key per process, so that attackers
@@ -12,6 +13,10 @@ public final class Hashing {
   private static final long K0;
   private static final long K1;
 
+  // A simulation's key. The flag needs no fence: it is set by the thread that needs to see it.
+  private static final ThreadLocal<@Nullable SeededKey> SEEDED = new InheritableThreadLocal<>();
+  private static boolean anySeeded;
+
   static {
     SecureRandom random = new SecureRandom();
     K0 = random.nextLong();
@@ -20,7 +25,42 @@ public final class Hashing {
 
   private Hashing() {}
 
+  /**
+   * Replaces the key for the current thread, and for the threads that it starts, so that the order
+   * of hash tables follows the seed of a simulation. A table is valid only under the key with which
+   * it was filled.
+   */
+  public static SeededKey useKey(long k0, long k1) {
+    SeededKey key = new SeededKey(k0, k1);
+    SEEDED.set(key);
+    anySeeded = true;
+    return key;
+  }
+
+  /** A key that applies until it is closed. */
+  public static final class SeededKey implements AutoCloseable {
+    private final long k0;
+    private final long k1;
+    private volatile boolean closed;
+
+    private SeededKey(long k0, long k1) {
+      this.k0 = k0;
+      this.k1 = k1;
+    }
+
+    @Override
+    public void close() {
+      closed = true;
+    }
+  }
+
   public static long hash(byte[] a, int offset, int length) {
+    if (anySeeded) {
+      SeededKey key = SEEDED.get();
+      if (key != null && !key.closed) {
+        return hash(a, offset, length, key.k0, key.k1);
+      }
+    }
     return hash(a, offset, length, K0, K1);
   }
 

@@ -1,42 +1,35 @@
-package io.miniredis.server.net;
+package io.miniredis.server.engine.cron;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.engine.clock.Scheduler;
+import io.miniredis.server.engine.clock.SimulatedScheduler;
 import io.miniredis.server.testing.TestLogs;
-import io.netty.channel.embedded.EmbeddedChannel;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** An incremental task runs once, however often it is started. */
 class IncrementalTaskTest {
-  private final EmbeddedChannel loop = new EmbeddedChannel();
+  private final SimulatedScheduler simulation = new SimulatedScheduler(1);
+  private final Scheduler.Loop loop = simulation.newHost().newLoop("cron");
   private final AtomicInteger steps = new AtomicInteger();
 
   @AfterEach
   void close() {
-    loop.close();
-  }
-
-  private void passMillis(int millis) {
-    for (int i = 0; i < millis; i++) {
-      loop.advanceTimeBy(1, TimeUnit.MILLISECONDS);
-      loop.runScheduledPendingTasks();
-    }
+    simulation.close();
   }
 
   @Test
   void oneStepAMillisecondUntilAllIsDone() {
-    IncrementalTask work = new IncrementalTask(loop.eventLoop(), () -> steps.incrementAndGet() < 7);
-    loop.freezeTime();
+    IncrementalTask work = new IncrementalTask(loop, () -> steps.incrementAndGet() < 7);
     work.start();
     work.start();
     work.start();
     assertThat(steps).hasValue(1);
-    passMillis(3);
+    simulation.runFor(3);
     assertThat(steps).hasValue(4);
-    passMillis(10);
+    simulation.runFor(10);
     assertThat(steps).hasValue(7);
     work.start();
     assertThat(steps).hasValue(8);
@@ -46,7 +39,7 @@ class IncrementalTaskTest {
   void aFailureIsNotTheEndOfIt() {
     IncrementalTask work =
         new IncrementalTask(
-            loop.eventLoop(),
+            loop,
             () -> {
               if (steps.incrementAndGet() == 1) {
                 throw new IllegalStateException("for the test");

@@ -1,4 +1,4 @@
-package io.miniredis.server.net;
+package io.miniredis.server.engine.cron;
 
 import static io.miniredis.testkit.ReplyText.delivery;
 import static io.miniredis.testkit.ReplyText.jobs;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class DowntimeDetectorTest {
   private final LocalEngine server = new LocalEngine();
   private final DowntimeDetector detector =
-      new DowntimeDetector(server.engine.monotonicMillis(), server.engine.downtime());
+      new DowntimeDetector(() -> 0, server.engine.monotonicMillis(), server.engine.downtime());
   private final Client worker = server.client();
   private final Client other = server.client();
   private String delivery = "";

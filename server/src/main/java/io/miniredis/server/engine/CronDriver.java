@@ -1,0 +1,74 @@
+package io.miniredis.server.engine;
+
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.clock.Scheduler;
+import io.miniredis.server.engine.cron.DowntimeDetector;
+import io.miniredis.server.engine.cron.IncrementalTask;
+import io.miniredis.server.engine.cron.TimerWakeup;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the {@link ServerCron} and the due timers of an engine on a loop. */
+public final class CronDriver {
+  private static final Logger LOG = LoggerFactory.getLogger(CronDriver.class);
+  private static final int SECOND_MILLIS = 1000;
+
+  private final Engine engine;
+  private final Scheduler.Loop loop;
+  private final Runnable hostWork;
+  private final IncrementalTask slices;
+  private final DowntimeDetector downtimeDetector;
+
+  private CronDriver(Engine engine, Scheduler.Loop loop, Runnable hostWork) {
+    this.engine = engine;
+    this.loop = loop;
+    this.hostWork = hostWork;
+    slices = new IncrementalTask(loop, engine.serverCron()::runSlice);
+    downtimeDetector =
+        new DowntimeDetector(engine.ticker(), engine.monotonicMillis(), engine.downtime());
+  }
+
+  /**
+   * Drives the engine until the loop ends.
+   *
+   * @param hostWork more periodic work, such as that of the network
+   */
+  public static CronDriver start(Engine engine, Scheduler.Loop loop, Runnable hostWork) {
+    CronDriver driver = new CronDriver(engine, loop, hostWork);
+    TimerWakeup.start(
+        engine.clock(), engine.timerQueue(), engine.busy(), loop, driver.downtimeDetector);
+    if (engine.scheduler().ticksCron()) {
+      loop.execute(driver::scheduleTick);
+    }
+    return driver;
+  }
+
+  /** Schedules the next tick by the current value of the setting. */
+  private void scheduleTick() {
+    long millis = Math.max(1, SECOND_MILLIS / engine.config().integer(Settings.HZ));
+    loop.schedule(this::tickAndRepeat, millis);
+    downtimeDetector.expect(TimeUnit.MILLISECONDS.toNanos(millis));
+  }
+
+  private void tickAndRepeat() {
+    try {
+      tick();
+    } finally {
+      scheduleTick();
+    }
+  }
+
+  /** Runs all periodic work once. For the loop's thread. */
+  public void tick() {
+    try {
+      downtimeDetector.check();
+      engine.preAuthBudget().tick();
+      hostWork.run();
+      engine.serverCron().tick();
+      slices.start();
+    } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
+      LOG.error("A periodic server task failed", e);
+    }
+  }
+}

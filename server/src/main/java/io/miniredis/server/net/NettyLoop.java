@@ -1,0 +1,49 @@
+package io.miniredis.server.net;
+
+import io.miniredis.server.engine.clock.Scheduler;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/** A Netty event loop as a loop of the scheduler. It ends with the network server. */
+final class NettyLoop implements Scheduler.Loop {
+  private final EventExecutor loop;
+
+  private NettyLoop(EventExecutor loop) {
+    this.loop = loop;
+  }
+
+  /** The event loop, with timers that follow the scheduler's ticker. */
+  static Scheduler.Loop of(Scheduler scheduler, EventExecutor loop) {
+    return scheduler.adopt(new NettyLoop(loop));
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    NetworkServer.executeIfOpen(loop, task);
+  }
+
+  @Override
+  public Scheduler.Timer schedule(Runnable task, long delay, TimeUnit unit) {
+    try {
+      if (!loop.isShuttingDown()) {
+        Future<?> scheduled = loop.schedule(task, delay, unit);
+        return () -> scheduled.cancel(false);
+      }
+    } catch (RejectedExecutionException e) {
+      // it has ended meanwhile
+    }
+    return () -> {};
+  }
+
+  @Override
+  public boolean inLoop() {
+    return loop.inEventLoop();
+  }
+
+  @Override
+  public void close() {
+    throw new UnsupportedOperationException("an event loop ends with its server");
+  }
+}
