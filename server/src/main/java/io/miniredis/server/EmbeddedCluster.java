@@ -8,6 +8,7 @@ import io.miniredis.server.NodeOptions.Ports;
 import io.miniredis.server.ServerSnapshot.Shard;
 import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.cluster.local.LocalNetwork;
+import io.miniredis.server.cluster.slots.MigrationTask;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.cluster.topology.SlotSet;
@@ -39,6 +40,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
@@ -349,7 +351,7 @@ public final class EmbeddedCluster implements AutoCloseable {
                 () ->
                     new IllegalStateException(
                         "a failover needs a replica that is connected to its master"));
-    change(() -> clusterNode(successor).failover());
+    change(() -> await(successor, ClusterNode::failover));
     return successor;
   }
 
@@ -378,7 +380,9 @@ public final class EmbeddedCluster implements AutoCloseable {
       if (source != target && !share.isEmpty()) {
         change(
             () -> {
-              clusterNode(target).importer().start(share).await();
+              await(
+                  target,
+                  node -> node.importer().start(share).thenCompose(MigrationTask::completion));
               if (!clusterNode(source).awaitTrimmed()) {
                 throw new IllegalStateException(
                     "the keys of the slots " + share + " are still on their old node");
@@ -616,18 +620,19 @@ public final class EmbeddedCluster implements AutoCloseable {
   private static void reset(MiniRedis node, Runnable reset) {
     reset.run();
     clusterNode(node).usage().reset();
-    clusterNode(node).sync();
+    await(node, ClusterNode::sync);
   }
 
   private void restoreSlots(List<Shard> shards) {
-    shards.forEach(shard -> change(() -> clusterNode(node(shard.master())).slots().closeAll()));
+    shards.forEach(
+        shard -> change(() -> await(node(shard.master()), node -> node.slots().closeAll())));
     shards.forEach(shard -> restoreSlots(node(shard.master()), shard.slots()));
   }
 
   private void restoreSlots(MiniRedis master, SlotSet slots) {
     SlotSet unassigned = slots.minus(clusterNode(master).topology().assigned());
     if (!unassigned.isEmpty()) {
-      change(() -> clusterNode(master).slots().add(unassigned));
+      change(() -> await(master, node -> node.slots().add(unassigned)));
     }
     move(slots, master);
   }
@@ -672,7 +677,7 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   private void converge() {
-    running().forEach(node -> clusterNode(node).sync());
+    running().forEach(node -> await(node, ClusterNode::sync));
     running().forEach(node -> clusterNode(node).refresh());
   }
 
@@ -706,6 +711,12 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   private static ClusterNode clusterNode(MiniRedis node) {
     return requireNonNull(EmbeddedServer.of(node).parts().cluster().node());
+  }
+
+  private static void await(
+      MiniRedis server, Function<ClusterNode, CompletableFuture<Void>> operation) {
+    ClusterNode node = clusterNode(server);
+    node.loop().await(() -> operation.apply(node));
   }
 
   private static SlotSet slotsOf(MiniRedis node) {

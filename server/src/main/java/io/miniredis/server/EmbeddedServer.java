@@ -41,7 +41,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.CountDownLatch;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
@@ -182,16 +182,23 @@ final class EmbeddedServer implements MiniRedis {
    * so its console starts first. When that load begins, the node has its users.
    */
   private void join(Builder builder, @Nullable EmbeddedCluster cluster) throws IOException {
-    parts.cluster().onJoin(node -> ConsoleDeployment.answerOthers(node, parts, network));
+    CountDownLatch joined = new CountDownLatch(1);
+    parts
+        .cluster()
+        .onJoin(
+            node -> {
+              ConsoleDeployment.answerOthers(node, parts, network);
+              joined.countDown();
+            });
     boolean loadsFirst = cluster == null && !builder.freePort && !builder.freeTlsPort;
     if (loadsFirst) {
       network.prepareTls();
-      startConsole(builder.freeConsolePort, () -> ready || engine.loading().isOn());
+      startConsole(builder.freeConsolePort, joined);
     }
     ClusterBootstrap.open(parts, network, builder, cluster);
     builder.onListening.accept(this);
     if (!loadsFirst) {
-      startConsole(builder.freeConsolePort, () -> true);
+      startConsole(builder.freeConsolePort, new CountDownLatch(0));
     }
   }
 
@@ -206,7 +213,7 @@ final class EmbeddedServer implements MiniRedis {
     Runnable accept = network.delayAccepting();
     network.listen(builder.freePort, builder.freeTlsPort);
     builder.onListening.accept(this);
-    startConsole(builder.freeConsolePort, () -> true);
+    startConsole(builder.freeConsolePort, new CountDownLatch(0));
     if (keepsData) {
       persistence.start();
     }
@@ -221,7 +228,7 @@ final class EmbeddedServer implements MiniRedis {
   }
 
   /** Starts the console if it is on. No class of it is loaded otherwise. */
-  private void startConsole(boolean freePort, BooleanSupplier takesClients) throws IOException {
+  private void startConsole(boolean freePort, CountDownLatch takesClients) throws IOException {
     if (freePort || engine.config().integer(Settings.CONSOLE_PORT) != 0) {
       ConsoleDeployment nodes = new ConsoleDeployment(parts, network, takesClients);
       shutdownSequence.endWith(new ConsoleEngine(engine, network, nodes).serve()::close);

@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.miniredis.cluster.bus.TcpBus;
 import io.miniredis.cluster.testing.Addresses;
 import io.miniredis.server.MiniRedis;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
+import io.miniredis.server.cluster.rpc.WireReader;
+import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
@@ -218,16 +220,15 @@ class BusGuardTest {
     Config config = new Config();
     config.put(Settings.CLUSTER_SECRET, secret);
     List<String> words = List.of("intruder", "on", "nopass", "~*", "+@all");
-    ClusterThreads threads = new ClusterThreads();
     try (TcpBus bus = new TcpBus(config, Addresses.next())) {
       bus.endQuarantine();
-      ClusterRpc rpc = new ClusterRpc(bus, threads);
-      rpc.call(
-          self,
-          ClusterRpc.Request.CHANGE_CONFIG,
-          out -> out.text("SET_USER").list(words, out::text));
-    } finally {
-      threads.close();
+      WireWriter request = new WireWriter().text(ClusterRpc.Request.CHANGE_CONFIG).text("SET_USER");
+      WireReader response =
+          new WireReader(
+              Futures.await(bus.request(self, request.list(words, request::text).toBytes())));
+      if (!response.flag()) {
+        throw CommandError.of(response.text());
+      }
     }
   }
 

@@ -7,7 +7,6 @@ import io.miniredis.backport.Timeouts;
 import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.cluster.gossip.MemberList;
 import io.miniredis.server.cluster.rpc.ClusterRpc.Request;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -27,16 +26,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The deployment of a server as its console sees it. Other nodes are reached on the cluster bus.
  *
- * @param takesClients false until a member has the users and the checks of its group
+ * @param takesClients opens when a member has the users and the checks of its group
  */
 public record ConsoleDeployment(
-    ServerParts server, NetworkServer network, BooleanSupplier takesClients)
+    ServerParts server, NetworkServer network, CountDownLatch takesClients)
     implements ConsoleNodes {
   private static final long START_MILLIS = 10_000;
   private static final long SURVEY_MILLIS = 1000;
@@ -45,7 +44,7 @@ public record ConsoleDeployment(
   public static void answerOthers(ClusterNode node, ServerParts server, NetworkServer network) {
     ConsoleTunnels.accept(node, network);
     node.longRequests()
-        .handle(
+        .handleBlocking(
             Request.CONSOLE_QUEUES,
             in -> {
               WireWriter out = new WireWriter();
@@ -140,8 +139,13 @@ public record ConsoleDeployment(
   @Override
   public ConsoleConnection connect(String name, InetSocketAddress browser) throws IOException {
     boolean isLocal = server.cluster().node() == null || name.equals(self()); // joining renames it
-    if (!ClusterThreads.await(takesClients, START_MILLIS)) {
-      throw new IOException("the node is starting");
+    try {
+      if (!takesClients.await(START_MILLIS, MILLISECONDS)) {
+        throw new IOException("the node is starting");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("the node is shutting down", e);
     }
     ClusterNode node = server.cluster().node();
     return node == null || isLocal
@@ -201,7 +205,9 @@ public record ConsoleDeployment(
             .map(other -> askForProblems(node, other))
             .toList();
     List<MemberState> members =
-        node.memberList().all().stream().map(row -> member(node, topology, row)).toList();
+        node.loop().await(node.memberList()::all).stream()
+            .map(row -> member(node, topology, row))
+            .toList();
     answers.forEach(answer -> problems.addAll(answer.join()));
     return new Survey(members, problems);
   }

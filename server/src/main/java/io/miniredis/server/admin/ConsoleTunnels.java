@@ -53,7 +53,7 @@ final class ConsoleTunnels {
     node.rpc().handle(Request.CONSOLE_SEND, (in, out) -> tunnels.use(in.text()).send(in.bytes()));
     node.rpc().handleBlocking(Request.CONSOLE_RECEIVE, tunnels::receive);
     node.rpc().handle(Request.CONSOLE_CLOSE, (in, out) -> tunnels.close(in.text()));
-    node.threads().every(SWEEP_MILLIS, tunnels::closeAbandoned);
+    node.loop().every(SWEEP_MILLIS, tunnels::closeAbandoned);
   }
 
   private void open(WireReader in) {

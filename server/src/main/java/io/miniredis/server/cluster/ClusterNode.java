@@ -8,18 +8,20 @@ import io.miniredis.server.cluster.config.ConfigFiles;
 import io.miniredis.server.cluster.config.ConfigLines;
 import io.miniredis.server.cluster.config.EnforcedConfig;
 import io.miniredis.server.cluster.config.MetadataFile;
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gather.Coordinator;
 import io.miniredis.server.cluster.gather.RequestRunner;
 import io.miniredis.server.cluster.gather.SharedDefinitions;
 import io.miniredis.server.cluster.gather.StrayKeys;
 import io.miniredis.server.cluster.gossip.AlarmHandover;
-import io.miniredis.server.cluster.gossip.Announcement;
 import io.miniredis.server.cluster.gossip.BusGuard;
 import io.miniredis.server.cluster.gossip.ClientEndpoints;
 import io.miniredis.server.cluster.gossip.ClockSkew;
 import io.miniredis.server.cluster.gossip.ClusterMembership;
 import io.miniredis.server.cluster.gossip.ClusterPubSub;
 import io.miniredis.server.cluster.gossip.ClusterView;
+import io.miniredis.server.cluster.gossip.Eligibility;
 import io.miniredis.server.cluster.gossip.Exclusion;
 import io.miniredis.server.cluster.gossip.FeatureNegotiation;
 import io.miniredis.server.cluster.gossip.Founding;
@@ -48,7 +50,6 @@ import io.miniredis.server.cluster.group.ReplicatedKeyspace;
 import io.miniredis.server.cluster.group.SnapshotOffers;
 import io.miniredis.server.cluster.group.UncommittedMessages;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.rpc.LongRequests;
 import io.miniredis.server.cluster.sentinel.Sentinel;
 import io.miniredis.server.cluster.slots.MigrationTask;
@@ -72,8 +73,8 @@ import io.miniredis.server.engine.ServerControl;
 import io.miniredis.server.engine.client.PausedCommands;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.engine.host.InternalClient;
-import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.keyspace.ReplicationRole;
 import io.miniredis.server.engine.keyspace.WriteRefusal;
 import io.miniredis.server.engine.memory.MemoryBudget;
@@ -86,27 +87,25 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A server as a member of a group, which may be a shard of a cluster. It builds the parts, connects
- * their events, and offers them to commands. No part knows this class.
+ * their events, and offers them to commands. No part knows this class. The parts run on the {@link
+ * ControlLoop}.
  */
-public final class ClusterNode implements ReplicationRole {
-  private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
+public final class ClusterNode {
+
   private static final long TICK_MILLIS = 50;
-  private static final long CLOCK_JUMP_MILLIS = 2000;
+  private static final long TRIM_MILLIS = 60_000;
 
   private final ClusterProvider.Services services;
-  private final Clock clock;
+
   private final PausedCommands pausedCommands;
   private final WriteRefusal writeRefusal;
-  private final ClusterThreads threads = new ClusterThreads();
+  private final ControlLoop loop;
+  private final Scheduler.Loop messageThread;
+  private final MemberRole role;
   final ClusterRpc rpc;
 
   // the group
@@ -125,6 +124,7 @@ public final class ClusterNode implements ReplicationRole {
   private final MemoryLimits memoryLimits;
   private final StartupCheck startupCheck;
   private final AlarmHandover alarmHandover;
+  private final Eligibility eligibility;
   private final GroupHealth health;
   private final FeatureNegotiation features;
   private final ClientEndpoints endpoints;
@@ -161,7 +161,7 @@ public final class ClusterNode implements ReplicationRole {
   private final SharedDefinitions definitions;
   private final Coordinator coordinator;
 
-  // triggers of work on other threads
+  // triggers of operations
   private final Runnable updateClients;
   private final Runnable saveMetadata;
   private final Runnable maintainConfig;
@@ -169,8 +169,8 @@ public final class ClusterNode implements ReplicationRole {
   private final Runnable raiseFeatureVersion;
   private final Runnable settle;
   private final Runnable trim;
-
-  private long clockOffset; // for the timer
+  private final Runnable checkBus;
+  private final Runnable react;
 
   private ClusterNode(
       Engine engine,
@@ -179,16 +179,18 @@ public final class ClusterNode implements ReplicationRole {
       Persistence persistence,
       LazyScripting scripting) {
     this.services = services;
-    clock = engine.clock();
+    Clock clock = engine.clock();
     pausedCommands = engine.pausedCommands();
     writeRefusal = engine.writeRefusal();
     NodeAddress self = layout.self();
     Config config = engine.config();
     MemoryBudget memory = engine.memory();
-    rpc = new ClusterRpc(services.bus(), threads);
+    loop = new ControlLoop(engine.scheduler(), engine.shards(), engine.entropy());
+    messageThread = engine.scheduler().newLoop("mini-redis-cluster-messages");
+    rpc = new ClusterRpc(services.bus(), loop);
 
     ConfigLines syntax = new ConfigLines(engine.users());
-    ConfigFiles files = new ConfigFiles(syntax, engine.users(), config);
+    ConfigFiles files = new ConfigFiles(syntax, engine.users(), config, loop::newId);
     GossipState gossip = new GossipState(this::changed);
     GroupStateCopy state =
         new GroupStateCopy(
@@ -206,7 +208,7 @@ public final class ClusterNode implements ReplicationRole {
             self,
             services.log(),
             new ReplicatedData(keyspace, state, config),
-            threads,
+            loop,
             engine.shards(),
             engine.role(),
             pausedCommands,
@@ -215,13 +217,13 @@ public final class ClusterNode implements ReplicationRole {
             layout.members());
     failover = new Failover(self, member, rpc, engine.busy());
     formerLeader = new FormerLeader(engine.sessionRegistry());
-    ReplicaAcknowledgements.respond(member, rpc);
-    readIndex = new ReadIndex(self, member, rpc, threads, this::readIndexPassed);
-    messages = new UncommittedMessages(member, engine.pubsub(), threads, memory.workingRoom() / 2);
+    ReplicaAcknowledgements.respond(member, rpc, loop);
+    readIndex = new ReadIndex(self, member, rpc, loop, this::readIndexPassed);
+    messages =
+        new UncommittedMessages(member, engine.pubsub(), messageThread, memory.workingRoom() / 2);
 
     view = new ClusterView(self, member, state, gossip);
     clocks = new ClockSkew(member, config, clock, engine.monotonicMillis());
-    clockOffset = clockOffset();
     heartbeats =
         new Heartbeats(
             view,
@@ -229,7 +231,7 @@ public final class ClusterNode implements ReplicationRole {
             member,
             readIndex,
             rpc,
-            threads,
+            loop,
             layout.seeds(),
             config,
             clock,
@@ -238,29 +240,51 @@ public final class ClusterNode implements ReplicationRole {
             files::id);
     memoryLimits = new MemoryLimits(view, member, heartbeats, memory);
     member.transferSnapshotsBy(
-        new SnapshotOffers(self, member, keyspace, rpc, memoryLimits::lackingMemory));
-    alarmHandover = new AlarmHandover(self, member, heartbeats, failover, engine.busy(), threads);
-    health = new GroupHealth(self, member, readIndex, heartbeats, services.log(), config);
+        new SnapshotOffers(self, member, keyspace, rpc, loop, memoryLimits::lackingMemory));
+    alarmHandover = new AlarmHandover(self, member, heartbeats, engine.busy(), loop);
+    health = new GroupHealth(self, member, readIndex, heartbeats, services.log(), config, loop);
     features =
         new FeatureNegotiation(view, member::members, heartbeats, rpc, config, layout.seeds());
     endpoints = new ClientEndpoints(self, heartbeats, config);
     founding =
-        new Founding(layout, member, state, gossip, rpc, keyspace, engine.users(), files.lines());
+        new Founding(
+            layout, member, state, gossip, rpc, loop, keyspace, engine.users(), files.lines());
     editor =
         new GroupStateEditor(
-            layout, member, state, gossip, heartbeats, keyspace, founding, memoryLimits, clock);
-    startupCheck = new StartupCheck(view, member, heartbeats, clocks, editor, rpc, threads);
+            layout,
+            member,
+            state,
+            gossip,
+            heartbeats,
+            keyspace,
+            founding,
+            memoryLimits,
+            clock,
+            loop);
+    startupCheck = new StartupCheck(view, member, heartbeats, clocks, editor, rpc);
+    eligibility =
+        new Eligibility(
+            view, member, heartbeats, startupCheck, alarmHandover, failover, founding, features);
     exclusion = new Exclusion(view, member);
     memberList =
         new MemberList(
-            view, exclusion, member, heartbeats, rpc, services.bus(), this::isCaughtUp, clock);
+            view,
+            exclusion,
+            member,
+            heartbeats,
+            rpc,
+            loop,
+            services.bus(),
+            this::isCaughtUp,
+            clock);
     MemberChanges changes =
-        new MemberChanges(
-            view, member, failover, memberList, heartbeats, memoryLimits, rpc, threads);
+        new MemberChanges(view, member, memberList, heartbeats, memoryLimits, rpc, loop);
     membership =
         new ClusterMembership(
-            view, exclusion, member, changes, heartbeats, features, rpc, services.log());
-    pubsub = new ClusterPubSub(view, rpc, threads, engine.pubsub(), engine.sessionRegistry());
+            view, exclusion, member, changes, heartbeats, features, rpc, loop, services.log());
+    pubsub =
+        new ClusterPubSub(
+            view, rpc, loop, messageThread, engine.pubsub(), engine.sessionRegistry());
     busGuard = new BusGuard(services.bus().access(), config, engine.users(), member);
 
     enforced =
@@ -269,12 +293,13 @@ public final class ClusterNode implements ReplicationRole {
             member,
             readIndex,
             heartbeats,
+            loop,
             syntax,
             engine.users(),
             engine.access(),
             config,
             this::changed);
-    users = new ClusterUsers(view, enforced, busGuard, rpc, layout.seeds(), this::changed);
+    users = new ClusterUsers(view, enforced, busGuard, rpc, loop, layout.seeds(), this::changed);
     configEditor =
         new ConfigEditor(
             view,
@@ -282,6 +307,7 @@ public final class ClusterNode implements ReplicationRole {
             editor,
             heartbeats,
             rpc,
+            loop,
             syntax,
             files,
             enforced,
@@ -289,27 +315,10 @@ public final class ClusterNode implements ReplicationRole {
             busGuard,
             config,
             clock);
-    metadataFile = new MetadataFile(gossip, enforced, services.log());
-    configCommands =
-        new ConfigCommands(
-            view,
-            member,
-            heartbeats,
-            rpc,
-            threads,
-            syntax,
-            files,
-            enforced,
-            users,
-            configEditor,
-            metadataFile,
-            this::requireCurrent,
-            engine.users(),
-            engine.access(),
-            config);
-    drift = new ConfigDrift(view, syntax, files, enforced, users, config);
+    metadataFile = new MetadataFile(gossip, enforced, services.log(), loop);
+    drift = new ConfigDrift(view, syntax, files, enforced, users, config, loop);
 
-    longRequests = new LongRequests(self, rpc, threads, memory);
+    longRequests = new LongRequests(self, rpc, loop, memory);
     consistency =
         new ConsistencyCheck(
             self,
@@ -318,23 +327,23 @@ public final class ClusterNode implements ReplicationRole {
             keyspace,
             rpc,
             longRequests,
-            threads,
+            loop,
             config,
             clock,
             this::reportsDivergence);
     definitions =
-        new SharedDefinitions(view, member, longRequests, threads, keyspace, engine.extensions());
+        new SharedDefinitions(view, member, longRequests, loop, keyspace, engine.extensions());
     RequestRunner runner =
         new RequestRunner(
             member,
             () -> InternalClient.thatCanWait(engine),
             engine.pubsub().mailbox(0)::execute,
             engine.users());
-    StrayKeys strayKeys = new StrayKeys(engine.dataset(), threads);
+    StrayKeys strayKeys = new StrayKeys(engine.dataset(), loop);
     coordinator =
-        new Coordinator(view, longRequests, runner, definitions, strayKeys, config, memory);
+        new Coordinator(view, longRequests, loop, runner, definitions, strayKeys, config, memory);
 
-    keys = new SlotKeys(engine.databases(), engine.newKeyReader());
+    keys = new SlotKeys(engine.databases(), engine.newKeyReader(), loop);
     migrations = new Migrations(view);
     router =
         new SlotRouter(
@@ -348,8 +357,27 @@ public final class ClusterNode implements ReplicationRole {
             migrations,
             usage,
             config,
+            loop,
             engine::newClusterGate,
             this::changed);
+    configCommands =
+        new ConfigCommands(
+            view,
+            member,
+            heartbeats,
+            rpc,
+            loop,
+            syntax,
+            files,
+            enforced,
+            users,
+            configEditor,
+            metadataFile,
+            router::requireCurrent,
+            engine.users(),
+            engine.access(),
+            config);
+    role = new MemberRole(view, member, readIndex, heartbeats, router, users);
     SlotTrimmer trimmer = new SlotTrimmer(member, editor, migrations, keys, keyspace);
     importer =
         new SlotImporter(
@@ -358,7 +386,7 @@ public final class ClusterNode implements ReplicationRole {
             editor,
             heartbeats,
             rpc,
-            threads,
+            loop,
             migrations,
             keys,
             trimmer,
@@ -374,6 +402,7 @@ public final class ClusterNode implements ReplicationRole {
             editor,
             heartbeats,
             rpc,
+            loop,
             migrations,
             keys,
             router,
@@ -382,27 +411,29 @@ public final class ClusterNode implements ReplicationRole {
             clock);
     slots =
         new SlotAssignment(
-            layout, view, member, editor, heartbeats, rpc, migrations, importer, keyspace);
+            layout, view, member, editor, heartbeats, rpc, loop, migrations, importer, keyspace);
 
-    leaderWatch = new LeaderWatch(self, member, router::lacksMajority, router::noLeader, threads);
-    sentinel = new Sentinel(leaderWatch, member, heartbeats, failover, rpc, engine.users(), config);
+    leaderWatch = new LeaderWatch(self, member, router::lacksMajority, router::noLeader, loop);
+    sentinel = new Sentinel(leaderWatch, member, heartbeats, rpc, engine.users(), config);
 
-    updateClients = threads.coalescing(this::updateClients);
-    saveMetadata = threads.coalescing(metadataFile::save);
-    maintain = threads.coalescing(member::maintain);
-    maintainConfig = threads.coalescing(this::maintainConfig);
+    updateClients = loop.coalescing(() -> loop.exclusively(this::updateClients));
+    saveMetadata = loop.coalescing(metadataFile::save);
+    maintain = loop.coalescing(member::maintain);
+    maintainConfig = loop.coalescing(this::maintainConfig);
     raiseFeatureVersion =
-        threads.coalescing(
+        loop.coalescing(
             () ->
                 features.raiseIfReported(() -> !hasLogOnDisk() || configEditor.hasCountedFiles()));
-    settle = threads.coalescing(exporter::settle);
-    trim = threads.coalescing(trimmer::trim);
+    settle = loop.coalescing(exporter::settle);
+    trim = loop.coalescing(trimmer::trim);
+    checkBus = loop.coalescing(() -> busGuard.checkReplicatedUsers(loop));
+    react = loop.coalescing(() -> Futures.done().thenRun(this::react));
   }
 
   /**
    * Makes a server a node, before it has clients. The node stops with the engine.
    *
-   * @param onBuilt gets the node before its log runs the first command
+   * @param onBuilt gets the node once it has its stored users, and before its bus and its log start
    */
   public static ClusterNode start(
       Engine engine,
@@ -418,7 +449,7 @@ public final class ClusterNode implements ReplicationRole {
     engine.atEnd(node::close);
     NodeSettings.follow(engine.config(), layout.self(), services.log());
     node.busGuard.start();
-    onBuilt.accept(node);
+
     engine.joinCluster(node.router, node.coordinator);
     engine.settingReplication().join(node.configCommands::set);
     engine.follow(node.member);
@@ -427,13 +458,10 @@ public final class ClusterNode implements ReplicationRole {
 
     node.busGuard.checkStoredUsers();
     node.consistency.start();
+    onBuilt.accept(node);
     services.bus().start(node.rpc::receive);
     services.log().start(node.member);
-    try {
-      node.threads.every(TICK_MILLIS, node::tick);
-    } catch (RejectedExecutionException e) {
-      LOG.debug("The node has exited already, and has logged why", e);
-    }
+    node.loop.every(TICK_MILLIS, node::tick);
     return node;
   }
 
@@ -474,9 +502,7 @@ public final class ClusterNode implements ReplicationRole {
    * seconds.
    */
   public boolean isCaughtUp() {
-    return readIndex.isCaughtUp()
-        && users.areKnown()
-        && (leads() || (alarms().isEmpty() && !alarms().arePending()));
+    return role.isCaughtUp();
   }
 
   public Alarms alarms() {
@@ -521,44 +547,8 @@ public final class ClusterNode implements ReplicationRole {
     return router.hasSlots();
   }
 
-  @Override
-  public @Nullable Master master() {
-    NodeAddress leader = topology().own().leader();
-    if (leader.equals(self()) && (readIndex.isStarting() || router.lacksMajority())) {
-      // the health check of a proxy must not take this node for the master
-      leader =
-          member.members().stream()
-              .filter(other -> !other.equals(self()))
-              .findFirst()
-              .orElse(leader);
-    }
-    if (leader.equals(self())) {
-      return null;
-    }
-    Announcement address = announced(leader);
-    return new Master(address.host(), address.port(), isCaughtUp());
-  }
-
-  @Override
-  public List<Replica> replicas() {
-    return connectedReplicas().stream()
-        .map(
-            each -> {
-              Announcement replica = announced(each);
-              return new Replica(replica.host(), replica.port(), heartbeats.link(each).offset());
-            })
-        .toList();
-  }
-
-  /** The address that clients know a node by. */
-  private Announcement announced(NodeAddress node) {
-    Announcement known = hasSlots() ? null : heartbeats.announcement(node);
-    return known != null ? known : Announcement.presumed(node);
-  }
-
-  @Override
-  public long offset() {
-    return member.offset();
+  public ReplicationRole role() {
+    return role;
   }
 
   /** The replicas of this group that have answered their last heartbeat. */
@@ -568,7 +558,7 @@ public final class ClusterNode implements ReplicationRole {
 
   /** Begins to count the replicas that have all writes so far, for WAIT. */
   public ReplicaAcknowledgements acknowledgements(long wanted) {
-    return new ReplicaAcknowledgements(member, rpc, threads, heartbeats::connectedReplicas, wanted);
+    return new ReplicaAcknowledgements(member, rpc, loop, heartbeats::connectedReplicas, wanted);
   }
 
   public Heartbeats heartbeats() {
@@ -587,8 +577,8 @@ public final class ClusterNode implements ReplicationRole {
     return longRequests;
   }
 
-  public ClusterThreads threads() {
-    return threads;
+  public ControlLoop loop() {
+    return loop;
   }
 
   public ClientEndpoints endpoints() {
@@ -662,54 +652,49 @@ public final class ClusterNode implements ReplicationRole {
     return fields;
   }
 
-  // ---- operations that wait, and so are not for an event loop
+  // ---- operations of the control loop
 
   /** Makes this replica the master, without an error for clients. */
-  public void failover() {
-    failover.takeOver();
+  public CompletableFuture<Void> failover() {
+    return failover.takeOver();
   }
 
   /** Removes a member for a client, which gets its reply even if this node must hand over. */
-  public void forget(String name, Session client) {
-    formerLeader.spareDuring(client, () -> membership.forget(name));
+  public CompletableFuture<Void> forget(String name, Session client) {
+    return formerLeader.spareDuring(client, () -> membership.forget(name));
   }
 
-  /** Compares the data of all members; throws a {@link CommandError} unless they are equal. */
-  public void verify() {
-    consistency.verify();
+  /** Compares the data of all members; fails with a {@link CommandError} unless they are equal. */
+  public CompletableFuture<Void> verify() {
+    return consistency.verify();
   }
+
+  /** Completes when the changes of this node are committed if it leads, or when it is current. */
+  public CompletableFuture<Void> sync() {
+    return member
+        .sync()
+        .thenCompose(
+            done -> hasLeader() ? Futures.withoutResult(readIndex.whenCurrent()) : Futures.done())
+        .thenCompose(current -> catchUpUsers());
+  }
+
+  // ---- operations that block the caller
 
   /** Hands over to the most current replica before a shutdown, if this node leads. */
   public void resign() {
-    heartbeats.mostCurrentReplica().ifPresent(failover::resign);
-  }
-
-  /** Waits until the changes of this node are committed if it leads, or until it is current. */
-  public void sync() {
-    member.sync();
-    if (hasLeader()) {
-      readIndex.awaitCurrent();
-    }
-    catchUpUsers();
-  }
-
-  /** Waits a while until this node leads or has all writes so far; throws if it does not. */
-  private void requireCurrent() {
-    if (router.lacksMajority() || !readIndex.awaitCurrent()) {
-      throw CommandError.of(hasLeader() ? LoadingState.REPLY : router.noLeader());
-    }
+    loop.await(() -> failover.resign(heartbeats.mostCurrentReplica()));
   }
 
   /** Exchanges heartbeats with all nodes, and waits until the Sentinel port reports the result. */
   public void refresh() {
-    heartbeats.refresh();
-    catchUpUsers();
-    ClusterThreads.await(CompletableFuture.runAsync(this::reportLeader, threads::onTimer));
+    loop.await(
+        () -> heartbeats.refresh().thenCompose(done -> catchUpUsers()).thenRun(this::reportLeader));
   }
 
   /** Waits until the keys of slots that have moved away are deleted; false after a minute. */
   public boolean awaitTrimmed() {
-    return ClusterThreads.await(() -> !migrations.isExporting() && hiddenSlots().isEmpty(), 60_000);
+    return loop.await(
+        () -> loop.when(() -> !migrations.isExporting() && hiddenSlots().isEmpty(), TRIM_MILLIS));
   }
 
   /**
@@ -718,11 +703,6 @@ public final class ClusterNode implements ReplicationRole {
    */
   public void replicateDataset(byte[] rdb) {
     member.replicateDataset(rdb);
-  }
-
-  /** Waits a while for a leader, as a node that has just started has none. */
-  public void awaitElection() {
-    member.awaitElection();
   }
 
   // ---- events of the parts
@@ -736,29 +716,12 @@ public final class ClusterNode implements ReplicationRole {
 
     @Override
     public boolean mayServe() {
-      return startupCheck.allowsLeading() && founding.isReady() && alarmsAllowLeading();
+      return eligibility.mayServe();
     }
 
     @Override
-    public boolean prepareToServe() {
-      if (!startupCheck.allowsLeading()) {
-        startupCheck.elected();
-        return false;
-      }
-      if (!alarmsAllowLeading()) {
-        alarmHandover.passOn();
-        return false;
-      }
-      if (founding.hasData()) {
-        features.raise(); // the data to import may need it
-      }
-      return founding.prepare();
-    }
-
-    /** The member that has the data to import must lead first. It hands over afterwards. */
-    private boolean alarmsAllowLeading() {
-      return alarmHandover.mayLead()
-          || (alarms().allowLeading() && topology().own().id().isEmpty() && founding.hasData());
+    public CompletableFuture<Boolean> prepareToServe() {
+      return eligibility.prepareToServe();
     }
 
     @Override
@@ -776,25 +739,9 @@ public final class ClusterNode implements ReplicationRole {
       }
     }
 
-    /**
-     * The settings forbid a promotion, so a master keeps its role, also after a restart. If all
-     * members have them, the first one founds the group. So does one that has the data to import.
-     */
     @Override
     public boolean mayLead() {
-      if (!alarmsAllowLeading()) {
-        return false;
-      }
-      if (heartbeats.isPromotable(self()) || failover.isTakingOver()) {
-        return true;
-      }
-      Topology topology = topology();
-      boolean isFounded = !topology.own().id().isEmpty();
-      if (!isFounded && founding.hasData()) {
-        return true;
-      }
-      return topology.lastMaster().equals(self())
-          && (isFounded || member.members().stream().noneMatch(heartbeats::isPromotable));
+      return eligibility.mayLead();
     }
 
     @Override
@@ -804,10 +751,9 @@ public final class ClusterNode implements ReplicationRole {
     }
 
     @Override
-    public void maintain() {
+    public CompletableFuture<Void> maintain() {
       raiseFeatureVersion.run();
-      editor.commitNews();
-      slots.takeFoundingShare();
+      return editor.commitNews().thenCompose(done -> slots.takeFoundingShare());
     }
 
     @Override
@@ -826,11 +772,15 @@ public final class ClusterNode implements ReplicationRole {
     }
   }
 
-  /** Reacts to a change of roles, slots or users. It does not block. */
+  /** Reports a change of roles, slots or users, from any thread. */
   private void changed() {
-    threads.onTimer(pausedCommands::release);
-    threads.onTimer(this::reportLeader);
-    threads.onTimer(readIndex::tick);
+    react.run();
+  }
+
+  private void react() {
+    pausedCommands.release();
+    reportLeader();
+    readIndex.tick();
     updateClients.run();
     saveMetadata.run();
     maintainConfig.run();
@@ -850,26 +800,24 @@ public final class ClusterNode implements ReplicationRole {
     sentinel.update();
   }
 
-  private void beforeTakeover(SlotSet taken) {
-    if (taken.contains(SharedDefinitions.HOME_SLOT)) {
-      definitions.catchUp();
-      users.catchUpWithHome();
-      configEditor.commitUsers();
-    }
+  private CompletableFuture<Void> beforeTakeover(SlotSet taken) {
+    return taken.contains(SharedDefinitions.HOME_SLOT)
+        ? definitions
+            .catchUp()
+            .thenCompose(done -> users.catchUpWithHome())
+            .thenCompose(done -> configEditor.commitUsers())
+        : Futures.done();
   }
 
   private void slotsLost() {
-    threads.onWorker(pubsub::unsubscribeMoved);
+    loop.execute(pubsub::unsubscribeMoved);
   }
 
   private void updateClients() {
-    member.exclusively(
-        () -> {
-          if (router.lacksMajority()) {
-            formerLeader.electionEnded();
-          }
-          router.redirectBlockedClients();
-        });
+    if (router.lacksMajority()) {
+      formerLeader.electionEnded();
+    }
+    router.redirectBlockedClients();
   }
 
   private void enforceConfig() {
@@ -883,24 +831,22 @@ public final class ClusterNode implements ReplicationRole {
     }
   }
 
-  private void catchUpUsers() {
-    users.catchUp();
-    configEditor.commitUsers();
+  private CompletableFuture<Void> catchUpUsers() {
+    return users.catchUp().thenCompose(done -> configEditor.commitUsers());
   }
 
-  private void maintainConfig() {
-    catchUpUsers();
-    if (hasLogOnDisk()) { // the nodes of a test have no files
-      configEditor.commitFiles();
-      if (readIndex.isCaughtUp()) {
-        drift.update();
-      }
+  private CompletableFuture<Void> maintainConfig() {
+    if (!hasLogOnDisk()) { // the nodes of a test have no files
+      return catchUpUsers();
     }
+    return catchUpUsers()
+        .thenCompose(done -> configEditor.commitFiles())
+        .thenCompose(done -> readIndex.isCaughtUp() ? drift.update() : Futures.done());
   }
 
   private void tick() {
     member.flush();
-    warnOfClockJump();
+    clocks.tick();
     users.tick(); // before this node asks for news, so that it notices having been suspended
     router.tick();
     readIndex.tick();
@@ -910,9 +856,9 @@ public final class ClusterNode implements ReplicationRole {
     startupCheck.tick();
     alarmHandover.tick();
     if (isCaughtUp()) {
-      busGuard.checkReplicatedUsers();
+      checkBus.run();
     }
-    countGoodReplicas();
+    writeRefusal.goodMembers(role.goodReplicas());
     reportLeader();
     keys.tick();
     longRequests.tick();
@@ -928,36 +874,11 @@ public final class ClusterNode implements ReplicationRole {
     }
   }
 
-  /**
-   * For {@code min-replicas-to-write}. Every write reaches a majority anyway, and other members
-   * than the leader redirect it.
-   */
-  private void countGoodReplicas() {
-    writeRefusal.goodMembers(
-        leads()
-            ? Math.max(member.members().size() / 2, connectedReplicas().size())
-            : Integer.MAX_VALUE);
-  }
-
-  private void warnOfClockJump() {
-    long before = clockOffset;
-    clockOffset = clockOffset();
-    if (Math.abs(clockOffset - before) >= CLOCK_JUMP_MILLIS) {
-      LOG.warn(
-          "The clock has jumped by {} seconds. Keys expire by the time of the majority; elections do not depend on it",
-          Math.round((clockOffset - before) / 1000.0));
-    }
-  }
-
-  /** The time of day minus the monotonic clock, in milliseconds. */
-  private long clockOffset() {
-    return clocks.systemMillis() - TimeUnit.NANOSECONDS.toMillis(clock.nanos());
-  }
-
   private void close() {
     member.close();
+    loop.close(); // first, since the log's thread may be waiting for a download
     services.log().close();
     services.bus().close();
-    threads.close();
+    messageThread.close();
   }
 }

@@ -4,9 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.EmbeddedCluster;
-import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.slots.MigrationTask;
 import io.miniredis.server.cluster.slots.SlotImporter;
@@ -22,6 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -134,35 +134,27 @@ class SlotImporterTest {
             "cluster-require-full-coverage no",
             "cluster-slot-migration-write-pause-timeout 0");
     cluster.execute("SET", "b", "kept");
-    GroupMember source = nodes.node(0).member;
-    GroupMember target = nodes.node(1).member;
     if (taken) {
-      target.commit(
-          () ->
-              nodes
-                  .node(1)
-                  .editor
-                  .update(
-                      state -> {
-                        state.addSlots(SLOT_OF_B, 0); // too old to win by its epoch
-                        state.taken.put("source", "attempt");
-                      }));
+      commit(
+          nodes.node(1),
+          state -> {
+            state.addSlots(SLOT_OF_B, 0); // too old to win by its epoch
+            state.taken.put("source", "attempt");
+          });
     }
     cluster.partition(cluster.node(1), cluster.node(3));
-    source.commit(
-        () ->
-            nodes
-                .node(0)
-                .editor
-                .update(
-                    state ->
-                        state.handoff =
-                            new GroupState.Handoff(
-                                "attempt", nodes.node(1).topology().own().id(), SLOT_OF_B)));
+    String target = nodes.node(1).topology().own().id();
+    commit(
+        nodes.node(0),
+        state -> state.handoff = new GroupState.Handoff("attempt", target, SLOT_OF_B));
     cluster.node(0).takeDown();
     assertThat(nodes.client(2).pipeline("GET b", "GET c"))
         .containsExactly("-CLUSTERDOWN The cluster is down", "nil");
     return cluster;
+  }
+
+  private static void commit(ClusterNode leader, Consumer<GroupState> edit) {
+    leader.loop().await(() -> leader.member.commit(() -> leader.editor.update(edit)));
   }
 
   /** The test pulls the batches in place of the target. */
@@ -174,16 +166,19 @@ class SlotImporterTest {
     target.rpc.handle(
         ClusterRpc.Request.IMPORT_OUTCOME,
         (in, out) -> ClusterMetadata.EMPTY.write(out.text(SlotImporter.Outcome.OPEN)));
-    target.rpc.call(
-        source,
-        ClusterRpc.Request.EXPORT_BEGIN,
-        out ->
-            out.text("attempt")
-                .text(target.topology().own().id())
-                .value(SLOT_OF_B::write)
-                .text("task")
-                .text(target.self())
-                .flag(true));
+    target
+        .rpc
+        .send(
+            source,
+            ClusterRpc.Request.EXPORT_BEGIN,
+            out ->
+                out.text("attempt")
+                    .text(target.topology().own().id())
+                    .value(SLOT_OF_B::write)
+                    .text("task")
+                    .text(target.self())
+                    .flag(true))
+        .join();
 
     boolean last = false;
     for (int i = 0; !last; i++) {
@@ -191,8 +186,11 @@ class SlotImporterTest {
           .client(0)
           .pipeline("SET {b}s" + i + " 1", "RPUSH {b}l" + i + " 1", "COPY {b}s0 {b}c" + i);
       WireReader in =
-          target.rpc.call(source, ClusterRpc.Request.EXPORT_NEXT, out -> out.text("attempt"));
-      target.member.commit(() -> target.keyspace.execute(in.bytes()));
+          target
+              .rpc
+              .send(source, ClusterRpc.Request.EXPORT_NEXT, out -> out.text("attempt"))
+              .join();
+      target.loop().await(() -> target.member.commit(() -> target.keyspace.execute(in.bytes())));
       last = !in.flag() && in.flag();
     }
 
@@ -210,20 +208,21 @@ class SlotImporterTest {
         .handleBlocking(
             ClusterRpc.Request.EXPORT_NEXT,
             (in, out) -> { // a source that sends one key, and waits before its last batch
-              boolean last = !copied.complete(true) && ClusterThreads.await(listed);
+              boolean last = !copied.complete(true) && Futures.await(listed);
               out.bytes(TestClient.encode("SET", "b", "2").getBytes(ISO_8859_1))
                   .flag(false)
                   .flag(last)
                   .number(0);
             });
-    MigrationTask task = nodes.node(1).importer().start(SLOT_OF_B);
+    MigrationTask task =
+        nodes.node(1).loop().await(() -> nodes.node(1).importer().start(SLOT_OF_B));
     nodes.awaitReply(1, "DBSIZE", ":2");
 
     assertThat(nodes.client(1).pipeline("KEYS *", "SCAN 0 COUNT 999", "DEL a", "RANDOMKEY"))
         .containsExactly("[a]", "[0 [a]]", ":1", "nil");
 
     listed.complete(true);
-    task.await();
+    task.completion().join();
     assertThat(nodes.send(1, "KEYS *")).isEqualTo("[b]");
   }
 

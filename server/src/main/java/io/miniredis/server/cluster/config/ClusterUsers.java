@@ -1,5 +1,7 @@
 package io.miniredis.server.cluster.config;
 
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.BusGuard;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
@@ -10,7 +12,9 @@ import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.cluster.topology.Topology;
 import io.miniredis.server.engine.spec.CommandError;
+import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * <p>The shard that has slot 0 is the <em>home</em>; a replication group is its own. Heartbeats
  * carry the {@link ConfigVersion} of each shard's copy, never a user. A node that hears of a newer
  * one fetches it from any member of that shard, and its leader commits it. The home orders a change
- * only if it has the newest copy, so nothing is lost when slot 0 moves. Thread-safe.
+ * only if it has the newest copy, so nothing is lost when slot 0 moves.
  */
 public final class ClusterUsers {
   static final int HOME_SLOT = 0;
@@ -39,10 +43,11 @@ public final class ClusterUsers {
 
   private final BusGuard busGuard;
   private final ClusterRpc rpc;
+  private final ControlLoop loop;
   private final List<NodeAddress> seeds;
   private final Runnable onOverdue;
   private volatile int waitedTicks;
-  private volatile ConfigVersion refused = ConfigVersion.NONE;
+  private ConfigVersion refused = ConfigVersion.NONE;
 
   /**
    * @param seeds the nodes of {@code cluster-nodes} or {@code cluster-join}
@@ -53,6 +58,7 @@ public final class ClusterUsers {
       EnforcedConfig enforced,
       BusGuard busGuard,
       ClusterRpc rpc,
+      ControlLoop loop,
       List<NodeAddress> seeds,
       Runnable onOverdue) {
     this.view = view;
@@ -60,6 +66,7 @@ public final class ClusterUsers {
 
     this.busGuard = busGuard;
     this.rpc = rpc;
+    this.loop = loop;
     this.seeds = seeds;
     this.onOverdue = onOverdue;
     rpc.handle(
@@ -89,7 +96,6 @@ public final class ClusterUsers {
     return waitedTicks >= MAX_WAIT_TICKS;
   }
 
-  /** For the timer. */
   public void tick() {
     enforced.checkContact(/* hasCaughtUp= */ false);
     boolean awaitsShard = !areKnown() && !enforced.users().version().equals(ConfigVersion.NONE);
@@ -156,57 +162,76 @@ public final class ClusterUsers {
     return !version.equals(ConfigVersion.NONE) && newerCopy(version) != null;
   }
 
-  /** Enforces the newest users that this node has heard of, if it can get them. It waits. */
-  public void catchUp() {
+  /** Enforces the newest users that this node has heard of, if it can get them. */
+  public CompletableFuture<Void> catchUp() {
     boolean wasInTouch = enforced.isInTouch();
-    enforced.update();
-    enforced.checkContact(wasInTouch && !areOutOfDate());
-    GroupInfo source = areOutOfDate() ? newerCopy(enforced.users().version()) : null;
-    if (source == null || source.usersVersion().equals(refused)) {
-      return;
-    }
-    for (NodeAddress node :
-        Stream.concat(Stream.of(source.leader()), source.replicas().stream()).toList()) {
-      if (!node.equals(view.self()) && fetch(node, source.usersVersion())) {
-        return;
-      }
-    }
+    return enforced
+        .catchUp()
+        .thenCompose(
+            done -> {
+              enforced.checkContact(wasInTouch && !areOutOfDate());
+              GroupInfo source = areOutOfDate() ? newerCopy(enforced.users().version()) : null;
+              if (source == null || source.usersVersion().equals(refused)) {
+                return Futures.done();
+              }
+              Stream<NodeAddress> members =
+                  Stream.concat(Stream.of(source.leader()), source.replicas().stream());
+              return fetchFromAny(
+                  members.filter(node -> !node.equals(view.self())).iterator(),
+                  source.usersVersion());
+            });
+  }
+
+  private CompletableFuture<Void> fetchFromAny(Iterator<NodeAddress> nodes, ConfigVersion wanted) {
+    return nodes.hasNext()
+        ? fetch(nodes.next(), wanted)
+            .thenCompose(isFetched -> isFetched ? Futures.done() : fetchFromAny(nodes, wanted))
+        : Futures.done();
   }
 
   /**
-   * Fetches the users of the home, which has stopped changing them to hand slot 0 to this shard.
-   *
-   * @throws CommandError if it does not answer
+   * Fetches the users of the home, which has stopped changing them to hand slot 0 to this shard. It
+   * fails if the home does not answer.
    */
-  public void catchUpWithHome() {
+  public CompletableFuture<Void> catchUpWithHome() {
     GroupInfo home = view.topology().owner(HOME_SLOT);
-    if (home != null
-        && !home.usersVersion().isProvisional()
-        && !fetch(home.leader(), home.usersVersion())) {
-      throw CommandError.of("ERR the shard with slot 0 has not sent the users");
+    if (home == null || home.usersVersion().isProvisional()) {
+      return Futures.done();
     }
+    return fetch(home.leader(), home.usersVersion())
+        .thenAccept(
+            isFetched -> {
+              if (!isFetched) {
+                throw CommandError.of("ERR the shard with slot 0 has not sent the users");
+              }
+            });
   }
 
-  private boolean fetch(NodeAddress node, ConfigVersion wanted) {
-    ConfigTable table;
-    try {
-      table = ConfigTable.read(rpc.call(node, ClusterRpc.Request.FETCH_USERS, out -> {}));
-    } catch (CommandError e) {
-      LOG.debug("{} has not sent its users", node, e);
-      return false;
-    }
+  private CompletableFuture<Boolean> fetch(NodeAddress node, ConfigVersion wanted) {
+    return Futures.recover(
+        () ->
+            rpc.call(node, ClusterRpc.Request.FETCH_USERS, out -> {})
+                .thenCompose(in -> adopt(ConfigTable.read(in), node, wanted)),
+        error -> {
+          LOG.debug("{} has not sent its users", node, error);
+          return false;
+        });
+  }
+
+  private CompletableFuture<Boolean> adopt(
+      ConfigTable table, NodeAddress node, ConfigVersion wanted) {
     // a node at that address may belong to a group that a restore has replaced
     if (!table.version().origin().equals(wanted.origin()) || wanted.isNewerThan(table.version())) {
-      return false;
+      return CompletableFuture.completedFuture(false);
     }
     if (busGuard.isOpenDespite(table.lines().values())) { // then a stranger may have sent them
       refused = wanted;
       LOG.warn(
           "Refused the users of {}, since the cluster bus is open. Set cluster-secret",
           node.endpoint());
-    } else {
-      enforced.enforce(table, ConfigTable.NONE);
+      return CompletableFuture.completedFuture(true);
     }
-    return true;
+    return loop.exclusively(() -> enforced.enforce(table, ConfigTable.NONE))
+        .thenApply(done -> true);
   }
 }

@@ -2,16 +2,17 @@ package io.miniredis.server.cluster.config;
 
 import static java.util.Objects.requireNonNull;
 
-import io.miniredis.backport.Timeouts;
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
 import io.miniredis.server.cluster.config.ConfigChange.Kind;
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
+import io.miniredis.server.cluster.control.Sequence;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReadIndex;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -29,20 +30,17 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,8 +49,8 @@ import org.slf4j.LoggerFactory;
  * changes nothing itself: it catches up, sends a {@link ConfigChange} to the leader, and replies
  * when the connected nodes enforce the result.
  *
- * <p>A node runs one such command at a time, on a worker. The methods that take a {@link Call} do
- * not return the first time: see {@link Call#offload}.
+ * <p>A node runs one such command at a time, on the control loop. The methods that take a {@link
+ * Call} do not return the first time: see {@link Call#offload}.
  */
 public final class ConfigCommands {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigCommands.class);
@@ -71,32 +69,33 @@ public final class ConfigCommands {
   private final GroupMember member;
   private final Heartbeats heartbeats;
   private final ClusterRpc rpc;
+  private final ControlLoop loop;
   private final ConfigLines syntax;
   private final ConfigFiles files;
   private final EnforcedConfig enforced;
   private final ClusterUsers clusterUsers;
-  private final Runnable requireCurrent;
+  private final Supplier<CompletableFuture<Void>> requireCurrent;
   private final Users users;
   private final AccessControl access;
   private final Config config;
-  private final Executor oneAtATime;
+  private final Sequence oneAtATime;
 
   /**
-   * @param requireCurrent waits until this node has all entries so far, or throws
+   * @param requireCurrent completes when this node has all entries so far, or fails
    */
   public ConfigCommands(
       ClusterView view,
       GroupMember member,
       Heartbeats heartbeats,
       ClusterRpc rpc,
-      ClusterThreads threads,
+      ControlLoop loop,
       ConfigLines syntax,
       ConfigFiles files,
       EnforcedConfig enforced,
       ClusterUsers clusterUsers,
       ConfigEditor editor,
       MetadataFile metadataFile,
-      Runnable requireCurrent,
+      Supplier<CompletableFuture<Void>> requireCurrent,
       Users users,
       AccessControl access,
       Config config) {
@@ -104,6 +103,7 @@ public final class ConfigCommands {
     this.member = member;
     this.heartbeats = heartbeats;
     this.rpc = rpc;
+    this.loop = loop;
     this.syntax = syntax;
     this.files = files;
     this.enforced = enforced;
@@ -112,17 +112,16 @@ public final class ConfigCommands {
     this.users = users;
     this.access = access;
     this.config = config;
-    oneAtATime = threads.serial();
-    rpc.handleBlocking(
+    oneAtATime = new Sequence(loop);
+    rpc.handleAsync(
         ClusterRpc.Request.ENFORCE_CONFIG,
         (in, out) -> {
           heartbeats.learn(ClusterMetadata.read(in));
-          if (!in.flag()) {
-            requireCurrent.run(); // settings come only by the log
-          }
-          clusterUsers.catchUp();
-          metadataFile.save();
-          editor.commitUsers();
+          // settings come only by the log
+          return (in.flag() ? Futures.done() : requireCurrent.get())
+              .thenCompose(current -> clusterUsers.catchUp())
+              .thenCompose(enforcing -> metadataFile.save())
+              .thenCompose(saved -> editor.commitUsers());
         });
   }
 
@@ -131,18 +130,20 @@ public final class ConfigCommands {
     run(call, commit -> setUser(commit, name, rules));
   }
 
-  private static long setUser(Commit commit, String name, List<String> rules) {
+  private static CompletableFuture<Long> setUser(Commit commit, String name, List<String> rules) {
     List<String> words = new ArrayList<>(List.of(name));
     rules.forEach(rule -> words.add(Users.withoutPassword(rule)));
-    try {
-      return commit.apply(new ConfigChange(Kind.SET_USER, words));
-    } catch (CommandError e) {
-      String line = e.line();
-      for (int i = 0; i < rules.size(); i++) { // the error names the rule as the client wrote it
-        line = line.replace("'" + words.get(i + 1) + "'", "'" + rules.get(i) + "'");
-      }
-      throw CommandError.of(line);
-    }
+    return Futures.recover(
+        () -> commit.apply(new ConfigChange(Kind.SET_USER, words)),
+        e -> {
+          String line = e.line();
+          for (int i = 0;
+              i < rules.size();
+              i++) { // the error names the rule as the client wrote it
+            line = line.replace("'" + words.get(i + 1) + "'", "'" + rules.get(i) + "'");
+          }
+          throw CommandError.of(line);
+        });
   }
 
   /** ACL DELUSER; returns how many of the users existed. */
@@ -156,17 +157,19 @@ public final class ConfigCommands {
    * @param read returns the users of the file
    */
   public void loadUsers(Call call, Supplier<List<User>> read) {
-    run(
-        call,
-        commit -> {
-          List<User> loaded = read.get();
-          commit.apply(
-              new ConfigChange(Kind.REPLACE_USERS, loaded.stream().map(User::toLine).toList()));
-          Map<String, String> next = files.withAclFile(loaded);
-          record(next, next, change -> send(change, () -> {}));
-          files.set(next);
-          return 0;
-        });
+    run(call, commit -> loop.compute(read).thenCompose(loaded -> load(commit, loaded)));
+  }
+
+  private CompletableFuture<Long> load(Commit commit, List<User> loaded) {
+    return commit
+        .apply(new ConfigChange(Kind.REPLACE_USERS, loaded.stream().map(User::toLine).toList()))
+        .thenApply(deleted -> files.withAclFile(loaded))
+        .thenCompose(next -> record(next, next, this::send).thenApply(recorded -> setFiles(next)));
+  }
+
+  private long setFiles(Map<String, String> lines) {
+    files.set(lines);
+    return 0;
   }
 
   /** ACL SAVE, of which {@code write} does the writing. */
@@ -180,59 +183,73 @@ public final class ConfigCommands {
   }
 
   /** The log learns of the lines first, or they could count as a change of the files. */
-  private long save(
+  private CompletableFuture<Long> save(
       Commit commit,
       Supplier<Map<String, String>> contents,
       Runnable write,
       UnaryOperator<Map<String, String>> atNextStart) {
-    while (true) {
-      List<ConfigVersion> versions = versions();
-      Map<String, String> lines = contents.get();
-      Map<String, String> savedBefore =
-          view.committedState().savedFiles.getOrDefault(view.self(), Map.of());
-      record(lines, lines, commit);
-      try {
-        write.run();
-      } catch (RuntimeException e) { // a deployment that brings these lines is a change after all
-        Map<String, String> unwritten = new HashMap<>(view.committedState().files);
-        unwritten.putAll(savedBefore);
-        record(lines, unwritten, commit);
-        throw e;
-      }
-      if (versions.equals(versions())) {
-        files.set(atNextStart.apply(lines));
-        return 0;
-      }
-    }
+    return versions()
+        .thenCompose(
+            before ->
+                loop.compute(contents)
+                    .thenCompose(
+                        lines ->
+                            write(commit, lines, write)
+                                .thenCompose(written -> versions())
+                                .thenCompose(
+                                    after ->
+                                        after.equals(before)
+                                            ? CompletableFuture.completedFuture(
+                                                setFiles(atNextStart.apply(lines)))
+                                            : save(commit, contents, write, atNextStart))));
+  }
+
+  private CompletableFuture<Void> write(Commit commit, Map<String, String> lines, Runnable write) {
+    Map<String, String> savedBefore =
+        view.committedState().savedFiles.getOrDefault(view.self(), Map.of());
+    return record(lines, lines, commit)
+        .thenCompose(
+            recorded ->
+                loop.run(write)
+                    .exceptionallyCompose(
+                        failure -> {
+                          // a deployment that brings these lines is a change after all
+                          Map<String, String> unwritten =
+                              new HashMap<>(view.committedState().files);
+                          unwritten.putAll(savedBefore);
+                          return record(lines, unwritten, commit)
+                              .thenCompose(undone -> CompletableFuture.failedFuture(failure));
+                        }));
   }
 
   /** Takes the locks, so that no change is half applied. */
-  private List<ConfigVersion> versions() {
-    List<ConfigVersion> versions = new ArrayList<>();
-    member.exclusively(
-        () -> versions.addAll(List.of(enforced.users().version(), enforced.settings().version())));
-    return versions;
+  private CompletableFuture<List<ConfigVersion>> versions() {
+    return loop.computeExclusively(
+        () -> List.of(enforced.users().version(), enforced.settings().version()));
   }
 
   /** Commits the {@code saved} line of each key in which {@code next} differs from the files. */
-  private void record(Map<String, String> next, Map<String, String> saved, Commit commit) {
+  private CompletableFuture<Long> record(
+      Map<String, String> next, Map<String, String> saved, Commit commit) {
     List<String> words = new ArrayList<>(List.of(view.self().toString()));
     for (String key : ConfigLines.differences(next, files.lines())) {
       words.addAll(List.of(key, ConfigLines.get(saved, key)));
     }
-    if (words.size() > 1) {
-      commit.apply(new ConfigChange(Kind.SAVE_FILES, words));
-    }
+    return words.size() > 1 ? commit.apply(new ConfigChange(Kind.SAVE_FILES, words)) : nothing();
+  }
+
+  private static CompletableFuture<Long> nothing() {
+    return CompletableFuture.completedFuture(0L);
   }
 
   /** CLUSTER CONFIG-REVERT. */
   public void revert(Call call) {
     run(
         call,
-        commit -> {
-          commit.apply(new ConfigChange(Kind.REVERT_USERS, List.of()));
-          return send(new ConfigChange(Kind.REVERT_SETTINGS, List.of()), () -> {});
-        });
+        commit ->
+            commit
+                .apply(new ConfigChange(Kind.REVERT_USERS, List.of()))
+                .thenCompose(done -> send(new ConfigChange(Kind.REVERT_SETTINGS, List.of()))));
   }
 
   /**
@@ -258,18 +275,25 @@ public final class ConfigCommands {
       throw CommandError.of("ERR requirepass cannot be the placeholder that CONFIG GET shows");
     }
     set.accept(config, own);
-    List<String> rules = ConfigLines.rulesOfRequirepass(ConfigLines.ofRequirepass(after));
     start(
         call,
-        commit -> {
-          if (setsPassword) {
-            setUser(commit, Users.DEFAULT, rules);
-            member.exclusively(
-                () -> config.put(Settings.REQUIREPASS, after.get(Settings.REQUIREPASS)));
-          }
-          return shared.isEmpty() ? 0 : commit.apply(ConfigChange.ofSettings(shared));
-        },
+        commit ->
+            (setsPassword ? setPassword(commit, after) : Futures.done())
+                .thenCompose(
+                    done ->
+                        shared.isEmpty()
+                            ? nothing()
+                            : commit.apply(ConfigChange.ofSettings(shared))),
         () -> config.restore(before, setting -> !select(own, setting::equals).isEmpty()));
+  }
+
+  private CompletableFuture<Void> setPassword(Commit commit, Config next) {
+    return setUser(
+            commit, Users.DEFAULT, ConfigLines.rulesOfRequirepass(ConfigLines.ofRequirepass(next)))
+        .thenCompose(
+            done ->
+                loop.exclusively(
+                    () -> config.put(Settings.REQUIREPASS, next.get(Settings.REQUIREPASS))));
   }
 
   private static List<Config.Pair> select(List<Config.Pair> pairs, Predicate<Setting<?>> which) {
@@ -280,11 +304,21 @@ public final class ConfigCommands {
 
   /** Replaces users and shared settings, for the reset of an embedded node. It waits. */
   public void replace(List<User> nextUsers, Config nextSettings) {
-    clusterUsers.catchUp();
-    if (!ConfigLines.ofUsers(nextUsers).equals(enforced.users().lines())) {
-      List<String> lines = nextUsers.stream().map(User::toLine).toList();
-      send(new ConfigChange(Kind.REPLACE_USERS, lines), () -> {});
-    }
+    loop.await(
+        () ->
+            clusterUsers
+                .catchUp()
+                .thenCompose(done -> replaceUsers(nextUsers))
+                .thenCompose(done -> replaceSettings(nextSettings)));
+  }
+
+  private CompletableFuture<Long> replaceUsers(List<User> next) {
+    return ConfigLines.ofUsers(next).equals(enforced.users().lines())
+        ? nothing()
+        : send(new ConfigChange(Kind.REPLACE_USERS, next.stream().map(User::toLine).toList()));
+  }
+
+  private CompletableFuture<Long> replaceSettings(Config nextSettings) {
     Map<String, String> lines = syntax.ofSettings(nextSettings);
     List<String> changed = ConfigLines.differences(lines, enforced.settings().lines());
     List<Config.Pair> pairs =
@@ -292,16 +326,14 @@ public final class ConfigCommands {
             .filter(setting -> changed.contains(setting.name()))
             .map(setting -> new Config.Pair(setting.name(), nextSettings.text(setting)))
             .toList();
-    if (!pairs.isEmpty()) {
-      send(ConfigChange.ofSettings(pairs), () -> {});
-    }
+    return pairs.isEmpty() ? nothing() : send(ConfigChange.ofSettings(pairs));
   }
 
   // ---- the way of a command
 
-  /** Commits a change for a client, and returns the number of users that it has deleted. */
+  /** Commits a change for a client, and yields the number of users that it has deleted. */
   private interface Commit {
-    long apply(ConfigChange change);
+    CompletableFuture<Long> apply(ConfigChange change);
   }
 
   private static void requireTopLevel(Call call) {
@@ -310,7 +342,7 @@ public final class ConfigCommands {
     }
   }
 
-  private long run(Call call, ToLongFunction<Commit> work) {
+  private long run(Call call, Function<Commit, CompletableFuture<Long>> work) {
     requireTopLevel(call);
     return call.isResumed() ? finish(call) : start(call, work, () -> {});
   }
@@ -318,7 +350,7 @@ public final class ConfigCommands {
   /**
    * @param undo runs as part of the command if the work fails
    */
-  private long start(Call call, ToLongFunction<Commit> work, Runnable undo) {
+  private long start(Call call, Function<Commit, CompletableFuture<Long>> work, Runnable undo) {
     Session client = call.session();
     BooleanSupplier isAllowed = access.permissionOf(call);
     AtomicBoolean isAdmitted = new AtomicBoolean();
@@ -330,21 +362,23 @@ public final class ConfigCommands {
           isAdmitted.set(true);
           enforced.spare(client);
         };
-    Callable<LongSupplier> task =
-        () -> {
-          try {
-            long result = work.applyAsLong(change -> send(change, admit));
-            return () -> result;
-          } catch (RuntimeException e) {
-            return () -> {
-              undo.run();
-              throw e;
-            };
-          } finally {
-            enforced.spare(null);
-          }
-        };
-    return call.offload(task, oneAtATime, null).getAsLong();
+    Supplier<CompletableFuture<LongSupplier>> operation =
+        () ->
+            Futures.attempt(
+                    () ->
+                        work.apply(change -> send(change, admit, loop.millis() + MAX_RETRY_MILLIS)))
+                .handle(
+                    (result, failure) -> {
+                      enforced.spare(null);
+                      return () -> {
+                        if (failure != null) {
+                          undo.run();
+                          throw Futures.asException(failure);
+                        }
+                        return result;
+                      };
+                    });
+    return loop.offload(call, () -> oneAtATime.run(operation)).getAsLong();
   }
 
   private long finish(Call call) {
@@ -356,61 +390,73 @@ public final class ConfigCommands {
     return outcome.getAsLong();
   }
 
+  /** Commits a change that needs no permission. */
+  private CompletableFuture<Long> send(ConfigChange change) {
+    return send(change, () -> {}, loop.millis() + MAX_RETRY_MILLIS);
+  }
+
   /** Sends a change until a leader takes it. It is never sent again if it may have been applied. */
-  private long send(ConfigChange change, Runnable admit) {
-    for (long waited = 0; ; waited += RETRY_MILLIS) {
-      NodeAddress leader = reachLeader(change);
-      if (leader != null) {
-        admit.run();
-        try {
-          WireReader in = commitOn(leader, change);
-          long deleted = in.number();
-          heartbeats.learn(ClusterMetadata.read(in));
-          spread(change);
-          return deleted;
-        } catch (CommandError e) {
-          if (!e.line().equals(ConfigEditor.NOT_NOW.line())) {
-            throw e;
+  private CompletableFuture<Long> send(ConfigChange change, Runnable admit, long deadline) {
+    return Futures.recoverWith(
+        () ->
+            reachLeader(change)
+                .thenCompose(
+                    leader -> {
+                      admit.run();
+                      return commitOn(leader, change);
+                    }),
+        error -> {
+          if (!error.line().equals(ConfigEditor.NOT_NOW.line()) || loop.millis() - deadline >= 0) {
+            throw error;
           }
-        }
-      }
-      if (waited >= MAX_RETRY_MILLIS) {
-        throw ConfigEditor.NOT_NOW;
-      }
-      ClusterThreads.sleep(RETRY_MILLIS);
-    }
+          return loop.delay(RETRY_MILLIS).thenCompose(later -> send(change, admit, deadline));
+        });
   }
 
-  /** Catches up, and returns the node that orders a change; null if it does not answer yet. */
-  private @Nullable NodeAddress reachLeader(ConfigChange change) {
-    requireCurrent.run();
-    NodeAddress leader = member.leader();
+  /** Catches up, and yields the node that orders a change. */
+  private CompletableFuture<NodeAddress> reachLeader(ConfigChange change) {
+    return requireCurrent
+        .get()
+        .thenCompose(current -> findLeader(change))
+        .thenCompose(leader -> clusterUsers.catchUp().thenApply(done -> leader));
+  }
+
+  private CompletableFuture<NodeAddress> findLeader(ConfigChange change) {
     GroupInfo home = change.kind().isOfUsers ? clusterUsers.home() : null;
-    if (home != null && !home.members().contains(view.self())) {
-      leader = home.leader();
-      if (home.members().stream().allMatch(view.topology()::hasFailed)) {
-        throw CommandError.of(
-            "CLUSTERDOWN Users cannot be changed while the shard with slot 0 is down. Nothing has"
-                + " changed");
-      }
-      try {
-        heartbeats.exchange(leader);
-      } catch (CommandError e) {
-        LOG.debug("The leader of the shard with slot 0 does not answer", e);
-        return null;
-      }
+    if (home == null || home.members().contains(view.self())) {
+      NodeAddress leader = member.leader();
+      return leader == null
+          ? CompletableFuture.failedFuture(ConfigEditor.NOT_NOW)
+          : CompletableFuture.completedFuture(leader);
     }
-    clusterUsers.catchUp();
-    return leader;
+    if (home.members().stream().allMatch(view.topology()::hasFailed)) {
+      throw CommandError.of(
+          "CLUSTERDOWN Users cannot be changed while the shard with slot 0 is down. Nothing has"
+              + " changed");
+    }
+    return Futures.recover(
+        () -> heartbeats.exchange(home.leader()).thenApply(done -> home.leader()),
+        error -> {
+          LOG.debug("The leader of the shard with slot 0 does not answer", error);
+          throw ConfigEditor.NOT_NOW;
+        });
   }
 
-  private WireReader commitOn(NodeAddress leader, ConfigChange change) {
-    return ClusterThreads.await(
-        request(leader, ClusterRpc.Request.CHANGE_CONFIG, change::write)
-            .exceptionally(
-                failure -> {
-                  throw failure.getCause() instanceof CommandError refusal ? refusal : UNKNOWN;
-                }));
+  private CompletableFuture<Long> commitOn(NodeAddress leader, ConfigChange change) {
+    return loop.adopt(
+            request(leader, ClusterRpc.Request.CHANGE_CONFIG, change::write)
+                .exceptionally(
+                    failure -> {
+                      throw Futures.causeOf(failure) instanceof CommandError refusal
+                          ? refusal
+                          : UNKNOWN;
+                    }))
+        .thenCompose(
+            in -> {
+              long deleted = in.number();
+              heartbeats.learn(ClusterMetadata.read(in));
+              return spread(change).thenApply(done -> deleted);
+            });
   }
 
   /**
@@ -418,28 +464,29 @@ public final class ConfigCommands {
    * knows that it was behind, and disconnects whoever may have used a revoked password after the
    * reply.
    */
-  private void spread(ConfigChange change) {
+  private CompletableFuture<?> spread(ConfigChange change) {
     if (change.kind() == Kind.SAVE_FILES) {
-      return;
+      return Futures.done();
     }
     boolean isOfUsers = change.kind().isOfUsers;
-    List<CompletableFuture<?>> answers = new ArrayList<>();
+    List<CompletableFuture<Boolean>> answers = new ArrayList<>();
     for (NodeAddress node : isOfUsers ? view.topology().nodes() : member.members()) {
       if (heartbeats.link(node).connected()) {
         CompletableFuture<Boolean> answer =
-            request(
-                    node,
-                    ClusterRpc.Request.ENFORCE_CONFIG,
-                    out -> view.metadata().write(out).flag(isOfUsers))
+            loop.adopt(
+                    request(
+                        node,
+                        ClusterRpc.Request.ENFORCE_CONFIG,
+                        out -> view.metadata().write(out).flag(isOfUsers)))
                 .handle((in, failure) -> true);
         answers.add(
             node.equals(view.self())
                 ? answer
-                : Timeouts.completeOnTimeout(
-                    answer, false, ReadIndex.MAX_LAG_NANOS, TimeUnit.NANOSECONDS));
+                : loop.when(
+                    answer::isDone, TimeUnit.NANOSECONDS.toMillis(ReadIndex.MAX_LAG_NANOS)));
       }
     }
-    answers.forEach(ClusterThreads::await);
+    return Futures.all(answers);
   }
 
   private CompletableFuture<WireReader> request(

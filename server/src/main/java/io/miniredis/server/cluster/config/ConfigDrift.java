@@ -1,5 +1,7 @@
 package io.miniredis.server.cluster.config;
 
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Setting;
@@ -9,11 +11,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds and reports where the files of this member differ from what is in force. Thread-safe. */
+/** Finds and reports where the files of this member differ from what is in force. */
 public final class ConfigDrift {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigDrift.class);
   private static final int MAX_NAMED = 10;
@@ -35,7 +38,8 @@ public final class ConfigDrift {
   private final EnforcedConfig enforced;
   private final ClusterUsers users;
   private final Config config;
-  private List<Object> compared = List.of(); // for update()
+  private final ControlLoop loop;
+  private List<Object> compared = List.of();
   private volatile List<String> names = List.of();
 
   public ConfigDrift(
@@ -44,13 +48,15 @@ public final class ConfigDrift {
       ConfigFiles files,
       EnforcedConfig enforced,
       ClusterUsers users,
-      Config config) {
+      Config config,
+      ControlLoop loop) {
     this.view = view;
     this.syntax = syntax;
     this.files = files;
     this.enforced = enforced;
     this.users = users;
     this.config = config;
+    this.loop = loop;
   }
 
   /** The number of users and settings that differed at the last {@link #update}. */
@@ -58,16 +64,21 @@ public final class ConfigDrift {
     return names.size();
   }
 
-  /** Compares again if something has changed, and logs the news. For one thread. */
-  public void update() {
+  /** Compares again if something has changed, and logs the news. For the control loop. */
+  public CompletableFuture<Void> update() {
     List<Object> inputs =
         List.of(files.id(), enforced.users().version(), enforced.settings().version());
     if (inputs.equals(compared) || !users.areKnown()) {
-      return;
+      return Futures.done();
     }
     compared = inputs;
+    return loop.compute(() -> ConfigLines.differences(inForce(), inFiles()))
+        .thenAccept(this::report);
+  }
+
+  private void report(List<String> next) {
     List<String> before = names;
-    names = ConfigLines.differences(inForce(), inFiles());
+    names = next;
     if (!new HashSet<>(before).containsAll(names)) {
       LOG.warn(
           "The files of this member differ from what is in force, in {}{}. CLUSTER CONFIG-DIFF shows"

@@ -1,5 +1,8 @@
 package io.miniredis.server.cluster.config;
 
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
+import io.miniredis.server.cluster.control.Sequence;
 import io.miniredis.server.cluster.gossip.BusGuard;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.FeatureNegotiation;
@@ -9,7 +12,6 @@ import io.miniredis.server.cluster.gossip.MemberReport;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.Leadership;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ConfigTable;
 import io.miniredis.server.cluster.topology.ConfigVersion;
@@ -40,8 +42,8 @@ import org.slf4j.LoggerFactory;
  * the members. A change is applied to the newest {@link GroupState}, under the locks of all shards,
  * so the log orders concurrent changes and loses none.
  *
- * <p>The monitor is held from asking the members for their files until the commit of the result, so
- * that no ACL SAVE comes in between. It is taken before the locks of the shards.
+ * <p>Operations that depend on the files run in one sequence, from asking the members until the
+ * commit of the result, so that no ACL SAVE comes in between.
  */
 public final class ConfigEditor {
   /** The refusal of a node that has done nothing, since it cannot order the change now. */
@@ -61,6 +63,7 @@ public final class ConfigEditor {
   private final GroupStateEditor editor;
   private final Heartbeats heartbeats;
   private final ClusterRpc rpc;
+  private final ControlLoop loop;
   private final ConfigLines syntax;
   private final ConfigFiles files;
   private final EnforcedConfig enforced;
@@ -68,9 +71,10 @@ public final class ConfigEditor {
   private final BusGuard busGuard;
   private final Config config;
   private final Clock clock;
-  private volatile @Nullable Ballot counted;
-  private volatile boolean hasPendingLines;
-  private volatile long countedNanos;
+  private final Sequence onFiles;
+  private @Nullable Ballot counted;
+  private boolean hasPendingLines;
+  private long countedNanos;
 
   public ConfigEditor(
       ClusterView view,
@@ -78,6 +82,7 @@ public final class ConfigEditor {
       GroupStateEditor editor,
       Heartbeats heartbeats,
       ClusterRpc rpc,
+      ControlLoop loop,
       ConfigLines syntax,
       ConfigFiles files,
       EnforcedConfig enforced,
@@ -90,6 +95,8 @@ public final class ConfigEditor {
     this.editor = editor;
     this.heartbeats = heartbeats;
     this.rpc = rpc;
+    this.loop = loop;
+    onFiles = new Sequence(loop);
     this.syntax = syntax;
     this.files = files;
     this.enforced = enforced;
@@ -98,9 +105,11 @@ public final class ConfigEditor {
     this.config = config;
     this.clock = clock;
     rpc.handle(ClusterRpc.Request.DESCRIBE_FILES, (in, out) -> out.texts(files.lines()));
-    rpc.handleBlocking(
+    rpc.handleAsync(
         ClusterRpc.Request.CHANGE_CONFIG,
-        (in, out) -> view.metadata().write(out.number(commit(ConfigChange.read(in)))));
+        (in, out) ->
+            commit(ConfigChange.read(in))
+                .thenAccept(deleted -> view.metadata().write(out.number(deleted))));
   }
 
   // ---- the bootstrap
@@ -142,36 +151,32 @@ public final class ConfigEditor {
 
   // ---- commands
 
-  /** Commits a change, and returns the number of users that it has deleted. */
-  private long commit(ConfigChange change) {
+  /** Commits a change, and yields the number of users that it has deleted. */
+  private CompletableFuture<Long> commit(ConfigChange change) {
     return switch (change.kind()) {
-      case REVERT_USERS, REVERT_SETTINGS, SAVE_FILES -> commitAfterFiles(change);
+      case REVERT_USERS, REVERT_SETTINGS, SAVE_FILES ->
+          onFiles.run(() -> askMembers().thenCompose(rule -> commit(change, rule)));
       default -> commit(change, null);
     };
   }
 
-  private synchronized long commitAfterFiles(ConfigChange change) {
-    return commit(change, askMembers());
-  }
-
-  private long commit(ConfigChange change, @Nullable FilesRule rule) {
+  private CompletableFuture<Long> commit(ConfigChange change, @Nullable FilesRule rule) {
     AtomicLong deleted = new AtomicLong(-1);
-    try {
-      users.catchUp();
-      edit(
-          state -> {
-            deleted.set(0);
-            if (rule != null) {
-              applyFiles(rule, state);
-            }
-            int before = state.users.lines().size();
-            apply(change, state, rule == null ? state.files : rule.majority(state.files));
-            deleted.set(before - state.users.lines().size());
-          });
-    } catch (CommandError e) {
-      throw deleted.get() < 0 ? NOT_NOW : e;
-    }
-    return deleted.get();
+    Consumer<GroupState> edit =
+        state -> {
+          deleted.set(0);
+          if (rule != null) {
+            applyFiles(rule, state);
+          }
+          int before = state.users.lines().size();
+          apply(change, state, rule == null ? state.files : rule.majority(state.files));
+          deleted.set(before - state.users.lines().size());
+        };
+    return Futures.recover(
+        () -> users.catchUp().thenCompose(done -> edit(edit)).thenApply(done -> deleted.get()),
+        error -> {
+          throw deleted.get() < 0 ? NOT_NOW : error;
+        });
   }
 
   private void apply(ConfigChange change, GroupState state, Map<String, String> majority) {
@@ -257,31 +262,33 @@ public final class ConfigEditor {
   }
 
   /** Commits an edit of the state, which has the newest users that this node has fetched. */
-  private void edit(Consumer<GroupState> change) {
-    member.commit(
-        () ->
-            editor.update(
-                state -> {
-                  state.users = state.users.newer(enforced.users());
-                  change.accept(state);
-                }));
-    enforced.update();
+  private CompletableFuture<Void> edit(Consumer<GroupState> change) {
+    return member
+        .commit(
+            () ->
+                editor.update(
+                    state -> {
+                      state.users = state.users.newer(enforced.users());
+                      change.accept(state);
+                    }))
+        .thenCompose(done -> enforced.catchUp());
   }
 
   // ---- the leader's own work
 
   /** Commits the users that this leader has fetched, or makes its own those of a new cluster. */
-  public void commitUsers() {
+  public CompletableFuture<Void> commitUsers() {
     GroupState state = view.state();
     if (member.serving() != null
         && (enforced.users().version().isNewerThan(state.users.version()) || isFirstHome(state))) {
-      edit(
+      return edit(
           next -> {
             if (isFirstHome(next)) {
               next.users = nextUsers(next, next.users.lines());
             }
           });
     }
+    return Futures.done();
   }
 
   private boolean isFirstHome(GroupState state) {
@@ -306,34 +313,57 @@ public final class ConfigEditor {
   }
 
   /** Applies the {@link FilesRule} if a member has started or stopped, or has other files. */
-  public synchronized void commitFiles() {
+  public CompletableFuture<Void> commitFiles() {
+    return onFiles.run(this::countFiles);
+  }
+
+  private CompletableFuture<Void> countFiles() {
     Leadership own = member.serving();
     if (own == null
         || (hasCountedFiles()
             && (!hasPendingLines || clock.nanos() - countedNanos < RETRY_NANOS))) {
-      return;
+      return Futures.done();
     }
     Ballot ballot = ballot(own);
-    FilesRule rule = askMembers();
-    // most often nothing has changed, and that needs no entry
-    if (!rule.majority(view.state().files).equals(view.state().files)) {
-      GroupState trial = view.state().copy();
-      applyFiles(rule, trial);
-      if (!trial.files.equals(view.state().files)) {
-        List<String> changed = new ArrayList<>();
-        edit(state -> changed.addAll(applyFiles(rule, state)));
-        changed.forEach(
-            key ->
-                LOG.info(
-                    "The files of a majority have changed '{}'",
-                    EnforcedConfig.loggable(config, key)));
-      }
-    }
-    hasPendingLines =
-        rule.voters() < ballot.fileIds.values().stream().filter(id -> id != 0).count()
-            || !rule.majority(view.state().files).equals(view.state().files);
-    countedNanos = clock.nanos();
-    counted = ballot;
+    long running = ballot.fileIds.values().stream().filter(id -> id != 0).count();
+    return askMembers()
+        .thenCompose(
+            rule ->
+                commitMajority(rule)
+                    .thenCompose(
+                        done -> loop.compute(() -> rule.voters() < running || hasNews(rule))))
+        .thenAccept(
+            isPending -> {
+              hasPendingLines = isPending;
+              countedNanos = clock.nanos();
+              counted = ballot;
+            });
+  }
+
+  /** Most often nothing has changed, and that needs no entry. Many users take long to compare. */
+  private CompletableFuture<Void> commitMajority(FilesRule rule) {
+    List<String> changed = new ArrayList<>();
+    return loop.compute(() -> hasNews(rule) && wouldChange(rule))
+        .thenCompose(
+            changes ->
+                changes ? edit(state -> changed.addAll(applyFiles(rule, state))) : Futures.done())
+        .thenRun(
+            () ->
+                changed.forEach(
+                    key ->
+                        LOG.info(
+                            "The files of a majority have changed '{}'",
+                            EnforcedConfig.loggable(config, key))));
+  }
+
+  private boolean hasNews(FilesRule rule) {
+    return !rule.majority(view.state().files).equals(view.state().files);
+  }
+
+  private boolean wouldChange(FilesRule rule) {
+    GroupState trial = view.state().copy();
+    applyFiles(rule, trial);
+    return !trial.files.equals(view.state().files);
   }
 
   /** Returns the keys whose lines in force have changed. */
@@ -370,23 +400,27 @@ public final class ConfigEditor {
             .toList());
   }
 
-  /** Asks the connected members for their files, and waits for them. */
-  private FilesRule askMembers() {
+  /** Asks the connected members for their files. */
+  private CompletableFuture<FilesRule> askMembers() {
     List<NodeAddress> members = member.members();
     List<CompletableFuture<Optional<Map<String, String>>>> answers =
         members.stream()
             .filter(node -> !node.equals(view.self()) && heartbeats.link(node).connected())
             .map(
                 node ->
-                    rpc.send(node, ClusterRpc.Request.DESCRIBE_FILES, out -> {})
+                    rpc.call(node, ClusterRpc.Request.DESCRIBE_FILES, out -> {})
                         .thenApply(in -> Optional.of(in.texts()))
                         .exceptionally(failure -> Optional.empty()))
             .toList();
-    List<Map<String, String>> running = new ArrayList<>();
-    answers.forEach(answer -> ClusterThreads.await(answer).ifPresent(running::add));
-    if (members.contains(view.self())) {
-      running.add(files.lines());
-    }
-    return new FilesRule(syntax, running, members.size());
+    return Futures.all(answers)
+        .thenApply(
+            others -> {
+              List<Map<String, String>> running = new ArrayList<>();
+              others.forEach(answer -> answer.ifPresent(running::add));
+              if (members.contains(view.self())) {
+                running.add(files.lines());
+              }
+              return new FilesRule(syntax, running, members.size());
+            });
   }
 }

@@ -13,7 +13,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
+import java.util.function.LongSupplier;
 
 /**
  * What the files, the environment and the command line of this member say about users and shared
@@ -23,23 +23,21 @@ public final class ConfigFiles {
   /**
    * @param id random, so that a heartbeat can tell the leader of a change
    */
-  private record Contents(long id, Map<String, String> lines) {
-    Contents(Map<String, String> lines) {
-      this(UUID.randomUUID().getLeastSignificantBits(), lines);
-    }
-  }
+  private record Contents(long id, Map<String, String> lines) {}
 
   private final ConfigLines syntax;
   private final Users users;
   private final Config config;
+  private final LongSupplier ids;
   private volatile Contents contents;
 
   /** Reads users and settings, before those of the log replace them. */
-  public ConfigFiles(ConfigLines syntax, Users users, Config config) {
+  public ConfigFiles(ConfigLines syntax, Users users, Config config, LongSupplier ids) {
     this.syntax = syntax;
     this.users = users;
     this.config = config;
-    contents = new Contents(of(users.defined()));
+    this.ids = ids;
+    contents = new Contents(ids.getAsLong(), of(users.defined()));
   }
 
   private Map<String, String> of(Collection<User> defined) {
@@ -61,7 +59,7 @@ public final class ConfigFiles {
 
   void set(Map<String, String> next) {
     if (!next.equals(lines())) {
-      contents = new Contents(next);
+      contents = new Contents(ids.getAsLong(), next);
     }
   }
 

@@ -3,6 +3,8 @@ package io.miniredis.server.cluster.config;
 import io.miniredis.server.acl.AclRuleException;
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.group.GroupMember;
@@ -18,6 +20,7 @@ import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.settings.ConfigException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +39,7 @@ public final class EnforcedConfig {
   private final GroupMember member;
   private final ReadIndex readIndex;
   private final Heartbeats heartbeats;
+  private final ControlLoop loop;
   private final ConfigLines syntax;
   private final Users users;
   private final AccessControl access;
@@ -54,6 +58,7 @@ public final class EnforcedConfig {
       GroupMember member,
       ReadIndex readIndex,
       Heartbeats heartbeats,
+      ControlLoop loop,
       ConfigLines syntax,
       Users users,
       AccessControl access,
@@ -63,6 +68,7 @@ public final class EnforcedConfig {
     this.member = member;
     this.readIndex = readIndex;
     this.heartbeats = heartbeats;
+    this.loop = loop;
     this.syntax = syntax;
     this.onChange = onChange;
     this.users = users;
@@ -127,6 +133,11 @@ public final class EnforcedConfig {
                 .own()
                 .usersVersion()
                 .isNewerThan(view.committedState().users.version()));
+  }
+
+  /** As {@link #update}, for the control loop. */
+  CompletableFuture<Void> catchUp() {
+    return isOutOfDate() ? loop.exclusively(this::update) : Futures.done();
   }
 
   /** Enforces what this member has of its log. It may wait for the locks of all shards. */

@@ -1,5 +1,8 @@
 package io.miniredis.server.cluster.config;
 
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
+import io.miniredis.server.cluster.control.Sequence;
 import io.miniredis.server.cluster.gossip.GossipState;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
@@ -9,6 +12,7 @@ import io.miniredis.server.cluster.topology.ConfigTable;
 import io.miniredis.server.cluster.topology.IncompatibleVersionException;
 import io.miniredis.server.config.type.FileErrors;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,12 +28,16 @@ public final class MetadataFile {
   private final GossipState gossip;
   private final EnforcedConfig enforced;
   private final GroupLog log;
+  private final ControlLoop loop;
+  private final Sequence saves;
   private Contents saved = new Contents(ClusterMetadata.EMPTY, ConfigTable.NONE, ConfigTable.NONE);
 
-  public MetadataFile(GossipState gossip, EnforcedConfig enforced, GroupLog log) {
+  public MetadataFile(GossipState gossip, EnforcedConfig enforced, GroupLog log, ControlLoop loop) {
     this.gossip = gossip;
     this.enforced = enforced;
     this.log = log;
+    this.loop = loop;
+    saves = new Sequence(loop);
   }
 
   /** Reads the file, before the log starts. */
@@ -39,7 +47,7 @@ public final class MetadataFile {
     enforced.enforce(stored.users, stored.settings);
   }
 
-  private synchronized Contents read() throws IOException {
+  private Contents read() throws IOException {
     byte[] bytes = log.readMetadata();
     if (bytes != null) {
       try {
@@ -52,24 +60,33 @@ public final class MetadataFile {
     return saved;
   }
 
-  /** Writes the file if there is news. It waits for the disk. */
-  public synchronized void save() {
+  /** Writes the file if there is news. For the control loop. */
+  public CompletableFuture<Void> save() {
+    return saves.run(this::saveNews);
+  }
+
+  private CompletableFuture<Void> saveNews() {
     Contents known =
         new Contents(
             gossip.metadata(),
             saved.users.newer(enforced.users()),
             saved.settings.newer(enforced.settings()));
     if (known.equals(saved)) {
-      return;
+      return Futures.done();
     }
+    return loop.compute(() -> write(known))
+        .thenAccept(isWritten -> saved = isWritten ? known : saved);
+  }
+
+  private boolean write(Contents known) {
     WireWriter out = known.metadata.write(new WireWriter());
     try {
-      if (log.writeMetadata(out.value(known.users::write).value(known.settings::write).toBytes())) {
-        saved = known;
-      }
+      return log.writeMetadata(
+          out.value(known.users::write).value(known.settings::write).toBytes());
     } catch (IOException e) {
       LOG.warn(
           "The users and the topology of this node cannot be saved: {}", FileErrors.describe(e));
+      return false;
     }
   }
 }

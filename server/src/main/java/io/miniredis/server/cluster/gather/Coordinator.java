@@ -1,9 +1,9 @@
 package io.miniredis.server.cluster.gather;
 
 import io.miniredis.protocol.SharedReplies;
+import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.rpc.LongRequests;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
@@ -50,6 +50,7 @@ public final class Coordinator implements OtherGroups {
 
   private final ClusterView view;
   private final LongRequests requests;
+  private final ControlLoop loop;
   private final RequestRunner runner;
   private final SharedDefinitions definitions;
   private final StrayKeys strayKeys;
@@ -62,6 +63,7 @@ public final class Coordinator implements OtherGroups {
   public Coordinator(
       ClusterView view,
       LongRequests requests,
+      ControlLoop loop,
       RequestRunner runner,
       SharedDefinitions definitions,
       StrayKeys strayKeys,
@@ -69,16 +71,17 @@ public final class Coordinator implements OtherGroups {
       MemoryBudget memory) {
     this.view = view;
     this.requests = requests;
+    this.loop = loop;
     this.runner = runner;
     this.definitions = definitions;
     this.strayKeys = strayKeys;
     this.config = config;
     this.memory = memory;
-    requests.handle(
+    requests.handleBlocking(
         ClusterRpc.Request.COORDINATE, in -> coordinate(in.flag(), ClientRequest.read(in)));
-    requests.handle(ClusterRpc.Request.QUERY_PART, in -> part(ClientRequest.read(in)));
-    requests.handle(ClusterRpc.Request.DEFINE, in -> defineHere(ClientRequest.read(in)));
-    requests.handle(ClusterRpc.Request.DELETE_OWN, in -> deleteOwn(ClientRequest.read(in)));
+    requests.handleBlocking(ClusterRpc.Request.QUERY_PART, in -> part(ClientRequest.read(in)));
+    requests.handleBlocking(ClusterRpc.Request.DEFINE, in -> defineHere(ClientRequest.read(in)));
+    requests.handleBlocking(ClusterRpc.Request.DELETE_OWN, in -> deleteOwn(ClientRequest.read(in)));
   }
 
   @Override
@@ -219,7 +222,7 @@ public final class Coordinator implements OtherGroups {
     if (view.state().group.slots().contains(SharedDefinitions.HOME_SLOT)) {
       return SharedReplies.OK;
     }
-    definitions.catchUp();
+    loop.await(definitions::catchUp);
     return runner.run(request, GatherStep.NONE);
   }
 
@@ -295,7 +298,7 @@ public final class Coordinator implements OtherGroups {
    */
   private <T> T retrying(boolean idempotent, Supplier<T> work) {
     long deadline =
-        System.nanoTime()
+        loop.nanos()
             + TimeUnit.MILLISECONDS.toNanos(
                 Math.min(MAX_WAIT_MILLIS, config.number(Settings.CLUSTER_NODE_TIMEOUT)));
     for (int attempt = 0; ; attempt++) {
@@ -304,10 +307,11 @@ public final class Coordinator implements OtherGroups {
       } catch (CommandError e) {
         String code = CommandError.codeOf(e.line());
         boolean passes = code.equals("TRYAGAIN") || (idempotent && code.equals("CLUSTERDOWN"));
-        if (!passes || (attempt > 0 && System.nanoTime() - deadline > 0) || hasFailedGroup()) {
+        if (!passes || (attempt > 0 && loop.nanos() - deadline > 0) || hasFailedGroup()) {
           throw e;
         }
-        ClusterThreads.sleep(Math.min(attempt * RETRY_MILLIS, MAX_RETRY_MILLIS));
+        long pause = Math.min(attempt * RETRY_MILLIS, MAX_RETRY_MILLIS);
+        loop.await(() -> loop.delay(pause));
       }
     }
   }

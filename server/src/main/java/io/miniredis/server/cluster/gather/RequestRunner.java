@@ -3,8 +3,8 @@ package io.miniredis.server.cluster.gather;
 import io.miniredis.server.acl.AclRuleException;
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.group.GroupMember;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.engine.client.GatherStep;
 import io.miniredis.server.engine.host.InternalClient;
 import io.miniredis.server.engine.spec.CommandError;
@@ -78,7 +78,7 @@ public final class RequestRunner {
   private byte @Nullable [] attempt(InternalClient client, ClientRequest request) {
     FutureTask<byte @Nullable []> task = new FutureTask<>(() -> client.reply(request.words()));
     eventLoop.execute(task);
-    return ClusterThreads.await(task);
+    return Futures.await(task);
   }
 
   static boolean isError(byte[] reply) {

@@ -1,18 +1,19 @@
 package io.miniredis.server.cluster.gather;
 
 import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
+import io.miniredis.server.cluster.control.Sequence;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReplicatedKeyspace;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.rpc.LongRequests;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.cluster.topology.Topology;
 import io.miniredis.server.engine.Extensions;
-import io.miniredis.server.engine.spec.CommandError;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -21,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -39,11 +41,13 @@ public final class SharedDefinitions {
   private final ClusterView view;
   private final GroupMember member;
   private final LongRequests requests;
+  private final ControlLoop loop;
   private final ReplicatedKeyspace keyspace;
   private final Extensions extensions;
   private final Runnable catchUpSoon;
   private volatile Digest digest = new Digest(0, 0);
-  private long triedNanos = System.nanoTime(); // for the timer
+  private final Sequence catchUps;
+  private long triedNanos;
 
   private record Digest(long version, long value) {}
 
@@ -51,25 +55,29 @@ public final class SharedDefinitions {
       ClusterView view,
       GroupMember member,
       LongRequests requests,
-      ClusterThreads threads,
+      ControlLoop loop,
       ReplicatedKeyspace keyspace,
       Extensions extensions) {
     this.view = view;
     this.member = member;
     this.requests = requests;
+    this.loop = loop;
     this.keyspace = keyspace;
     this.extensions = extensions;
-    catchUpSoon = threads.coalescing(this::catchUp);
-    requests.handle(ClusterRpc.Request.DEFINITIONS, in -> export(in.number()));
-    requests.handle(
+    catchUps = new Sequence(loop);
+    catchUpSoon = loop.coalescing(this::catchUp);
+    triedNanos = loop.nanos();
+    requests.handleAsync(ClusterRpc.Request.DEFINITIONS, in -> export(in.number()));
+    requests.handleAsync(
         ClusterRpc.Request.CATCH_UP,
-        in -> {
-          catchUp();
-          if (in.flag()) {
-            extensions.rebuilt().join();
-          }
-          return new byte[0];
-        });
+        in ->
+            catchUp()
+                .thenCompose(
+                    done ->
+                        in.flag()
+                            ? Futures.withoutResult(loop.adopt(extensions.rebuilt()))
+                            : Futures.done())
+                .thenApply(done -> new byte[0]));
   }
 
   /** Whether this group is the home, and not about to hand that role over. */
@@ -77,7 +85,7 @@ public final class SharedDefinitions {
     return view.state().serves(HOME_SLOT);
   }
 
-  /** A hash of the definitions that does not depend on their order. Not for an event loop. */
+  /** A hash of the definitions that does not depend on their order. It may wait for locks. */
   long digest() {
     if (digest.version != extensions.version()) {
       member.exclusively(
@@ -92,45 +100,59 @@ public final class SharedDefinitions {
     return digest.value;
   }
 
+  private CompletableFuture<Long> currentDigest() {
+    Digest last = digest;
+    return last.version == extensions.version()
+        ? CompletableFuture.completedFuture(last.value)
+        : loop.computeExclusively(this::digest);
+  }
+
   /** The server's own hash function has a seed for each process. */
   private static long hash(List<String> definition) {
     return UUID.nameUUIDFromBytes(encode(List.of(definition))).getLeastSignificantBits();
   }
 
-  /** Returns the committed definitions, or nothing if they have this digest. */
-  private byte[] export(long known) {
+  /** Yields the committed definitions, or nothing if they have this digest. */
+  private CompletableFuture<byte[]> export(long known) {
     if (member.serving() == null || !view.state().group.slots().contains(HOME_SLOT)) {
       throw RequestRunner.NOT_READY;
     }
-    if (digest() == known) {
-      return new byte[0];
-    }
     WireWriter out = new WireWriter();
-    member.commit(
-        () -> out.list(extensions.definitions().keySet(), words -> out.list(words, out::text)));
-    return out.toBytes();
+    Runnable list =
+        () -> out.list(extensions.definitions().keySet(), words -> out.list(words, out::text));
+    return currentDigest()
+        .thenCompose(own -> own == known ? Futures.done() : member.commit(list))
+        .thenApply(done -> out.toBytes());
   }
 
   /**
-   * Makes the definitions of this group those of the home. Not for an event loop.
-   *
-   * @throws CommandError if this node does not lead, or the home does not answer
+   * Makes the definitions of this group those of the home. It fails if this node does not lead, or
+   * the home does not answer.
    */
-  public synchronized void catchUp() {
+  public CompletableFuture<Void> catchUp() {
+    return catchUps.run(this::fetch);
+  }
+
+  private CompletableFuture<Void> fetch() {
     Topology topology = view.topology();
     GroupInfo home = topology.owner(HOME_SLOT);
     if (home == null || home.equals(topology.own())) {
-      return;
+      return Futures.done();
     }
-    long own = digest();
-    byte[] response =
-        ClusterThreads.await(
-            requests.send(home.leader(), ClusterRpc.Request.DEFINITIONS, out -> out.number(own)));
-    if (response.length > 0) {
-      WireReader in = new WireReader(response);
-      Set<List<String>> wanted = new LinkedHashSet<>(in.list(() -> in.list(in::text)));
-      member.commit(() -> adopt(wanted));
-    }
+    return currentDigest()
+        .thenCompose(
+            own ->
+                loop.adopt(
+                    requests.send(
+                        home.leader(), ClusterRpc.Request.DEFINITIONS, out -> out.number(own))))
+        .thenCompose(
+            response -> {
+              WireReader in = new WireReader(response);
+              return in.isAtEnd()
+                  ? Futures.done()
+                  : member.commit(
+                      () -> adopt(new LinkedHashSet<>(in.list(() -> in.list(in::text)))));
+            });
   }
 
   private void adopt(Set<List<String>> wanted) {
@@ -160,10 +182,9 @@ public final class SharedDefinitions {
     return out.toBytes();
   }
 
-  /** For the timer. */
   public void tick() {
-    if (System.nanoTime() - triedNanos >= INTERVAL_NANOS && member.serving() != null && !isHome()) {
-      triedNanos = System.nanoTime();
+    if (loop.nanos() - triedNanos >= INTERVAL_NANOS && member.serving() != null && !isHome()) {
+      triedNanos = loop.nanos();
       catchUpSoon.run();
     }
   }

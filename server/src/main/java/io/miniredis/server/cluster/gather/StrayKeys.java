@@ -1,6 +1,6 @@
 package io.miniredis.server.cluster.gather;
 
-import io.miniredis.server.cluster.rpc.ClusterThreads;
+import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.engine.keyspace.Dataset;
@@ -17,13 +17,13 @@ public final class StrayKeys {
   private static final int GROUPS_PER_SCAN = 64;
 
   private final Dataset dataset;
-  private final ClusterThreads threads;
+  private final ControlLoop loop;
   private @Nullable GroupState scanned;
   private CompletableFuture<SlotSet> found = CompletableFuture.completedFuture(SlotSet.EMPTY);
 
-  public StrayKeys(Dataset dataset, ClusterThreads threads) {
+  public StrayKeys(Dataset dataset, ControlLoop loop) {
     this.dataset = dataset;
-    this.threads = threads;
+    this.loop = loop;
   }
 
   /**
@@ -33,7 +33,7 @@ public final class StrayKeys {
   synchronized SlotSet hiddenSlots(GroupState state) {
     if (found.isDone() && (state != scanned || found.isCompletedExceptionally())) {
       scanned = state;
-      found = threads.compute(() -> withKeys(foreignSlots(state)));
+      found = loop.inBackground(() -> withKeys(foreignSlots(state)));
     }
     boolean isKnown = state == scanned && found.isDone() && !found.isCompletedExceptionally();
     return state.copiedSlots().plus(isKnown ? found.join() : foreignSlots(state));

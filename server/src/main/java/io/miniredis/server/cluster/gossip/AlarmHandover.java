@@ -1,14 +1,14 @@
 package io.miniredis.server.cluster.gossip;
 
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.group.Alarms;
-import io.miniredis.server.cluster.group.Failover;
 import io.miniredis.server.cluster.group.GroupMember;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.keyspace.BusyScript;
-import io.miniredis.server.engine.spec.CommandError;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,37 +20,38 @@ public final class AlarmHandover {
   private final NodeAddress self;
   private final GroupMember member;
   private final Heartbeats heartbeats;
-  private final Failover failover;
+
   private final BusyScript busy;
+  private final ControlLoop loop;
   private final Runnable handOver;
 
   public AlarmHandover(
       NodeAddress self,
       GroupMember member,
       Heartbeats heartbeats,
-      Failover failover,
       BusyScript busy,
-      ClusterThreads threads) {
+      ControlLoop loop) {
     this.self = self;
     this.member = member;
     this.heartbeats = heartbeats;
-    this.failover = failover;
+
     this.busy = busy;
-    handOver = threads.coalescing(this::handOver);
+    this.loop = loop;
+    handOver = loop.coalescing(this::handOver);
   }
 
-  /** Whether the alarms let this member lead now. It does not block. */
+  /** Whether the alarms let this member lead now. For any thread. */
   public boolean mayLead() {
     Alarms alarms = member.alarms();
     return alarms.isEmpty() || (alarms.allowLeading() && successor().isEmpty());
   }
 
-  /** Passes on a leadership that this member has won, and must not serve in. It waits. */
-  public void passOn() {
-    successor().ifPresent(member::passLeadership);
+  /** Passes on a leadership that this member has won, and must not serve in. */
+  public CompletableFuture<Void> passOn() {
+    return successor().map(member::passLeadership).orElseGet(Futures::done);
   }
 
-  /** Begins a handover if this member leads with an alarm. For the timer. */
+  /** Begins a handover if this member leads with an alarm. */
   public void tick() {
     if (isDue()) {
       handOver.run();
@@ -63,17 +64,15 @@ public final class AlarmHandover {
     return member.serving() != null && !member.alarms().isEmpty() && !busy.isRunning();
   }
 
-  private void handOver() {
+  private CompletableFuture<?> handOver() {
     Optional<NodeAddress> successor = successor();
     if (successor.isEmpty() || !isDue()) {
-      return;
+      return Futures.done();
     }
-    try {
-      failover.handOver(successor.get());
-    } catch (CommandError e) {
-      LOG.warn("Could not hand over to {}: {}", successor.get().endpoint(), e.line());
-    }
-    ClusterThreads.await(member.alarms()::isEmpty, RETRY_MILLIS);
+    return Futures.succeeds(
+            () -> member.handOver(successor.get()),
+            e -> LOG.warn("Could not hand over to {}: {}", successor.get().endpoint(), e.line()))
+        .thenCompose(ended -> loop.when(member.alarms()::isEmpty, RETRY_MILLIS));
   }
 
   private Optional<NodeAddress> successor() {

@@ -2,6 +2,8 @@ package io.miniredis.server.cluster.gossip;
 
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.spi.BusAccess;
 import io.miniredis.server.cluster.spi.BusSecrets;
@@ -11,6 +13,7 @@ import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.settings.ConfigException;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -81,16 +84,17 @@ public final class BusGuard {
   }
 
   /** Makes the node exit if its log has brought users that break the rule. It has caught up. */
-  public void checkReplicatedUsers() {
-    if (violation() != null) {
-      member.exclusively( // a CONFIG SET may have been half done
-          () -> {
-            String violation = violation();
-            if (violation != null) {
-              member.failed(ofStoredUsers(violation));
-            }
-          });
+  public CompletableFuture<Void> checkReplicatedUsers(ControlLoop loop) {
+    if (violation() == null) {
+      return Futures.done();
     }
+    return loop.exclusively( // a CONFIG SET may have been half done
+        () -> {
+          String violation = violation();
+          if (violation != null) {
+            member.failed(ofStoredUsers(violation));
+          }
+        });
   }
 
   private static String ofStoredUsers(String violation) {

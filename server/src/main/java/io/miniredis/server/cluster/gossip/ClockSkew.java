@@ -37,12 +37,13 @@ import org.slf4j.LoggerFactory;
  * unconfirmed clock also yields to a confirmed one. If none is confirmed, the larger side prevails
  * for now, and in a tie the earlier clock, by which no stored key expires too soon.
  *
- * <p>The timer calls the methods that change something.
+ * <p>The control loop calls the methods that change something.
  */
 public final class ClockSkew {
   private static final Logger LOG = LoggerFactory.getLogger(ClockSkew.class);
   private static final long UNCONFIRMED = -1;
   private static final long JITTER_MILLIS = 50;
+  private static final long LOGGED_JUMP_MILLIS = 2000;
 
   /** The moment at which a heartbeat was sent. */
   record Start(long nanos, long jumps) {}
@@ -73,7 +74,8 @@ public final class ClockSkew {
   private final Set<NodeAddress> silent = new HashSet<>();
   private final Set<NodeAddress> logged = new HashSet<>();
   private volatile long confirmedJumps = UNCONFIRMED;
-  private volatile boolean decided;
+  private boolean decided;
+  private long systemOffset;
   private volatile long offset;
   private volatile long maxDifference;
 
@@ -84,6 +86,23 @@ public final class ClockSkew {
     isOwn = clock instanceof CorrectedClock;
     this.clock = isOwn ? (CorrectedClock) clock : new CorrectedClock(clock);
     startOffset = ticks.now() - NANOSECONDS.toMillis(clock.nanos());
+    systemOffset = systemOffset();
+  }
+
+  /** Logs a jump of this machine's clock. */
+  public void tick() {
+    long before = systemOffset;
+    systemOffset = systemOffset();
+    if (Math.abs(systemOffset - before) >= LOGGED_JUMP_MILLIS) {
+      LOG.warn(
+          "The clock has jumped by {} seconds. Keys expire by the time of the majority; elections do not depend on it",
+          Math.round((systemOffset - before) / 1000.0));
+    }
+  }
+
+  /** The time of day minus the monotonic clock, in milliseconds. */
+  private long systemOffset() {
+    return systemMillis() - NANOSECONDS.toMillis(clock.nanos());
   }
 
   /** Whether this node has a clock of its own. */

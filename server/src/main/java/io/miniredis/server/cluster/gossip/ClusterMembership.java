@@ -1,9 +1,10 @@
 package io.miniredis.server.cluster.gossip;
 
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.GroupLog;
@@ -19,19 +20,17 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * CLUSTER MEET and FORGET. The methods wait for other nodes, so they are not for an event loop, and
- * report failures as {@link CommandError}.
- */
+/** CLUSTER MEET and FORGET, for the control loop. Failures are {@link CommandError}s. */
 public final class ClusterMembership {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMembership.class);
-  private static final int ADMISSION_POLLS = 50;
-  private static final long CONNECT_NANOS = 500_000_000;
-  private static final long POLL_MILLIS = 100;
+  private static final long ADMISSION_MILLIS = 5000;
+  private static final long CONNECT_MILLIS = 500;
+  private static final long RETRY_MILLIS = 100;
 
   /**
    * What a node says about itself when it is met.
@@ -67,6 +66,7 @@ public final class ClusterMembership {
   private final Heartbeats heartbeats;
   private final FeatureNegotiation features;
   private final ClusterRpc rpc;
+  private final ControlLoop loop;
 
   public ClusterMembership(
       ClusterView view,
@@ -76,6 +76,7 @@ public final class ClusterMembership {
       Heartbeats heartbeats,
       FeatureNegotiation features,
       ClusterRpc rpc,
+      ControlLoop loop,
       GroupLog log) {
 
     this.view = view;
@@ -85,6 +86,7 @@ public final class ClusterMembership {
     this.heartbeats = heartbeats;
     this.features = features;
     this.rpc = rpc;
+    this.loop = loop;
     rpc.handle(ClusterRpc.Request.DESCRIBE, (in, out) -> describeSelf(out, log));
   }
 
@@ -107,17 +109,24 @@ public final class ClusterMembership {
   }
 
   /** Adds a node to the group whose members it names; otherwise connects its own group. */
-  public void meet(NodeAddress address) {
+  public CompletableFuture<Void> meet(NodeAddress address) {
     requireMember();
-    member.awaitElection();
-    WireReader answer = askToDescribe(address);
-    features.requireCompatible(address); // else the answer may be unreadable
-    Description other = Description.read(answer);
-    GroupInfo wanted = wantedGroup(other);
-    if (wanted != null) {
-      add(other, wanted, address);
-      return;
-    }
+    return member
+        .whenElected()
+        .thenCompose(elected -> askToDescribe(address))
+        .thenCompose(
+            answer ->
+                features
+                    .requireCompatible(address) // else the answer may be unreadable
+                    .thenApply(compatible -> Description.read(answer)))
+        .thenCompose(
+            other -> {
+              GroupInfo wanted = wantedGroup(other);
+              return wanted == null ? connect(other) : add(other, wanted, address);
+            });
+  }
+
+  private CompletableFuture<Void> connect(Description other) {
     if (!view.hasSlots()) {
       throw refusal(
           other,
@@ -137,8 +146,9 @@ public final class ClusterMembership {
               + " belongs to another cluster that serves the same slots; start a new shard with cluster-join");
     }
     requireUsersKept(other);
-    heartbeats.exchange(other.address);
-    LOG.info("Met {}", other.address.endpoint());
+    return heartbeats
+        .exchange(other.address)
+        .thenRun(() -> LOG.info("Met {}", other.address.endpoint()));
   }
 
   /** A shard that once had slot 0 on its own must not replace the users of a later cluster. */
@@ -168,18 +178,19 @@ public final class ClusterMembership {
   }
 
   /** Tries for a moment, since the bus remembers a failed connection for a while. */
-  private WireReader askToDescribe(NodeAddress address) {
-    long start = System.nanoTime();
-    while (true) {
-      try {
-        return rpc.call(address, ClusterRpc.Request.DESCRIBE, out -> {});
-      } catch (CommandError e) {
-        if (System.nanoTime() - start > CONNECT_NANOS) {
-          throw unreachable(address, e);
-        }
-        ClusterThreads.sleep(POLL_MILLIS);
-      }
-    }
+  private CompletableFuture<WireReader> askToDescribe(NodeAddress address) {
+    return askToDescribe(address, loop.millis() + CONNECT_MILLIS);
+  }
+
+  private CompletableFuture<WireReader> askToDescribe(NodeAddress address, long deadline) {
+    return Futures.recoverWith(
+        () -> rpc.call(address, ClusterRpc.Request.DESCRIBE, out -> {}),
+        error -> {
+          if (loop.millis() - deadline > 0) {
+            throw unreachable(address, error);
+          }
+          return loop.delay(RETRY_MILLIS).thenCompose(later -> askToDescribe(address, deadline));
+        });
   }
 
   private static CommandError unreachable(NodeAddress address, CommandError cause) {
@@ -205,7 +216,7 @@ public final class ClusterMembership {
         .orElse(null);
   }
 
-  private void add(Description other, GroupInfo group, NodeAddress address) {
+  private CompletableFuture<Void> add(Description other, GroupInfo group, NodeAddress address) {
     if (address.host().equals(other.address.host())
         && address.port() != other.address.port()
         && group.members().contains(other.address)) {
@@ -216,7 +227,7 @@ public final class ClusterMembership {
               + other.address.endpoint());
     }
     if (group.members().contains(other.address)) {
-      return;
+      return Futures.done();
     }
     GroupInfo owner = view.topology().groupOfNode(other.address.id());
     if (owner != null) {
@@ -234,22 +245,33 @@ public final class ClusterMembership {
     if (!other.group.id().isEmpty() && !other.group.id().equals(group.id())) {
       throw refusal(other, "it has the data of another group. Start it with an empty directory");
     }
-    Description started = other;
-    for (int i = 0; i < ADMISSION_POLLS && !started.obstacle.isEmpty(); i++) {
-      ClusterThreads.sleep(POLL_MILLIS);
-      started = Description.read(askToDescribe(address));
+    return whenStarted(other, address, loop.millis() + ADMISSION_MILLIS)
+        .thenAccept(ClusterMembership::requireFit)
+        .thenCompose(fit -> changes.request(group, other.address, true));
+  }
+
+  /** Asks a node again until its log has started, or the deadline has passed. */
+  private CompletableFuture<Description> whenStarted(
+      Description last, NodeAddress address, long deadline) {
+    if (last.obstacle.isEmpty() || loop.millis() - deadline > 0) {
+      return CompletableFuture.completedFuture(last);
     }
-    if (!started.obstacle.isEmpty()) {
+    return loop.delay(RETRY_MILLIS)
+        .thenCompose(later -> askToDescribe(address))
+        .thenCompose(in -> whenStarted(Description.read(in), address, deadline));
+  }
+
+  private static void requireFit(Description other) {
+    if (!other.obstacle.isEmpty()) {
       throw refusal(
           other,
           "it cannot join yet: "
-              + started.obstacle
+              + other.obstacle
               + ". Check its cluster-nodes, and that it reaches the cluster bus of the members");
     }
-    if (!started.alarm.isEmpty()) {
-      throw refusal(other, "it has the alarm " + started.alarm);
+    if (!other.alarm.isEmpty()) {
+      throw refusal(other, "it has the alarm " + other.alarm);
     }
-    changes.request(group, other.address, true);
   }
 
   private static CommandError refusal(Description other, String reason) {
@@ -262,17 +284,17 @@ public final class ClusterMembership {
    *
    * @param name an id, or an address
    */
-  public void forget(String name) {
+  public CompletableFuture<Void> forget(String name) {
     String id = idOf(name);
     if (id.equals(view.self().id()) && exclusion.reason() != null && isForgotten(id)) {
-      return;
+      return Futures.done();
     }
     requireMember(); // a removed node does not learn at once that another was added again
     Topology topology = view.topology();
     GroupInfo group = topology.groupOfNode(id);
     if (group == null) {
       if (isForgotten(id)) {
-        return;
+        return Futures.done();
       }
       throw CommandError.of(
           "ERR Unknown node "
@@ -285,10 +307,11 @@ public final class ClusterMembership {
     if (leadsOtherGroup
         && (group.slots().isEmpty() || group.members().stream().allMatch(topology::hasFailed))) {
       forgetShard(group);
+      return Futures.done();
     } else if (group.members().size() > 1) {
       NodeAddress node =
           group.members().stream().filter(each -> each.id().equals(id)).findFirst().orElseThrow();
-      changes.request(group, node, false);
+      return changes.request(group, node, false);
     } else if (leadsOtherGroup) {
       throw CommandError.of(
           "ERR Can't forget a master with slots unless all nodes of its shard have failed. Move"

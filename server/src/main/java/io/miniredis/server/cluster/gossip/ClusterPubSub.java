@@ -2,15 +2,15 @@ package io.miniredis.server.cluster.gossip;
 
 import io.miniredis.backport.Lists;
 import io.miniredis.protocol.ReplyWriter;
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.Topology;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.client.SessionRegistry;
-import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.pubsub.ChannelKind;
 import io.miniredis.server.pubsub.MessageGate;
 import io.miniredis.server.pubsub.PubSub;
@@ -21,8 +21,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -31,28 +33,35 @@ public final class ClusterPubSub {
   private static final int BATCH_BYTES = 1 << 20;
   private static final long MAX_QUEUED_BYTES = 64L << 20;
   private static final int MESSAGE_OVERHEAD = 32;
+  private static final long RETRY_MILLIS = 1;
 
   private final ClusterView view;
   private final ClusterRpc rpc;
-  private final ClusterThreads threads;
+  private final ControlLoop loop;
+  private final Executor thread;
   private final PubSub pubsub;
   private final SessionRegistry sessions;
   private final Map<NodeAddress, Outbox> outboxes = new ConcurrentHashMap<>();
 
   private final LongAdder dropped = new LongAdder();
 
+  /**
+   * @param thread encodes the batches
+   */
   public ClusterPubSub(
       ClusterView view,
       ClusterRpc rpc,
-      ClusterThreads threads,
+      ControlLoop loop,
+      Executor thread,
       PubSub pubsub,
       SessionRegistry sessions) {
     this.view = view;
     this.rpc = rpc;
-    this.threads = threads;
+    this.loop = loop;
+    this.thread = thread;
     this.pubsub = pubsub;
     this.sessions = sessions;
-    rpc.handle(
+    rpc.handleOnDataPath(
         ClusterRpc.Request.PUBLISH,
         (in, out) -> {
           if (pubsub.isOverloaded()) {
@@ -61,6 +70,7 @@ public final class ClusterPubSub {
             in.list(in::bytes).forEach(message -> deliver(new WireReader(message)));
             out.flag(true);
           }
+          return Futures.done();
         });
   }
 
@@ -130,7 +140,7 @@ public final class ClusterPubSub {
     final AtomicLong bytes = new AtomicLong();
     private final Queue<byte[]> messages = new ConcurrentLinkedDeque<>();
     private final NodeAddress receiver;
-    private final Runnable sender = threads.coalescing(this::sendAll);
+    private final Runnable sender = Futures.coalescing(thread, this::sendBatch);
 
     Outbox(NodeAddress receiver) {
       this.receiver = receiver;
@@ -146,28 +156,33 @@ public final class ClusterPubSub {
       sender.run();
     }
 
-    private void sendAll() {
-      while (!messages.isEmpty()) {
-        List<byte[]> batch = new ArrayList<>();
-        long size = 0;
-        while (size < BATCH_BYTES && !messages.isEmpty()) {
-          batch.add(messages.remove());
-          size += Lists.last(batch).length + MESSAGE_OVERHEAD;
-        }
-        bytes.addAndGet(-size);
-        send(batch);
+    private CompletableFuture<?> sendBatch() {
+      List<byte[]> batch = new ArrayList<>();
+      long size = 0;
+      while (size < BATCH_BYTES && !messages.isEmpty()) {
+        batch.add(messages.remove());
+        size += Lists.last(batch).length + MESSAGE_OVERHEAD;
       }
+      bytes.addAndGet(-size);
+      if (!messages.isEmpty()) {
+        sender.run();
+      }
+      return batch.isEmpty() ? Futures.done() : Futures.repeat(() -> offer(batch));
     }
 
-    private void send(List<byte[]> batch) {
-      try {
-        while (!rpc.call(receiver, ClusterRpc.Request.PUBLISH, out -> out.list(batch, out::bytes))
-            .flag()) {
-          ClusterThreads.sleep(1);
-        }
-      } catch (CommandError e) {
-        dropped.add(batch.size());
-      }
+    /** Yields whether the receiver is overloaded, so that the batch is to be sent again. */
+    private CompletableFuture<Boolean> offer(List<byte[]> batch) {
+      return rpc.send(receiver, ClusterRpc.Request.PUBLISH, out -> out.list(batch, out::bytes))
+          .handle(
+              (in, failure) -> {
+                dropped.add(failure == null ? 0 : batch.size());
+                return failure != null || in.flag();
+              })
+          .thenCompose(
+              isDone ->
+                  isDone
+                      ? CompletableFuture.completedFuture(false)
+                      : loop.delay(RETRY_MILLIS).thenApplyAsync(later -> true, thread));
     }
   }
 }

@@ -34,7 +34,7 @@ public final class Exclusion {
     return reason;
   }
 
-  /** Adopts the newest metadata. For the timer. */
+  /** Adopts the newest metadata. For the control loop. */
   public void update() {
     NodeAddress self = view.self();
     ClusterMetadata metadata = view.metadata();

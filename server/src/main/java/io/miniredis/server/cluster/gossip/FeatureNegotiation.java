@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.gossip;
 
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
@@ -11,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -35,7 +37,7 @@ public final class FeatureNegotiation {
   private final ClusterRpc rpc;
   private final Config config;
   private final List<NodeAddress> seeds;
-  private int reported = FeatureVersion.NONE; // for the timer
+  private int reported = FeatureVersion.NONE;
 
   /**
    * @param members of this group, according to its log
@@ -83,35 +85,43 @@ public final class FeatureNegotiation {
    *
    * @param hasCountedFiles whether a limit that is new in the files of the members is in force
    */
-  public void raiseIfReported(BooleanSupplier hasCountedFiles) {
+  public CompletableFuture<Void> raiseIfReported(BooleanSupplier hasCountedFiles) {
     FeatureSupport own = own();
-    if (own.allowed() > own.active()
-        && lowestReported(nodes(), FeatureSupport::allowed) > own.active()
-        && hasCountedFiles.getAsBoolean()) {
-      raise();
-    }
+    boolean isDue =
+        own.allowed() > own.active()
+            && lowestReported(nodes(), FeatureSupport::allowed) > own.active()
+            && hasCountedFiles.getAsBoolean();
+    return isDue ? raise() : Futures.done();
   }
 
-  /** Raises the version if every node allows it. For a leader; it waits for the other nodes. */
-  public void raise() {
+  /** Raises the version if every node allows it. For a leader. */
+  public CompletableFuture<Void> raise() {
     FeatureSupport own = own();
     // a shard without slots is yet to join a cluster, whose version it takes
     if (own.allowed() <= own.active() || view.topology().assigned().isEmpty()) {
-      return;
+      return Futures.done();
     }
     Set<NodeAddress> nodes = nodes();
-    int next = own.allowed();
-    int oldest = own.oldest();
-    for (NodeAddress node : nodes) { // since its last heartbeat, it may have been downgraded
-      try {
-        FeatureSupport support = node.equals(view.self()) ? own() : ask(node, FeatureVersion.NONE);
-        next = Math.min(next, support.allowed());
-        oldest = Math.max(oldest, support.oldest());
-      } catch (CommandError e) {
-        LOG.debug("The feature version stays, since {} does not answer", node, e);
-        return;
-      }
-    }
+    // since its last heartbeat, a node may have been downgraded
+    List<CompletableFuture<FeatureSupport>> answers =
+        nodes.stream()
+            .map(
+                node ->
+                    node.equals(view.self())
+                        ? CompletableFuture.completedFuture(own)
+                        : ask(node, FeatureVersion.NONE))
+            .toList();
+    return Futures.withoutResult(
+        Futures.succeeds(
+            () -> Futures.all(answers).thenAccept(supports -> raise(nodes, supports)),
+            e -> LOG.debug("The feature version stays, since a node does not answer", e)));
+  }
+
+  private void raise(Set<NodeAddress> nodes, List<FeatureSupport> supports) {
+    int next =
+        supports.stream().mapToInt(FeatureSupport::allowed).reduce(own().allowed(), Math::min);
+    int oldest =
+        supports.stream().mapToInt(FeatureSupport::oldest).reduce(own().oldest(), Math::max);
     if (next >= oldest && nodes.equals(nodes())) {
       heartbeats.announce(ClusterMetadata.ofFeatureVersion(next));
     }
@@ -141,18 +151,17 @@ public final class FeatureNegotiation {
     return lowest;
   }
 
-  private FeatureSupport ask(NodeAddress node, int version) {
-    return FeatureSupport.read(
-        rpc.call(node, ClusterRpc.Request.FEATURE_VERSIONS, out -> out.number(version)));
+  private CompletableFuture<FeatureSupport> ask(NodeAddress node, int version) {
+    return rpc.call(node, ClusterRpc.Request.FEATURE_VERSIONS, out -> out.number(version))
+        .thenApply(FeatureSupport::read);
   }
 
   /**
    * Checks a node before CLUSTER MEET, after which both sides have the higher of their versions.
-   *
-   * @throws CommandError if a node of either side does not support or allow that version
+   * The result fails if a node of either side does not support or allow that version.
    */
-  public void requireCompatible(NodeAddress other) {
-    requireAllowed(ask(other, own().active()).active());
+  public CompletableFuture<Void> requireCompatible(NodeAddress other) {
+    return ask(other, own().active()).thenAccept(support -> requireAllowed(support.active()));
   }
 
   /** Throws a {@link CommandError} unless this side can meet a deployment at that version. */
@@ -203,7 +212,7 @@ public final class FeatureNegotiation {
             + remedy);
   }
 
-  /** Logs a change of the version. For the timer. */
+  /** Logs a change of the version. */
   public void tick() {
     int active = view.metadata().featureVersion();
     if (active == reported) {

@@ -2,10 +2,11 @@ package io.miniredis.server.cluster.gossip;
 
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReplicatedKeyspace;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
@@ -18,10 +19,11 @@ import io.miniredis.server.persistence.InitialData.DataFile;
 import io.miniredis.server.persistence.backup.BackupManifest.Origin;
 import io.miniredis.server.persistence.backup.PendingRestore;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -50,13 +52,14 @@ public final class Founding {
   private final GroupStateCopy copy;
   private final GossipState gossip;
   private final ClusterRpc rpc;
+  private final ControlLoop loop;
   private final ReplicatedKeyspace keyspace;
 
   private final Founder self;
 
   private volatile @Nullable FoundingPlan plan;
   private volatile boolean otherShardsHaveFile;
-  private volatile long warnedNanos = System.nanoTime() - WARNING_NANOS;
+  private long warnedNanos;
 
   /**
    * @param users those of the configuration, before the node has learned others
@@ -68,6 +71,7 @@ public final class Founding {
       GroupStateCopy copy,
       GossipState gossip,
       ClusterRpc rpc,
+      ControlLoop loop,
       ReplicatedKeyspace keyspace,
       Users users,
       Map<String, String> files) {
@@ -76,13 +80,15 @@ public final class Founding {
     this.copy = copy;
     this.gossip = gossip;
     this.rpc = rpc;
+    this.loop = loop;
     this.keyspace = keyspace;
 
+    warnedNanos = loop.nanos() - WARNING_NANOS;
     self = describe(layout, users, files);
     gossip.admitOnly(this::admits);
-    rpc.handle(ClusterRpc.Request.DESCRIBE_FOUNDER, (in, out) -> self.write(out));
+    rpc.handle(ClusterRpc.Request.DESCRIBE_BOOTSTRAP, (in, out) -> self.write(out));
     rpc.handle(
-        ClusterRpc.Request.REFUSE_FOUNDING,
+        ClusterRpc.Request.REFUSE_BOOTSTRAP,
         (in, out) -> {
           if (!copy.get().isFounded()) {
             member.failed(in.text());
@@ -163,7 +169,17 @@ public final class Founding {
     return copy.get().isFounded()
         || layout.initialData() == null
         || plan != null
-        || (isAlone && agree());
+        || (isAlone && agreeAlone());
+  }
+
+  private boolean agreeAlone() {
+    FoundingPlan own = new FoundingPlan(List.of(self));
+    String conflict = own.conflict();
+    if (conflict != null) {
+      member.failed(conflict);
+      return false;
+    }
+    return adopt(own, self.hasData());
   }
 
   /** Whether this node has files that a new group would import. */
@@ -176,15 +192,21 @@ public final class Founding {
     plan = null;
   }
 
-  /** Asks the other members as their leader, and returns whether this node may serve now. */
-  public boolean prepare() {
+  /** Asks the other members as their leader, and yields whether this node may serve now. */
+  public CompletableFuture<Boolean> prepare() {
     InitialData data = layout.initialData();
-    if (!agree()) {
-      return false;
-    }
+    return agree()
+        .thenCompose(
+            isAgreed ->
+                isAgreed && data != null && self.hasData()
+                    ? loop.computeExclusively(() -> prepareImport(data))
+                    : CompletableFuture.completedFuture(isAgreed));
+  }
+
+  private boolean prepareImport(InitialData data) {
     try {
-      if (data != null && self.hasData()) {
-        member.prepareImport(data, this::checkKeys, () -> !copy.get().isFounded());
+      if (!copy.get().isFounded()) {
+        member.prepareImport(data, this::checkKeys);
       }
       return true;
     } catch (IOException | CommandError e) {
@@ -197,68 +219,85 @@ public final class Founding {
     return self.file() + " cannot be imported: " + e.getMessage();
   }
 
-  private boolean agree() {
+  private CompletableFuture<Boolean> agree() {
     if (copy.get().isFounded() || plan != null) {
-      return true;
+      return CompletableFuture.completedFuture(true);
     }
-    try {
-      List<Founder> founders = new ArrayList<>();
-      for (NodeAddress node : member.members()) {
-        founders.add(ask(node));
-      }
-      return follow(new FoundingPlan(founders));
-    } catch (CommandError e) {
-      if (System.nanoTime() - warnedNanos >= WARNING_NANOS) {
-        warnedNanos = System.nanoTime();
-        LOG.warn("The first start needs all nodes, to compare their data: {}", e.getMessage());
-      }
-      ClusterThreads.sleep(RETRY_MILLIS);
-      return false;
-    }
+    return Futures.recoverWith(
+        () ->
+            Futures.all(member.members().stream().map(this::ask).toList())
+                .thenCompose(founders -> follow(new FoundingPlan(founders))),
+        this::retryLater);
   }
 
-  private Founder ask(NodeAddress node) {
-    try {
-      return node.equals(self.address())
-          ? self
-          : Founder.read(node, rpc.call(node, ClusterRpc.Request.DESCRIBE_FOUNDER, out -> {}));
-    } catch (CommandError e) {
-      throw CommandError.of("no response from " + node.endpoint() + " (" + e.line() + ")");
+  private CompletableFuture<Boolean> retryLater(CommandError cause) {
+    if (loop.nanos() - warnedNanos >= WARNING_NANOS) {
+      warnedNanos = loop.nanos();
+      LOG.warn("The first start needs all nodes, to compare their data: {}", cause.getMessage());
     }
+    return loop.delay(RETRY_MILLIS).thenApply(later -> false);
   }
 
-  private boolean follow(FoundingPlan next) {
+  private CompletableFuture<Founder> ask(NodeAddress node) {
+    if (node.equals(self.address())) {
+      return CompletableFuture.completedFuture(self);
+    }
+    return Futures.recover(
+        () ->
+            rpc.call(node, ClusterRpc.Request.DESCRIBE_BOOTSTRAP, out -> {})
+                .thenApply(in -> Founder.read(node, in)),
+        e -> {
+          throw CommandError.of("no response from " + node.endpoint() + " (" + e.line() + ")");
+        });
+  }
+
+  private CompletableFuture<Boolean> follow(FoundingPlan next) {
     String conflict = next.conflict();
     if (conflict != null) {
-      refuse(conflict);
-      return false;
+      return refuse(conflict).thenApply(done -> false);
     }
-    if (!self.hasData() && !next.holders().isEmpty()) {
-      NodeAddress holder = next.holders().get(0);
-      LOG.info("Passing the leadership to {}, which has the data to import", holder.endpoint());
-      member.passLeadership(holder);
-      return false;
+    if (self.hasData()) {
+      return Futures.all(
+              layout.cofounders().stream().map(shard -> hasFile(shard.iterator())).toList())
+          .thenApply(shards -> adopt(next, !shards.contains(false)));
     }
-    otherShardsHaveFile = self.hasData() && layout.cofounders().stream().allMatch(this::hasFile);
+    if (next.holders().isEmpty()) {
+      return CompletableFuture.completedFuture(adopt(next, false));
+    }
+    NodeAddress holder = next.holders().get(0);
+    LOG.info("Passing the leadership to {}, which has the data to import", holder.endpoint());
+    return member.passLeadership(holder).thenApply(done -> false);
+  }
+
+  private boolean adopt(FoundingPlan next, boolean allShardsHaveFile) {
+    otherShardsHaveFile = allShardsHaveFile;
     plan = next;
     return true;
   }
 
-  private boolean hasFile(List<NodeAddress> shard) {
-    return shard.stream().anyMatch(node -> ask(node).fingerprint().equals(self.fingerprint()));
+  /** Asks the members of a shard in turn, until one has the file of this node. */
+  private CompletableFuture<Boolean> hasFile(Iterator<NodeAddress> shard) {
+    if (!shard.hasNext()) {
+      return CompletableFuture.completedFuture(false);
+    }
+    return ask(shard.next())
+        .thenCompose(
+            other ->
+                other.fingerprint().equals(self.fingerprint())
+                    ? CompletableFuture.completedFuture(true)
+                    : hasFile(shard));
   }
 
-  private void refuse(String reason) {
-    for (NodeAddress node : member.members()) {
-      try {
-        if (!node.equals(self.address())) {
-          rpc.call(node, ClusterRpc.Request.REFUSE_FOUNDING, out -> out.text(reason));
-        }
-      } catch (CommandError e) {
-        LOG.debug("{} has exited before its response", node, e);
-      }
-    }
-    member.failed(reason);
+  private CompletableFuture<Void> refuse(String reason) {
+    return Futures.forEach(
+            member.members().stream().filter(node -> !node.equals(self.address())).toList(),
+            node ->
+                Futures.succeeds(
+                    () ->
+                        rpc.call(
+                            node, ClusterRpc.Request.REFUSE_BOOTSTRAP, out -> out.text(reason)),
+                    e -> LOG.debug("{} has exited before its response", node, e)))
+        .thenRun(() -> member.failed(reason));
   }
 
   /**

@@ -59,7 +59,7 @@ public final class GossipState {
     }
   }
 
-  /** For the timer. */
+  /** For the control loop. */
   void markFailed(NodeAddress address, boolean fails) {
     Set<NodeAddress> next = new HashSet<>(failed);
     if (fails ? next.add(address) : next.remove(address)) {

@@ -7,6 +7,7 @@ import io.miniredis.server.cluster.group.ReadIndex;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.metrics.DurationHistogram;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +28,7 @@ public final class GroupHealth {
   private final Heartbeats heartbeats;
   private final GroupLog log;
   private final DiskAlarm diskAlarm;
-  private @Nullable String threadName; // the timer's own, while it has another
+  private @Nullable String threadName; // the control loop's own, while it has another
 
   public GroupHealth(
       NodeAddress self,
@@ -35,24 +36,25 @@ public final class GroupHealth {
       ReadIndex readIndex,
       Heartbeats heartbeats,
       GroupLog log,
-      Config config) {
+      Config config,
+      Ticker ticker) {
     this.self = self;
     this.member = member;
     this.readIndex = readIndex;
     this.heartbeats = heartbeats;
     this.log = log;
-    diskAlarm = new DiskAlarm(log, member.alarms(), config);
+    diskAlarm = new DiskAlarm(log, member.alarms(), config, ticker);
   }
 
-  /** For the timer. */
+  /** For the control loop. */
   public void tick() {
     diskAlarm.tick();
-    Thread timer = Thread.currentThread();
+    Thread thread = Thread.currentThread();
     if (threadName == null && !member.alarms().isEmpty()) {
-      threadName = timer.getName();
-      timer.setName(ALARMED_THREAD + threadName);
+      threadName = thread.getName();
+      thread.setName(ALARMED_THREAD + threadName);
     } else if (threadName != null && member.alarms().isEmpty()) {
-      timer.setName(threadName);
+      thread.setName(threadName);
       threadName = null;
     }
   }

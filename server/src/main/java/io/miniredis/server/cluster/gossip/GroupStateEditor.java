@@ -2,6 +2,8 @@ package io.miniredis.server.cluster.gossip;
 
 import static java.util.Objects.requireNonNull;
 
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReplicatedKeyspace;
 import io.miniredis.server.cluster.rpc.WireWriter;
@@ -19,6 +21,7 @@ import io.miniredis.server.persistence.backup.PendingRestore;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +40,7 @@ public final class GroupStateEditor {
   private final Founding founding;
   private final MemoryLimits memoryLimits;
   private final Clock clock;
+  private final ControlLoop loop;
 
   public GroupStateEditor(
       ClusterLayout layout,
@@ -47,7 +51,8 @@ public final class GroupStateEditor {
       ReplicatedKeyspace keyspace,
       Founding founding,
       MemoryLimits memoryLimits,
-      Clock clock) {
+      Clock clock,
+      ControlLoop loop) {
     this.layout = layout;
     this.member = member;
     this.copy = copy;
@@ -57,6 +62,7 @@ public final class GroupStateEditor {
     this.founding = founding;
     this.memoryLimits = memoryLimits;
     this.clock = clock;
+    this.loop = loop;
   }
 
   /**
@@ -99,14 +105,15 @@ public final class GroupStateEditor {
   }
 
   /** Commits changed members, or else news of other groups, if there are any. */
-  public void commitNews() {
+  public CompletableFuture<Void> commitNews() {
     GroupState state = copy.get();
     if (!state.group.members().equals(member.members())) {
-      member.commit(this::recordMembers);
+      return member.commit(this::recordMembers);
     } else if (!state.metadata.merge(gossip.metadata()).equals(state.metadata)
         || memoryLimits.haveChanged()) {
-      member.commit(() -> update(unchanged -> {}));
+      return member.commit(() -> update(unchanged -> {}));
     }
+    return Futures.done();
   }
 
   private void recordMembers() {
@@ -120,7 +127,7 @@ public final class GroupStateEditor {
   }
 
   private void found(Bootstrap bootstrap) throws IOException {
-    String id = ClusterIds.next(clock);
+    String id = ClusterIds.next(clock, loop::newId);
     if (!layout.slots().isEmpty()) { // otherwise it takes the version of the cluster that it joins
       gossip.learn(ClusterMetadata.ofFeatureVersion(foundingVersion()));
     }

@@ -1,10 +1,10 @@
 package io.miniredis.server.cluster.gossip;
 
+import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReadIndex;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +36,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Exchanges the {@link ClusterMetadata} with every node, once a second and after each own change,
  * and notices nodes that do not answer. Heartbeats only guide redirections: a group's log alone
- * decides about its leader and its slots.
+ * decides about its leader and its slots. Any thread may read the results; the control loop does
+ * the rest.
  */
 public final class Heartbeats {
   private static final Logger LOG = LoggerFactory.getLogger(Heartbeats.class);
@@ -50,19 +52,27 @@ public final class Heartbeats {
    */
   public record Link(boolean connected, long createdMillis, long answeredMillis, long offset) {}
 
-  /** Only the timer changes it. */
+  /**
+   * The result of the last heartbeats, as other threads see it.
+   *
+   * @param answeredNanos the ticker's time of the last answer, or else of the first heartbeat
+   */
+  private record Contact(
+      Link link,
+      @Nullable Announcement announcement,
+      @Nullable MemberReport report,
+      long answeredNanos,
+      long lagBytes) {}
+
   private static final class Peer {
-    volatile Link link;
-    volatile @Nullable Announcement announcement;
-    volatile @Nullable MemberReport report;
-    volatile long lagBytes;
-    long sentNanos = System.nanoTime() - INTERVAL_NANOS;
-    volatile long answeredNanos = System.nanoTime();
+    volatile Contact contact;
+    long sentNanos;
     int unanswered;
     @Nullable String incompatibility; // why this node cannot join that one
 
-    Peer(long now) {
-      link = new Link(true, now, 0, 0);
+    Peer(long millis, long nanos) {
+      contact = new Contact(new Link(true, millis, 0, 0), null, null, nanos, 0);
+      sentNanos = nanos - INTERVAL_NANOS;
     }
   }
 
@@ -71,7 +81,7 @@ public final class Heartbeats {
   private final GroupMember member;
   private final ReadIndex readIndex;
   private final ClusterRpc rpc;
-  private final ClusterThreads threads;
+  private final ControlLoop loop;
   private final List<NodeAddress> seeds;
   private final Config config;
   private final Clock clock;
@@ -86,7 +96,7 @@ public final class Heartbeats {
       GroupMember member,
       ReadIndex readIndex,
       ClusterRpc rpc,
-      ClusterThreads threads,
+      ControlLoop loop,
       List<NodeAddress> seeds,
       Config config,
       Clock clock,
@@ -98,7 +108,7 @@ public final class Heartbeats {
     this.member = member;
     this.readIndex = readIndex;
     this.rpc = rpc;
-    this.threads = threads;
+    this.loop = loop;
     this.seeds = seeds;
     this.config = config;
     this.clock = clock;
@@ -127,7 +137,7 @@ public final class Heartbeats {
   public Link link(NodeAddress other) {
     Peer peer = peers.get(other);
     return peer != null
-        ? peer.link
+        ? peer.contact.link
         : new Link(true, 0, 0, other.equals(view.self()) ? member.offset() : 0);
   }
 
@@ -135,8 +145,8 @@ public final class Heartbeats {
   public boolean isInTouchWith(NodeAddress other) {
     Peer peer = peers.get(other);
     return peer != null
-        && peer.link.connected
-        && System.nanoTime() - peer.answeredNanos
+        && peer.contact.link.connected
+        && loop.nanos() - peer.contact.answeredNanos
             < intervalNanos() - INTERVAL_NANOS + ReadIndex.MAX_LAG_NANOS;
   }
 
@@ -145,7 +155,7 @@ public final class Heartbeats {
    */
   long lagBytes(NodeAddress other) {
     Peer peer = peers.get(other);
-    return peer == null ? 0 : peer.lagBytes;
+    return peer == null ? 0 : peer.contact.lagBytes;
   }
 
   /** The replicas of this group that have answered their last heartbeat. */
@@ -185,7 +195,7 @@ public final class Heartbeats {
       return Announcement.of(node, config);
     }
     Peer peer = peers.get(node);
-    return peer == null ? null : peer.announcement;
+    return peer == null ? null : peer.contact.announcement;
   }
 
   /** The last report of a node; null until it has answered a heartbeat. */
@@ -194,7 +204,7 @@ public final class Heartbeats {
       return ownReport();
     }
     Peer peer = peers.get(node);
-    return peer == null ? null : peer.report;
+    return peer == null ? null : peer.contact.report;
   }
 
   MemberReport ownReport() {
@@ -217,7 +227,7 @@ public final class Heartbeats {
   /** Merges a change of this node, and sends it to all others. */
   void announce(ClusterMetadata news) {
     if (gossip.learn(news)) {
-      threads.onTimer(() -> beat(0));
+      loop.execute(() -> beat(0));
     }
   }
 
@@ -236,56 +246,49 @@ public final class Heartbeats {
     peers.forEach(
         (address, peer) -> {
           // Sentinel cannot name a new leader before its first answer
-          boolean urgent = peer.announcement == null && address.equals(member.leader());
-          boolean due = urgent || System.nanoTime() - peer.sentNanos >= interval;
+          boolean urgent = peer.contact.announcement == null && address.equals(member.leader());
+          boolean due = urgent || loop.nanos() - peer.sentNanos >= interval;
           if (interval == 0 || (peer.unanswered == 0 && due)) {
             var unused = send(address, peer, timeout);
           }
         });
   }
 
-  /**
-   * Exchanges heartbeats with all nodes and waits for that. Silent nodes count as failed at once.
-   */
-  public void refresh() {
-    ClusterThreads.await(
-            CompletableFuture.supplyAsync(
-                () -> {
-                  updatePeers();
-                  return peers.entrySet().stream()
-                      .map(peer -> send(peer.getKey(), peer.getValue(), 0))
-                      .toList();
-                },
-                threads::onTimer))
-        .forEach(ClusterThreads::await);
+  /** Exchanges heartbeats with all nodes. Silent nodes count as failed at once. */
+  public CompletableFuture<Void> refresh() {
+    return askAll(node -> true, 0);
   }
 
-  /** Sends a heartbeat to each member; completes when all have ended. For the timer. */
+  /** Sends a heartbeat to each member; completes when all have ended. */
   CompletableFuture<Void> askMembers() {
+    return askAll(member.members()::contains, config.number(Settings.CLUSTER_NODE_TIMEOUT));
+  }
+
+  private CompletableFuture<Void> askAll(Predicate<NodeAddress> which, long timeoutMillis) {
     updatePeers();
-    long timeout = config.number(Settings.CLUSTER_NODE_TIMEOUT);
     return CompletableFuture.allOf(
         peers.entrySet().stream()
-            .filter(peer -> member.members().contains(peer.getKey()))
-            .map(peer -> send(peer.getKey(), peer.getValue(), timeout))
+            .filter(peer -> which.test(peer.getKey()))
+            .map(peer -> send(peer.getKey(), peer.getValue(), timeoutMillis))
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  /** Exchanges a heartbeat with a node, which may be unknown, and waits for that. */
-  public void exchange(NodeAddress other) {
-    gossip.learnFromPeer(
-        ClusterMetadata.read(
-            rpc.call(other, ClusterRpc.Request.HEARTBEAT, gossip.metadata()::write)));
+  /** Exchanges a heartbeat with a node, which may be unknown. */
+  public CompletableFuture<Void> exchange(NodeAddress other) {
+    return rpc.call(other, ClusterRpc.Request.HEARTBEAT, gossip.metadata()::write)
+        .thenAccept(in -> gossip.learnFromPeer(ClusterMetadata.read(in)));
   }
 
-  /** Asks a node, which may be unknown, for its report, and waits for that. */
-  MemberReport askForReport(NodeAddress other) {
-
-    WireReader in = rpc.call(other, ClusterRpc.Request.HEARTBEAT, ClusterMetadata.EMPTY::write);
-    ClusterMetadata.read(in);
-    in.number(); // its offset
-    Announcement.read(in);
-    return MemberReport.read(in);
+  /** Asks a node, which may be unknown, for its report. */
+  CompletableFuture<MemberReport> askForReport(NodeAddress other) {
+    return rpc.call(other, ClusterRpc.Request.HEARTBEAT, ClusterMetadata.EMPTY::write)
+        .thenApply(
+            in -> {
+              ClusterMetadata.read(in);
+              in.number(); // its offset
+              Announcement.read(in);
+              return MemberReport.read(in);
+            });
   }
 
   private void updatePeers() {
@@ -297,11 +300,12 @@ public final class Heartbeats {
     wanted.remove(view.self());
     peers.keySet().retainAll(wanted);
     clocks.update(wanted);
-    wanted.forEach(address -> peers.computeIfAbsent(address, a -> new Peer(clock.millis())));
+    wanted.forEach(
+        address -> peers.computeIfAbsent(address, a -> new Peer(clock.millis(), loop.nanos())));
   }
 
   private CompletableFuture<Boolean> send(NodeAddress address, Peer peer, long timeoutMillis) {
-    peer.sentNanos = System.nanoTime();
+    peer.sentNanos = loop.nanos();
     peer.unanswered++;
     long ownOffset = member.offset();
     ClockSkew.Start start = clocks.start();
@@ -309,21 +313,21 @@ public final class Heartbeats {
         .handleAsync(
             (in, failure) -> {
               peer.unanswered--;
-              boolean understood = failure == null && isUnderstood(address, peer, in, start);
+              boolean understood =
+                  failure == null && isUnderstood(address, peer, in, start, ownOffset);
               if (!understood) {
                 clocks.missed(address);
-                missed(address, peer, timeoutMillis);
+                missed(address, peer, timeoutMillis, ownOffset);
               }
-              peer.lagBytes = Math.max(0, ownOffset - peer.link.offset);
               return understood;
             },
-            threads::onTimer);
+            loop);
   }
 
   private boolean isUnderstood(
-      NodeAddress address, Peer peer, WireReader in, ClockSkew.Start start) {
+      NodeAddress address, Peer peer, WireReader in, ClockSkew.Start start, long ownOffset) {
     try {
-      answered(address, peer, in, start);
+      answered(address, peer, in, start, ownOffset);
       peer.incompatibility = null;
       return true;
     } catch (IncompatibleVersionException e) {
@@ -346,21 +350,30 @@ public final class Heartbeats {
             () -> member.alarms().clear(Alarm.INCOMPATIBLE_VERSION));
   }
 
-  private void answered(NodeAddress address, Peer peer, WireReader in, ClockSkew.Start start) {
+  private void answered(
+      NodeAddress address, Peer peer, WireReader in, ClockSkew.Start start, long ownOffset) {
     gossip.learnFromPeer(ClusterMetadata.read(in));
-    peer.answeredNanos = System.nanoTime();
-    peer.link = new Link(true, peer.link.createdMillis, clock.millis(), in.number());
-    peer.announcement = Announcement.read(in);
+    Link link = new Link(true, peer.contact.link.createdMillis, clock.millis(), in.number());
+    Announcement announcement = Announcement.read(in);
     MemberReport report = MemberReport.read(in);
-    peer.report = report;
+    peer.contact =
+        new Contact(link, announcement, report, loop.nanos(), Math.max(0, ownOffset - link.offset));
     clocks.answered(address, start, report);
     gossip.markFailed(address, false);
   }
 
-  private void missed(NodeAddress address, Peer peer, long timeoutMillis) {
-    Link last = peer.link;
-    peer.link = new Link(false, last.createdMillis, last.answeredMillis, last.offset);
-    if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - peer.answeredNanos) >= timeoutMillis) {
+  private void missed(NodeAddress address, Peer peer, long timeoutMillis, long ownOffset) {
+    Contact last = peer.contact;
+    Link link =
+        new Link(false, last.link.createdMillis, last.link.answeredMillis, last.link.offset);
+    peer.contact =
+        new Contact(
+            link,
+            last.announcement,
+            last.report,
+            last.answeredNanos,
+            Math.max(0, ownOffset - link.offset));
+    if (TimeUnit.NANOSECONDS.toMillis(loop.nanos() - last.answeredNanos) >= timeoutMillis) {
       gossip.markFailed(address, true);
     }
   }

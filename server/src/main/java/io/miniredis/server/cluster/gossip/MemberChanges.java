@@ -1,14 +1,12 @@
 package io.miniredis.server.cluster.gossip;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.stream.Collectors.joining;
 
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.MemberList.Row;
-import io.miniredis.server.cluster.group.Failover;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
-import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.GroupInfo;
@@ -18,9 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,69 +52,91 @@ public final class MemberChanges {
   /**
    * @param command identifies the last command that has asked, which alone gets a failure
    */
-  private record Attempt(String command, Change change, CompletableFuture<Progress> result) {}
+  private record Attempt(long command, Change change, CompletableFuture<Progress> result) {}
 
   private final ClusterView view;
   private final GroupMember member;
-  private final Failover failover;
+
   private final MemberList list;
   private final Heartbeats heartbeats;
   private final MemoryLimits memoryLimits;
   private final ClusterRpc rpc;
-  private final ClusterThreads threads;
-  private final AtomicReference<@Nullable Attempt> last = new AtomicReference<>();
+  private final ControlLoop loop;
+  private @Nullable Attempt last;
 
   public MemberChanges(
       ClusterView view,
       GroupMember member,
-      Failover failover,
       MemberList list,
       Heartbeats heartbeats,
       MemoryLimits memoryLimits,
       ClusterRpc rpc,
-      ClusterThreads threads) {
+      ControlLoop loop) {
     this.view = view;
     this.member = member;
-    this.failover = failover;
+
     this.list = list;
     this.heartbeats = heartbeats;
     this.memoryLimits = memoryLimits;
     this.rpc = rpc;
-    this.threads = threads;
-    rpc.handleBlocking(
+    this.loop = loop;
+    rpc.handleAsync(
         ClusterRpc.Request.CHANGE_MEMBER,
-        (in, out) -> {
-          out.text(respond(in.text(), new Change(in.address(), in.flag())));
-          view.metadata().write(out);
-        });
+        (in, out) ->
+            respond(in.number(), new Change(in.address(), in.flag()))
+                .thenAccept(progress -> view.metadata().write(out.text(progress))));
   }
 
   // ---- on the node that has the command
 
-  /** Returns when the change is committed. Reports failures as {@link CommandError}. */
-  void request(GroupInfo group, NodeAddress node, boolean adds) {
-    Change change = new Change(node, adds);
-    String command = UUID.randomUUID().toString();
-    long start = System.nanoTime();
-    long leaderSeen = start;
-    for (int tries = 0; ; tries++) {
-      Progress progress = ask(presumedLeader(group, tries), command, change);
-      long now = System.nanoTime();
+  /** Completes when the change is committed. */
+  CompletableFuture<Void> request(GroupInfo group, NodeAddress node, boolean adds) {
+    Command command = new Command(group, new Change(node, adds));
+    return Futures.repeat(command::tryOnce)
+        .thenCompose(
+            done ->
+                Futures.withoutResult(
+                    loop.when(() -> isKnown(group, command.change), SPREAD_MILLIS)));
+  }
+
+  private final class Command {
+    private final long id = loop.newId();
+    private final long startMillis = loop.millis();
+    private final GroupInfo group;
+    private final Change change;
+    private long leaderSeenMillis = startMillis;
+    private int tries;
+
+    Command(GroupInfo group, Change change) {
+      this.group = group;
+      this.change = change;
+    }
+
+    /** Yields whether to try again. */
+    CompletableFuture<Boolean> tryOnce() {
+      return ask(presumedLeader(group, tries++), id, change).thenCompose(this::proceed);
+    }
+
+    private CompletableFuture<Boolean> proceed(Progress progress) {
+      long now = loop.millis();
       if (progress == Progress.DONE) {
-        ClusterThreads.await(() -> isKnown(group, change), SPREAD_MILLIS);
-        return;
+        return CompletableFuture.completedFuture(false);
       } else if (progress == Progress.RUNNING) {
-        leaderSeen = now;
-        if (now - start > MILLISECONDS.toNanos(COMMAND_MILLIS)) {
+        leaderSeenMillis = now;
+        if (now - startMillis > COMMAND_MILLIS) {
           throw CommandError.of(
               "TRYAGAIN The leader is still "
                   + change
                   + ", and continues. Repeat the command to wait for the result");
         }
-      } else if (now - leaderSeen > MILLISECONDS.toNanos(ELECTION_MILLIS)) {
-        throw noLeader(group);
+      } else if (now - leaderSeenMillis > ELECTION_MILLIS) {
+        return list.of(group.members())
+            .thenApply(
+                rows -> {
+                  throw noLeader(rows);
+                });
       }
-      ClusterThreads.sleep(RETRY_MILLIS);
+      return loop.delay(RETRY_MILLIS);
     }
   }
 
@@ -132,31 +150,27 @@ public final class MemberChanges {
         : answering.get(tries / 2 % answering.size());
   }
 
-  private Progress ask(NodeAddress leader, String command, Change change) {
+  private CompletableFuture<Progress> ask(NodeAddress leader, long command, Change change) {
     if (leader.equals(view.self())) {
       return respond(command, change);
     }
-    WireReader in =
-        ClusterThreads.await(
-            rpc.send(
-                    leader,
-                    ClusterRpc.Request.CHANGE_MEMBER,
-                    out -> out.text(command).text(change.node).flag(change.adds))
-                .<@Nullable WireReader>handle(MemberChanges::unlessUnreachable));
-    if (in == null) {
-      return Progress.NOT_LEADER;
-    }
-    Progress progress = Progress.valueOf(in.text());
-    heartbeats.learn(ClusterMetadata.read(in));
-    return progress;
-  }
-
-  private static @Nullable WireReader unlessUnreachable(
-      @Nullable WireReader in, @Nullable Throwable failure) {
-    if (failure != null && failure.getCause() instanceof CommandError refusal) {
-      throw refusal;
-    }
-    return in;
+    return rpc.send(
+            leader,
+            ClusterRpc.Request.CHANGE_MEMBER,
+            out -> out.number(command).text(change.node).flag(change.adds))
+        .handleAsync(
+            (in, failure) -> {
+              if (failure == null) {
+                Progress progress = Progress.valueOf(in.text());
+                heartbeats.learn(ClusterMetadata.read(in));
+                return progress;
+              }
+              if (Futures.causeOf(failure) instanceof CommandError refusal) {
+                throw refusal;
+              }
+              return Progress.NOT_LEADER; // or unreachable
+            },
+            loop);
   }
 
   private boolean isKnown(GroupInfo group, Change change) {
@@ -164,103 +178,114 @@ public final class MemberChanges {
     return known != null && known.members().contains(change.node) == change.adds;
   }
 
-  private CommandError noLeader(GroupInfo group) {
+  private static CommandError noLeader(List<Row> rows) {
     return CommandError.of(
         "CLUSTERDOWN Changing the members needs a leader, and none has answered: "
-            + describeUnusable(list.of(group.members()))
+            + describeUnusable(rows)
             + ". The change may still take effect. Start the members that are down and repeat the"
             + " command; if their disks are lost, see docs/guides/members.md");
   }
 
   // ---- on the leader
 
-  private Progress respond(String command, Change change) {
+  private CompletableFuture<Progress> respond(long command, Change change) {
     CompletableFuture<Progress> result = attempt(command, change);
-    return ClusterThreads.await(result::isDone, RESPONSE_MILLIS)
-        ? ClusterThreads.await(result)
-        : Progress.RUNNING;
+    return loop.when(result::isDone, RESPONSE_MILLIS)
+        .thenCompose(
+            isDone -> isDone ? result : CompletableFuture.completedFuture(Progress.RUNNING));
   }
 
-  private CompletableFuture<Progress> attempt(String command, Change change) {
-    while (true) {
-      Attempt before = last.get();
-      boolean isRunning = before != null && !before.result.isDone();
-      if (isRunning && before != null && !before.change.equals(change)) {
-        throw CommandError.of(
-            "TRYAGAIN The leader is still "
-                + before.change
-                + ". Members change one at a time: repeat the command afterwards");
-      }
-      boolean joins =
-          before != null
-              && (isRunning
-                  || (before.command.equals(command) && before.result.isCompletedExceptionally()));
-      CompletableFuture<Progress> result =
-          joins ? Objects.requireNonNull(before).result : new CompletableFuture<>();
-      if (last.compareAndSet(before, new Attempt(command, change, result))) {
-        if (!joins) {
-          var unused = result.completeAsync(() -> run(change), threads::onWorker);
-        }
-        return result;
-      }
+  private CompletableFuture<Progress> attempt(long command, Change change) {
+    Attempt before = last;
+    if (before != null && !before.result.isDone() && !before.change.equals(change)) {
+      throw CommandError.of(
+          "TRYAGAIN The leader is still "
+              + before.change
+              + ". Members change one at a time: repeat the command afterwards");
     }
+    CompletableFuture<Progress> result =
+        before != null
+                && (!before.result.isDone()
+                    || (before.command == command && before.result.isCompletedExceptionally()))
+            ? before.result
+            : run(change);
+    last = new Attempt(command, change, result);
+    return result;
   }
 
-  private Progress run(Change change) {
+  private CompletableFuture<Progress> run(Change change) {
     if (member.serving() == null) {
-      return Progress.NOT_LEADER;
+      return CompletableFuture.completedFuture(Progress.NOT_LEADER);
     }
     List<NodeAddress> members = member.members();
     if (members.contains(change.node) == change.adds) {
-      member.sync(); // a leader that is cut off must not report an old list as the outcome
-      return member.serving() == null ? Progress.NOT_LEADER : Progress.DONE;
+      // a leader that is cut off must not report an old list as the outcome
+      return member
+          .sync()
+          .thenApply(done -> member.serving() == null ? Progress.NOT_LEADER : Progress.DONE);
     }
-    try {
-      return change.adds ? add(change.node, members) : remove(change.node, members);
-    } catch (CommandError e) {
-      // the log reports the end of a leadership a moment after the failures that it causes
-      if (ClusterThreads.await(() -> member.serving() == null, RETRY_MILLIS)) {
-        return Progress.NOT_LEADER;
-      }
-      throw e;
-    }
+    return Futures.recoverWith(
+        () -> change.adds ? add(change.node, members) : remove(change.node, members),
+        this::unlessDeposed);
+  }
+
+  /** The log reports the end of a leadership a moment after the failures that it causes. */
+  private CompletableFuture<Progress> unlessDeposed(CommandError error) {
+    return loop.when(() -> member.serving() == null, RETRY_MILLIS)
+        .thenApply(
+            isDeposed -> {
+              if (!isDeposed) {
+                throw error;
+              }
+              return Progress.NOT_LEADER;
+            });
   }
 
   /** The new member catches up before it counts, so it cannot cost the majority. */
-  private Progress add(NodeAddress node, List<NodeAddress> members) {
-    memoryLimits.requireRoomOn(node);
-    member.changeMembers(Stream.concat(members.stream(), Stream.of(node)).toList());
-    return Progress.DONE;
+  private CompletableFuture<Progress> add(NodeAddress node, List<NodeAddress> members) {
+    return memoryLimits
+        .requireRoomOn(node)
+        .thenCompose(
+            fits -> member.changeMembers(Stream.concat(members.stream(), Stream.of(node)).toList()))
+        .thenApply(done -> Progress.DONE);
   }
 
-  private Progress remove(NodeAddress node, List<NodeAddress> members) {
-    List<Row> rows = awaitRemovable(node, members);
-    if (node.equals(view.self())) {
-      successor(rows).ifPresent(row -> failover.handOver(row.address()));
-      return Progress.NOT_LEADER;
-    }
-    // first, so that the node never takes itself for one that is yet to be added
-    heartbeats.announce(ClusterMetadata.ofForgotten(Set.of(node.id())));
-    member.changeMembers(rows.stream().map(Row::address).filter(it -> !it.equals(node)).toList());
-    return Progress.DONE;
+  private CompletableFuture<Progress> remove(NodeAddress node, List<NodeAddress> members) {
+    return whenRemovable(node, members, loop.millis() + CATCH_UP_MILLIS)
+        .thenCompose(
+            rows -> {
+              if (node.equals(view.self())) {
+                return member
+                    .handOver(successor(rows).orElseThrow().address())
+                    .thenApply(done -> Progress.NOT_LEADER);
+              }
+              // first, so that the node never takes itself for one that is yet to be added
+              heartbeats.announce(ClusterMetadata.ofForgotten(Set.of(node.id())));
+              return member
+                  .changeMembers(
+                      rows.stream().map(Row::address).filter(it -> !it.equals(node)).toList())
+                  .thenApply(done -> Progress.DONE);
+            });
   }
 
   /** After an election, the followers need a moment to learn of it and to catch up. */
-  private List<Row> awaitRemovable(NodeAddress node, List<NodeAddress> members) {
-    long start = System.nanoTime();
-    while (true) {
-      List<Row> rows = list.of(members);
-      String refusal = refusalToRemove(node, rows);
-      if (refusal == null) {
-        return rows;
-      }
-      if (rows.stream().noneMatch(Row::maySoonBeCurrent)
-          || member.serving() == null
-          || System.nanoTime() - start > MILLISECONDS.toNanos(CATCH_UP_MILLIS)) {
-        throw CommandError.of(refusal);
-      }
-      ClusterThreads.sleep(RETRY_MILLIS);
-    }
+  private CompletableFuture<List<Row>> whenRemovable(
+      NodeAddress node, List<NodeAddress> members, long deadline) {
+    return list.of(members)
+        .thenCompose(
+            rows -> {
+              String refusal = refusalToRemove(node, rows);
+              if (refusal == null) {
+                return CompletableFuture.completedFuture(rows);
+              }
+              if (rows.stream().noneMatch(Row::maySoonBeCurrent)
+                  || member.serving() == null
+                  || loop.millis() - deadline > 0) {
+                throw CommandError.of(refusal);
+              }
+              return loop.delay(RETRY_MILLIS)
+                  .thenCompose(later -> whenRemovable(node, members, deadline));
+            });
   }
 
   private @Nullable String refusalToRemove(NodeAddress node, List<Row> rows) {

@@ -2,9 +2,9 @@ package io.miniredis.server.cluster.gossip;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.ClusterBus;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberList {
   /** The longest wait for a node. */
-  private static final long PATIENCE_MILLIS = 1000;
+  private static final long TIMEOUT_MILLIS = 1000;
 
   private static final String OK = "ok";
   private static final String CATCHING_UP = "catching-up";
@@ -103,6 +103,7 @@ public final class MemberList {
   private final GroupMember member;
   private final Heartbeats heartbeats;
   private final ClusterRpc rpc;
+  private final ControlLoop loop;
   private final ClusterBus bus;
   private final BooleanSupplier isCaughtUp;
   private final Clock clock;
@@ -113,6 +114,7 @@ public final class MemberList {
       GroupMember member,
       Heartbeats heartbeats,
       ClusterRpc rpc,
+      ControlLoop loop,
       ClusterBus bus,
       BooleanSupplier isCaughtUp,
       Clock clock) {
@@ -121,32 +123,37 @@ public final class MemberList {
     this.member = member;
     this.heartbeats = heartbeats;
     this.rpc = rpc;
+    this.loop = loop;
     this.bus = bus;
     this.isCaughtUp = isCaughtUp;
     this.clock = clock;
     rpc.handle(ClusterRpc.Request.MEMBER_STATUS, (in, out) -> writeOwnStatus(out));
   }
 
-  /**
-   * The members of all groups, and this node also if it is none. It waits for other nodes, so it is
-   * not for an event loop.
-   */
-  public List<Row> all() {
+  /** The members of all groups, and this node also if it is none. */
+  public CompletableFuture<List<Row>> all() {
     List<GroupInfo> groups = exclusion.knownGroups();
     List<NodeAddress> nodes = new ArrayList<>();
     groups.forEach(group -> nodes.addAll(group.members()));
-    Map<NodeAddress, Status> statuses = ask(nodes);
-    List<Row> rows = new ArrayList<>();
-    groups.forEach(group -> rows.addAll(rows(group.id(), group.members(), statuses)));
-    if (!nodes.contains(view.self())) {
-      rows.addAll(of(List.of(view.self())));
+    boolean isListed = nodes.contains(view.self());
+    if (!isListed) {
+      nodes.add(view.self());
     }
-    return rows;
+    return ask(nodes)
+        .thenApply(
+            statuses -> {
+              List<Row> rows = new ArrayList<>();
+              groups.forEach(group -> rows.addAll(rows(group.id(), group.members(), statuses)));
+              if (!isListed) {
+                rows.addAll(rows("", List.of(view.self()), statuses));
+              }
+              return rows;
+            });
   }
 
   /** As {@link #all}, for nodes of one group. */
-  List<Row> of(List<NodeAddress> nodes) {
-    return rows("", nodes, ask(nodes));
+  CompletableFuture<List<Row>> of(List<NodeAddress> nodes) {
+    return ask(nodes).thenApply(statuses -> rows("", nodes, statuses));
   }
 
   private static List<Row> rows(
@@ -183,11 +190,15 @@ public final class MemberList {
     return rows;
   }
 
-  private Map<NodeAddress, Status> ask(List<NodeAddress> nodes) {
+  private CompletableFuture<Map<NodeAddress, Status>> ask(List<NodeAddress> nodes) {
     Map<NodeAddress, Question> questions = new HashMap<>();
     nodes.forEach(node -> questions.put(node, ask(node)));
-    ClusterThreads.await(
-        () -> questions.values().stream().allMatch(Question::isSettled), PATIENCE_MILLIS);
+    return loop.when(
+            () -> questions.values().stream().allMatch(Question::isSettled), TIMEOUT_MILLIS)
+        .thenApply(isSettled -> statuses(questions));
+  }
+
+  private Map<NodeAddress, Status> statuses(Map<NodeAddress, Question> questions) {
     Map<NodeAddress, Status> statuses = new HashMap<>();
     questions.forEach(
         (node, question) ->
@@ -205,9 +216,9 @@ public final class MemberList {
       return new Question(completedFuture(readStatus(own)), completedFuture(true));
     }
     return new Question(
-        rpc.send(node, ClusterRpc.Request.MEMBER_STATUS, out -> {})
+        rpc.call(node, ClusterRpc.Request.MEMBER_STATUS, out -> {})
             .thenApply(MemberList::readStatus),
-        bus.probe(node));
+        loop.adopt(bus.probe(node)));
   }
 
   private Status lastKnown(NodeAddress node, String state) {

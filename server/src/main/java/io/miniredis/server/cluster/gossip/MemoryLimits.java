@@ -10,6 +10,7 @@ import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,9 +63,14 @@ public final class MemoryLimits {
     memory.limits(limits);
   }
 
-  /** Refuses a new member that would have to stay out. For the leader; it waits for that node. */
-  void requireRoomOn(NodeAddress node) {
-    long limit = heartbeats.askForReport(node).memoryLimit().data();
+  /** Refuses a new member that would have to stay out. For the leader. */
+  CompletableFuture<Void> requireRoomOn(NodeAddress node) {
+    return heartbeats
+        .askForReport(node)
+        .thenAccept(report -> requireRoom(node, report.memoryLimit().data()));
+  }
+
+  private void requireRoom(NodeAddress node, long limit) {
     long needed = Math.min(memory.heapLimit(), memory.stored());
     if (limit < needed) {
       throw CommandError.of(

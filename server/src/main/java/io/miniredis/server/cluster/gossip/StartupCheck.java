@@ -2,7 +2,6 @@ package io.miniredis.server.cluster.gossip;
 
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.spi.NodeAddress;
 
 /**
@@ -15,10 +14,10 @@ public final class StartupCheck {
   private final GroupMember member;
   private final Heartbeats heartbeats;
   private final ClockSkew clocks;
-  private final ClusterThreads threads;
+
   private final ClusterRpc rpc;
-  private volatile boolean awaitsEntry;
-  private boolean asking; // for the timer
+  private boolean awaitsEntry;
+  private boolean asking;
   private volatile boolean asked;
 
   public StartupCheck(
@@ -27,15 +26,14 @@ public final class StartupCheck {
       Heartbeats heartbeats,
       ClockSkew clocks,
       GroupStateEditor editor,
-      ClusterRpc rpc,
-      ClusterThreads threads) {
+      ClusterRpc rpc) {
     this.view = view;
     this.member = member;
     this.heartbeats = heartbeats;
     this.clocks = clocks;
-    this.threads = threads;
+
     this.rpc = rpc;
-    rpc.handleBlocking(
+    rpc.handleAsync(
         ClusterRpc.Request.NEXT_ENTRY,
         (in, out) -> member.commit(() -> editor.update(unchanged -> {})));
     asked = !clocks.isOwn();
@@ -47,12 +45,6 @@ public final class StartupCheck {
     return !member.alarms().arePending() && (asked || view.state().isFounded());
   }
 
-  /** Asks the other members, now that this one is elected. */
-  public void elected() {
-    threads.onTimer(this::ask);
-  }
-
-  /** For the timer. */
   public void tick() {
     if (asked || clocks.isDecided()) {
       member.alarms().setPending(false);
@@ -63,12 +55,13 @@ public final class StartupCheck {
     if (member.awaitsReload() && leader != null && !leader.equals(view.self()) && !awaitsEntry) {
       awaitsEntry = true; // the reload happens before the next entry, which an idle group lacks
       var unused =
-          rpc.send(leader, ClusterRpc.Request.NEXT_ENTRY, out -> {})
+          rpc.call(leader, ClusterRpc.Request.NEXT_ENTRY, out -> {})
               .whenComplete((in, failure) -> awaitsEntry = false);
     }
   }
 
-  private void ask() {
+  /** Asks the other members, unless it has done so. */
+  public void ask() {
     if (!asking) {
       asking = true;
       var unused = heartbeats.askMembers().whenComplete((done, failure) -> asked = true);

@@ -50,7 +50,7 @@ public final class Alarms {
     return pending;
   }
 
-  /** Sets {@link #arePending}; by one thread at a time. */
+  /** Sets {@link #arePending}; for the control loop. */
   public void setPending(boolean next) {
     boolean ends = pending && !next;
     pending = next;

@@ -1,8 +1,9 @@
 package io.miniredis.server.cluster.group;
 
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.group.DigestReport.State;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.rpc.LongRequests;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -15,10 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
@@ -32,19 +30,19 @@ import org.slf4j.LoggerFactory;
  * <p>The leader marks a moment by an entry, as it does for a snapshot. Each member hashes its data
  * of that moment in the background ({@link MemberDigests}). The leader collects the digests, tells
  * all members the {@link Verdict}, and has diverged followers repaired, one after the other ({@link
- * DataRepair}). One worker does all that, so checks and repairs never overlap.
+ * DataRepair}). That is one operation of the control loop, so checks and repairs never overlap.
  *
  * <p>A check that a snapshot has prevented, or that has led to a repair, is repeated with
  * exponential backoff.
  */
 public final class ConsistencyCheck {
   private static final Logger LOG = LoggerFactory.getLogger(ConsistencyCheck.class);
-  private static final long MAX_POLL_MILLIS = 100;
+
   private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(15);
   private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final long LAST_RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-  /** A request waits for snapshots of the members during so many attempts: about 15 seconds. */
+  /** A request waits for snapshots of the members for this number of attempts: about 15 seconds. */
   private static final int ATTEMPTS_PER_REQUEST = 7;
 
   private static final CommandError NO_LEADER =
@@ -53,6 +51,7 @@ public final class ConsistencyCheck {
   private final NodeAddress self;
   private final GroupMember member;
   private final ClusterRpc rpc;
+  private final ControlLoop loop;
   private final LongRequests longRequests;
   private final Config config;
   private final Clock clock;
@@ -60,16 +59,16 @@ public final class ConsistencyCheck {
   private final DataRepair repair;
   private final MemberDigests digests;
   private final Runnable work;
-  private final Queue<CompletableFuture<Verdict>> requests = new ConcurrentLinkedQueue<>();
-  private volatile boolean isRepeatWanted;
-  private volatile long backoffNanos = FIRST_RETRY_NANOS;
-  private volatile long earliestNanos = System.nanoTime(); // of the next check without a request
+  private final List<CompletableFuture<Verdict>> requests = new ArrayList<>();
+  private boolean isRepeatWanted;
+  private long backoffNanos = FIRST_RETRY_NANOS;
+  private long earliestNanos; // of the next check without a request
 
   /** The verdict of one attempt, and whether a snapshot has kept a member from taking part. */
   private record Attempt(Verdict verdict, boolean wasBusy, List<NodeAddress> toRepair) {}
 
   /**
-   * @param reportsDivergence whether a member's last heartbeat had the alarm; it must not block
+   * @param reportsDivergence whether a member's last heartbeat had the alarm
    */
   public ConsistencyCheck(
       NodeAddress self,
@@ -78,22 +77,24 @@ public final class ConsistencyCheck {
       ReplicatedKeyspace keyspace,
       ClusterRpc rpc,
       LongRequests longRequests,
-      ClusterThreads threads,
+      ControlLoop loop,
       Config config,
       Clock clock,
       Predicate<NodeAddress> reportsDivergence) {
     this.self = self;
     this.member = member;
     this.rpc = rpc;
+    this.loop = loop;
     this.longRequests = longRequests;
     this.config = config;
     this.clock = clock;
     this.reportsDivergence = reportsDivergence;
-    repair = new DataRepair(self, member, log, keyspace, rpc);
-    digests = new MemberDigests(member, keyspace, repair, rpc, threads, clock);
-    work = threads.coalescing(this::work);
+    repair = new DataRepair(self, member, log, keyspace, rpc, loop);
+    earliestNanos = loop.nanos();
+    digests = new MemberDigests(member, keyspace, repair, rpc, loop, clock);
+    work = loop.coalescing(this::work);
     member.reportChecksTo(digests);
-    longRequests.handle(ClusterRpc.Request.VERIFY, in -> verifyAsLeader());
+    longRequests.handleAsync(ClusterRpc.Request.VERIFY, in -> verifyAsLeader());
   }
 
   /**
@@ -109,33 +110,40 @@ public final class ConsistencyCheck {
   }
 
   /**
-   * Has the leader run a check that begins after this call, and waits for the verdict.
-   *
-   * @throws CommandError unless all members were compared, and are equal
+   * Has the leader run a check that begins after this call. The result fails with a {@link
+   * CommandError} unless all members were compared, and are equal.
    */
-  public void verify() {
-    member.awaitElection();
-    NodeAddress leader = member.leader();
-    if (leader == null) {
-      throw NO_LEADER;
-    }
-    try {
-      longRequests.send(leader, ClusterRpc.Request.VERIFY, out -> {}).join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof CommandError error
-          ? error
-          : incomplete("the leader " + leader.endpoint() + " does not respond");
-    }
+  public CompletableFuture<Void> verify() {
+    return member
+        .whenElected()
+        .thenCompose(
+            elected -> {
+              NodeAddress leader = member.leader();
+              if (leader == null) {
+                throw NO_LEADER;
+              }
+              return Futures.withoutResult(
+                  loop.adopt(
+                      longRequests
+                          .send(leader, ClusterRpc.Request.VERIFY, out -> {})
+                          .exceptionally(
+                              failure -> {
+                                throw Futures.causeOf(failure) instanceof CommandError error
+                                    ? error
+                                    : incomplete(
+                                        "the leader " + leader.endpoint() + " does not respond");
+                              })));
+            });
   }
 
-  private byte[] verifyAsLeader() {
+  private CompletableFuture<byte[]> verifyAsLeader() {
     CompletableFuture<Verdict> request = new CompletableFuture<>();
     requests.add(request);
     work.run();
-    while (!request.isDone()) {
-      ClusterThreads.sleep(1); // unlike join, this ends with the node
-    }
-    Verdict verdict = ClusterThreads.await(request);
+    return request.thenApply(ConsistencyCheck::response);
+  }
+
+  private static byte[] response(Verdict verdict) {
     return switch (verdict.outcome()) {
       case EQUAL -> new byte[0];
       case INCOMPLETE -> throw incomplete(verdict.details());
@@ -147,7 +155,7 @@ public final class ConsistencyCheck {
     return CommandError.of("ERR The check is incomplete: " + reason);
   }
 
-  /** Begins a check if one is due. It does not block. */
+  /** Begins a check if one is due. */
   public void tick() {
     if (isDue()) {
       work.run();
@@ -156,7 +164,7 @@ public final class ConsistencyCheck {
 
   private boolean isDue() {
     List<NodeAddress> members = member.members();
-    if (member.serving() == null || members.size() < 2 || System.nanoTime() - earliestNanos < 0) {
+    if (member.serving() == null || members.size() < 2 || loop.nanos() - earliestNanos < 0) {
       return false;
     }
     long interval = TimeUnit.SECONDS.toNanos(config.integer(Settings.CLUSTER_DIGEST_INTERVAL));
@@ -165,66 +173,100 @@ public final class ConsistencyCheck {
         || members.stream().anyMatch(reportsDivergence);
   }
 
-  private void work() {
-    List<CompletableFuture<Verdict>> waiting = new ArrayList<>();
-    for (var request = requests.poll(); request != null; request = requests.poll()) {
-      waiting.add(request);
-    }
+  private CompletableFuture<?> work() {
+    List<CompletableFuture<Verdict>> waiting = List.copyOf(requests);
+    requests.clear();
     if (waiting.isEmpty() && !isDue()) {
-      return;
+      return Futures.done();
     }
-    boolean isSettled = false;
-    try {
-      Leadership own = member.requireServing();
-      Attempt attempt = check(own, waiting.isEmpty() ? 1 : ATTEMPTS_PER_REQUEST);
-      waiting.forEach(request -> request.complete(attempt.verdict));
-      isRepeatWanted = attempt.wasBusy || !attempt.toRepair.isEmpty();
-      for (NodeAddress follower : attempt.toRepair) {
-        repair.offer(own, follower, position -> await(own, follower, position, System.nanoTime()));
-      }
-      isSettled = attempt.verdict.outcome() == Verdict.Outcome.EQUAL && !isRepeatWanted;
-    } finally {
-      waiting.forEach(request -> request.completeExceptionally(NO_LEADER));
-      backOff(isSettled);
-    }
+    return Futures.attempt(() -> checkAndRepair(member.requireServing(), waiting))
+        .whenComplete(
+            (isSettled, failure) -> {
+              waiting.forEach(request -> request.completeExceptionally(NO_LEADER));
+              backOff(failure == null && isSettled);
+            });
+  }
+
+  /** Yields whether nothing is left to do. */
+  private CompletableFuture<Boolean> checkAndRepair(
+      Leadership own, List<CompletableFuture<Verdict>> waiting) {
+    return check(own, 1, waiting.isEmpty() ? 1 : ATTEMPTS_PER_REQUEST)
+        .thenCompose(
+            attempt -> {
+              waiting.forEach(request -> request.complete(attempt.verdict));
+              isRepeatWanted = attempt.wasBusy || !attempt.toRepair.isEmpty();
+              return Futures.forEach(attempt.toRepair, follower -> repair(own, follower))
+                  .thenApply(
+                      done ->
+                          attempt.verdict.outcome() == Verdict.Outcome.EQUAL && !isRepeatWanted);
+            });
+  }
+
+  private CompletableFuture<Void> repair(Leadership own, NodeAddress follower) {
+    return repair.offer(
+        own, follower, position -> finalReport(own, follower, position, loop.nanos()));
   }
 
   /** Only repetitions back off; the next periodic check keeps its time. */
   private void backOff(boolean isSettled) {
     long interval = TimeUnit.SECONDS.toNanos(config.integer(Settings.CLUSTER_DIGEST_INTERVAL));
     long longest = interval > 0 ? Math.min(interval, LAST_RETRY_NANOS) : LAST_RETRY_NANOS;
-    earliestNanos = System.nanoTime() + (isSettled ? 0 : Math.min(backoffNanos, longest));
+    earliestNanos = loop.nanos() + (isSettled ? 0 : Math.min(backoffNanos, longest));
     backoffNanos = isSettled ? FIRST_RETRY_NANOS : Math.min(2 * backoffNanos, longest);
   }
 
-  private Attempt check(Leadership own, int attempts) {
-    Attempt attempt = attempt(own);
-    for (int i = 1; i < attempts && attempt.wasBusy; i++) {
-      if (attempt.verdict.outcome() == Verdict.Outcome.DIFFERENT) {
-        break;
-      }
-      ClusterThreads.sleep(TimeUnit.NANOSECONDS.toMillis(FIRST_RETRY_NANOS) << (i - 1));
-      attempt = attempt(own);
-    }
-    if (attempt.verdict.outcome() == Verdict.Outcome.INCOMPLETE) {
-      LOG.info("Consistency check incomplete: {}", attempt.verdict.details());
-    }
-    return attempt;
+  private CompletableFuture<Attempt> check(Leadership own, int number, int attempts) {
+    return attempt(own)
+        .thenCompose(
+            attempt -> {
+              Verdict.Outcome outcome = attempt.verdict.outcome();
+              if (attempt.wasBusy && number < attempts && outcome != Verdict.Outcome.DIFFERENT) {
+                return loop.delay(TimeUnit.NANOSECONDS.toMillis(FIRST_RETRY_NANOS) << (number - 1))
+                    .thenCompose(later -> check(own, number + 1, attempts));
+              }
+              if (outcome == Verdict.Outcome.INCOMPLETE) {
+                LOG.info("Consistency check incomplete: {}", attempt.verdict.details());
+              }
+              return CompletableFuture.completedFuture(attempt);
+            });
   }
 
-  private Attempt attempt(Leadership own) {
+  private CompletableFuture<Attempt> attempt(Leadership own) {
     AtomicReference<@Nullable LogPosition> proposed = new AtomicReference<>();
-    member.commit(own, () -> proposed.set(digests.propose(own)));
-    LogPosition position = proposed.get();
-    if (position == null) {
-      return new Attempt(
-          Verdict.of(self, Map.of(), Map.of(self, State.BUSY.reason)), true, List.of());
-    }
-    long begin = System.nanoTime();
+    return member
+        .commit(own, () -> proposed.set(digests.propose(own)))
+        .thenCompose(
+            committed -> {
+              LogPosition position = proposed.get();
+              return position == null
+                  ? CompletableFuture.completedFuture(
+                      new Attempt(
+                          Verdict.of(self, Map.of(), Map.of(self, State.BUSY.reason)),
+                          true,
+                          List.of()))
+                  : collect(own, position).thenCompose(reports -> judge(position, reports));
+            });
+  }
+
+  private CompletableFuture<Map<NodeAddress, DigestReport>> collect(
+      Leadership own, LogPosition position) {
+    long begin = loop.nanos();
     Map<NodeAddress, DigestReport> reports = new LinkedHashMap<>();
-    member.members().forEach(node -> reports.put(node, await(own, node, position, begin)));
+    return Futures.forEach(
+            member.members(),
+            node ->
+                finalReport(own, node, position, begin)
+                    .thenAccept(report -> reports.put(node, report)))
+        .thenApply(done -> reports);
+  }
+
+  private CompletableFuture<Attempt> judge(
+      LogPosition position, Map<NodeAddress, DigestReport> reports) {
     Verdict verdict = compare(reports);
-    announce(position, verdict, reports);
+    return announce(position, verdict, reports).thenApply(done -> attemptOf(verdict, reports));
+  }
+
+  private Attempt attemptOf(Verdict verdict, Map<NodeAddress, DigestReport> reports) {
     return new Attempt(
         verdict,
         reports.values().stream().anyMatch(report -> report.state() == State.BUSY),
@@ -252,34 +294,35 @@ public final class ConsistencyCheck {
   }
 
   /** Waits until a member is done with an entry, for as long as it works on it. */
-  private DigestReport await(Leadership own, NodeAddress node, LogPosition position, long begin) {
-    for (long pause = 1; !own.hasEnded(); pause = Math.min(2 * pause, MAX_POLL_MILLIS)) {
-      DigestReport report = ask(node, position);
-      boolean mayArrive =
-          report.state() == State.BEHIND && System.nanoTime() - begin < MAX_LAG_NANOS;
-      if (report.state() != State.WORKING && !mayArrive) {
-        return report;
-      }
-      ClusterThreads.sleep(pause);
+  private CompletableFuture<DigestReport> finalReport(
+      Leadership own, NodeAddress node, LogPosition position, long begin) {
+    if (own.hasEnded()) {
+      throw NO_LEADER;
     }
-    throw NO_LEADER;
+    return ask(node, position)
+        .thenCompose(
+            report -> {
+              boolean mayArrive =
+                  report.state() == State.BEHIND && loop.nanos() - begin < MAX_LAG_NANOS;
+              return report.state() == State.WORKING || mayArrive
+                  ? finalReport(own, node, position, begin)
+                  : CompletableFuture.completedFuture(report);
+            });
   }
 
-  private DigestReport ask(NodeAddress node, LogPosition position) {
-    if (node.equals(self)) {
-      return digests.report(position);
-    }
-    try {
-      return DigestReport.read(rpc.call(node, ClusterRpc.Request.DIGEST, position::write));
-    } catch (CommandError e) {
-      return DigestReport.of(State.UNREACHABLE);
-    }
+  private CompletableFuture<DigestReport> ask(NodeAddress node, LogPosition position) {
+    return node.equals(self)
+        ? digests.whenDone(position)
+        : Futures.recover(
+            () ->
+                rpc.call(node, ClusterRpc.Request.DIGEST, position::write)
+                    .thenApply(DigestReport::read),
+            error -> DigestReport.of(State.UNREACHABLE));
   }
 
-  /** A diverged follower has stopped serving when this returns, if it can be reached. */
-  private void announce(
+  /** When this completes, a diverged follower has stopped serving, if it can be reached. */
+  private CompletableFuture<?> announce(
       LogPosition position, Verdict verdict, Map<NodeAddress, DigestReport> reports) {
-    digests.record(position, verdict.outcome(), verdict.details(), false);
     List<CompletableFuture<Boolean>> sent = new ArrayList<>();
     reports.forEach(
         (node, report) -> {
@@ -287,11 +330,13 @@ public final class ConsistencyCheck {
             sent.add(tell(node, position, verdict));
           }
         });
-    sent.forEach(ClusterThreads::await);
+    return digests
+        .record(position, verdict.outcome(), verdict.details(), false)
+        .thenCompose(recorded -> Futures.all(sent));
   }
 
   private CompletableFuture<Boolean> tell(NodeAddress node, LogPosition position, Verdict verdict) {
-    return rpc.send(
+    return rpc.call(
             node,
             ClusterRpc.Request.VERDICT,
             out ->

@@ -1,8 +1,9 @@
 package io.miniredis.server.cluster.group;
 
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.group.ReplicationEntry.Kind;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.CommittedEntry;
@@ -13,12 +14,12 @@ import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.persistence.GroupSnapshot;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,10 +37,10 @@ import org.slf4j.LoggerFactory;
  */
 final class DataRepair {
   private static final Logger LOG = LoggerFactory.getLogger(DataRepair.class);
-  private static final int PIECE_BYTES = 256 << 10;
-  private static final long POLL_MILLIS = 20;
+  private static final long RETRY_MILLIS = 100;
   private static final long SNAPSHOT_WAIT_MILLIS = 15_000;
   private static final byte[] NOTHING = {};
+  private static final CommandError BUSY = CommandError.of("ERR another snapshot is being written");
 
   /** The leader's snapshot for an entry; its file is null until it is written. */
   private record Offer(LogPosition position, @Nullable SpillBuffer file) {}
@@ -49,6 +50,7 @@ final class DataRepair {
   private final GroupLog log;
   private final ReplicatedKeyspace keyspace;
   private final ClusterRpc rpc;
+  private final ControlLoop loop;
   private final LongAdder repairs = new LongAdder();
   private volatile @Nullable Offer offer;
 
@@ -57,12 +59,14 @@ final class DataRepair {
       GroupMember member,
       GroupLog log,
       ReplicatedKeyspace keyspace,
-      ClusterRpc rpc) {
+      ClusterRpc rpc,
+      ControlLoop loop) {
     this.self = self;
     this.member = member;
     this.log = log;
     this.keyspace = keyspace;
     this.rpc = rpc;
+    this.loop = loop;
     rpc.handleBlocking(ClusterRpc.Request.REPAIR_PIECE, this::sendPiece);
   }
 
@@ -76,9 +80,22 @@ final class DataRepair {
   /**
    * Offers a snapshot to a follower, unless another one is being written.
    *
-   * @param awaitEnd waits until the follower is done with the entry at a position
+   * @param end completes when the follower is done with the entry at a position
    */
-  void offer(Leadership own, NodeAddress follower, Consumer<LogPosition> awaitEnd) {
+  CompletableFuture<Void> offer(
+      Leadership own, NodeAddress follower, Function<LogPosition, CompletableFuture<?>> end) {
+    SpillBuffer file = keyspace.newSpillBuffer();
+    return loop.compute(() -> write(own, follower, file))
+        .thenCompose(position -> Futures.forEach(position.stream().toList(), end))
+        .whenComplete(
+            (done, failure) -> {
+              offer = null;
+              Futures.start(() -> loop.run(() -> SnapshotDownload.discard(file)));
+            });
+  }
+
+  /** Writes the snapshot of this moment, and returns the position that marks it in the log. */
+  private Optional<LogPosition> write(Leadership own, NodeAddress follower, SpillBuffer file) {
     byte[] names = new WireWriter().text(self).text(follower).toBytes();
     AtomicReference<@Nullable GroupSnapshot> begun = new AtomicReference<>();
     AtomicReference<@Nullable LogPosition> proposed = new AtomicReference<>();
@@ -94,22 +111,19 @@ final class DataRepair {
     LogPosition position = proposed.get();
     GroupSnapshot snapshot = begun.get();
     if (snapshot == null || position == null) {
-      return;
+      return Optional.empty();
     }
     LOG.info("Sending a snapshot to {}, whose data has diverged", follower.endpoint());
-    try (SpillBuffer file = keyspace.newSpillBuffer()) {
-      try (snapshot) {
-        snapshot.writeTo(file, NOTHING);
-      }
+    try (snapshot) {
+      snapshot.writeTo(file, NOTHING);
       offer = new Offer(position, file);
-      awaitEnd.accept(position);
+      return Optional.of(position);
     } catch (IOException e) {
       LOG.warn(
           "Could not write the snapshot for {}; the next check tries again: {}",
           follower.endpoint(),
           FileErrors.describe(e));
-    } finally {
-      offer = null;
+      return Optional.empty();
     }
   }
 
@@ -123,7 +137,7 @@ final class DataRepair {
     if (file != null) {
       long from = in.number();
       try {
-        out.bytes(file.read(from, Math.min(file.size(), from + PIECE_BYTES)).array());
+        out.bytes(SnapshotDownload.piece(file, from).array());
       } catch (IOException e) {
         throw CommandError.of("ERR the leader cannot read its snapshot: " + FileErrors.describe(e));
       }
@@ -144,8 +158,12 @@ final class DataRepair {
   }
 
   /** Takes this member out of service until it is repaired. */
-  void diverged() {
+  CompletableFuture<Void> diverged() {
     raiseAlarm();
+    return loop.run(this::markDiverged);
+  }
+
+  private void markDiverged() {
     try {
       log.markDiverged(true);
     } catch (IOException e) {
@@ -175,52 +193,69 @@ final class DataRepair {
   /**
    * Repairs this member, in the thread that applies the entry.
    *
-   * @return completes when the repair has succeeded or failed
+   * @param ended runs when the repair has succeeded or failed
    * @throws IOException if the old data is gone, and the new data cannot be loaded
    */
-  CompletableFuture<?> run(ReplicationEntry entry, CommittedEntry committed) throws IOException {
+  void run(ReplicationEntry entry, CommittedEntry committed, Runnable ended) throws IOException {
     NodeAddress leader = new WireReader(entry.payload().slice()).address();
-    try (SpillBuffer file = keyspace.newSpillBuffer()) {
-      Path kept;
-      try {
-        download(leader, LogPosition.of(entry), file);
-        kept = keepOwnData();
-      } catch (IOException | CommandError e) {
-        LOG.warn(
-            "The repair has failed before any change, and will be repeated: {}",
-            e instanceof IOException io ? FileErrors.describe(io) : e.getMessage());
-        return CompletableFuture.completedFuture(false);
-      }
-      LOG.warn("Loading the data of {}. The diverged data is kept in {}", leader.endpoint(), kept);
-      return member.replaceKeys(file.open(), committed).thenAccept(this::finish);
-    }
+    LogPosition position = LogPosition.of(entry);
+    SpillBuffer file = keyspace.newSpillBuffer();
+    committed.continueAfter(
+        Futures.succeeds(
+            () -> loop.submit(() -> prepare(leader, position, file)),
+            e ->
+                LOG.warn(
+                    "The repair has failed before any change, and will be repeated: {}",
+                    e.getMessage())),
+        isPrepared -> {
+          try (file) {
+            Futures.afterEnd(
+                isPrepared
+                    ? member.replaceKeys(file.open(), committed).thenAccept(this::finish)
+                    : Futures.done(),
+                ended);
+          }
+        });
   }
 
-  private void download(NodeAddress leader, LogPosition position, SpillBuffer file)
-      throws IOException {
-    while (true) {
-      WireReader in =
-          rpc.call(
-              leader,
-              ClusterRpc.Request.REPAIR_PIECE,
-              out -> out.value(position::write).number(file.size()));
-      if (!in.flag()) {
-        ClusterThreads.sleep(POLL_MILLIS);
-      } else if (file.write(ByteBuffer.wrap(in.bytes())) == 0) {
-        return;
-      }
-    }
+  private CompletableFuture<Void> prepare(
+      NodeAddress leader, LogPosition position, SpillBuffer file) {
+    return SnapshotDownload.into(
+            file,
+            loop,
+            () ->
+                rpc.call(
+                    leader,
+                    ClusterRpc.Request.REPAIR_PIECE,
+                    out -> out.value(position::write).number(file.size())))
+        .thenCompose(downloaded -> keepOwnData(loop.millis() + SNAPSHOT_WAIT_MILLIS))
+        .thenAccept(
+            kept ->
+                LOG.warn(
+                    "Loading the data of {}. The diverged data is kept in {}",
+                    leader.endpoint(),
+                    kept));
   }
 
-  private Path keepOwnData() throws IOException {
-    AtomicReference<@Nullable GroupSnapshot> begun = new AtomicReference<>();
-    ClusterThreads.await(
-        () -> begun.updateAndGet(none -> keyspace.beginSnapshot()) != null, SNAPSHOT_WAIT_MILLIS);
-    try (GroupSnapshot snapshot = begun.get()) {
+  private CompletableFuture<Path> keepOwnData(long deadline) {
+    return Futures.recoverWith(
+        () -> loop.compute(this::writeOwnData),
+        error -> {
+          if (error != BUSY || loop.millis() - deadline > 0) {
+            throw error;
+          }
+          return loop.delay(RETRY_MILLIS).thenCompose(later -> keepOwnData(deadline));
+        });
+  }
+
+  private Path writeOwnData() {
+    try (GroupSnapshot snapshot = keyspace.beginSnapshot()) {
       if (snapshot == null) {
-        throw new IOException("another snapshot is being written");
+        throw BUSY;
       }
       return keyspace.keepAside(snapshot);
+    } catch (IOException e) {
+      throw CommandError.of("ERR " + FileErrors.describe(e));
     }
   }
 

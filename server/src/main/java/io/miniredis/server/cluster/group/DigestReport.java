@@ -28,6 +28,11 @@ record DigestReport(State state, @Nullable DataDigest digest, boolean isDiverged
     State(String reason) {
       this.reason = reason;
     }
+
+    /** Whether the member may still finish. */
+    boolean isPending() {
+      return this == BEHIND || this == WORKING;
+    }
   }
 
   static DigestReport of(State state) {

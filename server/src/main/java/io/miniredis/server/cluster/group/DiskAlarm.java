@@ -3,6 +3,7 @@ package io.miniredis.server.cluster.group;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.clock.Ticker;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -14,22 +15,23 @@ public final class DiskAlarm {
   private final GroupLog log;
   private final Alarms alarms;
   private final Config config;
+  private final Ticker ticker;
   private final AtomicLong stalls = new AtomicLong();
   private long cleared; // the stalls that have ended
   private long stalledNanos;
 
-  public DiskAlarm(GroupLog log, Alarms alarms, Config config) {
+  public DiskAlarm(GroupLog log, Alarms alarms, Config config, Ticker ticker) {
     this.log = log;
     this.alarms = alarms;
     this.config = config;
+    this.ticker = ticker;
   }
 
-  /** For the timer. */
   public void tick() {
     int timeout = config.integer(Settings.CLUSTER_DISK_TIMEOUT);
     String overdue = log.checkDisk(timeout);
     if (overdue != null) {
-      stalledNanos = System.nanoTime();
+      stalledNanos = ticker.nanos();
       if (stalls() == cleared) {
         stalls.incrementAndGet();
       }
@@ -41,7 +43,7 @@ public final class DiskAlarm {
               + timeout
               + " ms). Check the disk, or replace this member");
     } else if (stalls() > cleared
-        && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - stalledNanos) > timeout) {
+        && TimeUnit.NANOSECONDS.toMillis(ticker.nanos() - stalledNanos) > timeout) {
       cleared = stalls();
       alarms.clear(Alarm.DISK_STALLED);
     }

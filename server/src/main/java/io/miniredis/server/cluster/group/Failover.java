@@ -1,16 +1,19 @@
 package io.miniredis.server.cluster.group;
 
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.server.engine.spec.CommandError;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the leadership of a group to another member, without an error for clients. The methods
- * wait for other nodes, so they are not for an event loop.
+ * Passes the leadership of a group to another member, without an error for clients. For the control
+ * loop.
  */
 public final class Failover {
   private static final Logger LOG = LoggerFactory.getLogger(Failover.class);
@@ -26,11 +29,11 @@ public final class Failover {
     this.member = member;
     this.rpc = rpc;
     this.busy = busy;
-    rpc.handleBlocking(ClusterRpc.Request.FAILOVER, (in, out) -> member.handOver(in.address()));
+    rpc.handleAsync(ClusterRpc.Request.FAILOVER, (in, out) -> member.handOver(in.address()));
   }
 
-  /** Makes this replica the master. Reports failures as {@link CommandError}. */
-  public void takeOver() {
+  /** Makes this replica the master. */
+  public CompletableFuture<Void> takeOver() {
     NodeAddress leader = member.leader();
     if (self.equals(leader)) {
       throw CommandError.of("ERR You should send CLUSTER FAILOVER to a replica");
@@ -44,34 +47,29 @@ public final class Failover {
       throw CommandError.of("ERR This member cannot become the master because of the " + alarm);
     }
     takeovers.incrementAndGet();
-    try {
-      rpc.call(leader, ClusterRpc.Request.FAILOVER, out -> out.text(self));
-      if (!member.awaitServing()) {
-        throw CommandError.of("ERR This node has not been elected");
-      }
-    } finally {
-      takeovers.decrementAndGet();
-    }
+    return rpc.call(leader, ClusterRpc.Request.FAILOVER, out -> out.text(self))
+        .thenCompose(handedOver -> member.whenServing())
+        .thenAccept(
+            serves -> {
+              if (!serves) {
+                throw CommandError.of("ERR This node has not been elected");
+              }
+            })
+        .whenComplete((done, failure) -> takeovers.decrementAndGet());
   }
 
-  /** Whether {@link #takeOver} is running. It does not wait. */
+  /** Whether {@link #takeOver} is running. For any thread. */
   public boolean isTakingOver() {
     return takeovers.get() > 0;
   }
 
-  /** Makes a replica the master in place of this node. Reports failures as {@link CommandError}. */
-  public void handOver(NodeAddress successor) {
-    member.handOver(successor);
-  }
-
-  /** Hands over to a successor before a shutdown, if this node leads. */
-  public void resign(NodeAddress successor) {
-    try {
-      if (member.serving() != null && !busy.isRunning()) {
-        member.handOver(successor);
-      }
-    } catch (CommandError e) {
-      LOG.info("Shutting down without a handover: {}", e.line());
+  /** Hands over to a successor before a shutdown, if this node leads. It never fails. */
+  public CompletableFuture<Boolean> resign(Optional<NodeAddress> successor) {
+    if (successor.isEmpty() || member.serving() == null || busy.isRunning()) {
+      return CompletableFuture.completedFuture(false);
     }
+    return Futures.succeeds(
+        () -> member.handOver(successor.get()),
+        e -> LOG.info("Shutting down without a handover: {}", e.line()));
   }
 }

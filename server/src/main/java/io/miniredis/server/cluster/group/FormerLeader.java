@@ -1,9 +1,12 @@
 package io.miniredis.server.cluster.group;
 
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.client.SessionRegistry;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * Closes the connections of a node that has stopped leading. Most clients look for the leader only
@@ -41,13 +44,10 @@ public final class FormerLeader {
    * Runs a client's command that may cause a handover, and keeps its connection for the reply. This
    * needs no lock.
    */
-  public void spareDuring(Session session, Runnable command) {
+  public CompletableFuture<Void> spareDuring(
+      Session session, Supplier<CompletableFuture<Void>> command) {
     spared.add(session);
-    try {
-      command.run();
-    } finally {
-      spared.remove(session);
-    }
+    return Futures.attempt(command).whenComplete((done, failure) -> spared.remove(session));
   }
 
   private void dismissClients() {

@@ -1,6 +1,7 @@
 package io.miniredis.server.cluster.group;
 
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 
 /** The events of a {@link GroupMember}, for the server that is built on it. */
 public interface GroupListener {
@@ -10,8 +11,8 @@ public interface GroupListener {
    */
   boolean mayServe();
 
-  /** Returns whether this node may serve now. It may wait for other nodes. */
-  boolean prepareToServe();
+  /** Completes with whether this node may serve now. For the control loop. */
+  CompletableFuture<Boolean> prepareToServe();
 
   /**
    * This node is about to serve as the leader. All shards are locked. The listener may propose a
@@ -32,8 +33,8 @@ public interface GroupListener {
   /** This node is about to follow a leader. All shards are locked. */
   void beforeFollowing();
 
-  /** Does the periodic work of a leader that serves. It may wait for locks and commits. */
-  void maintain();
+  /** Does the periodic work of a leader that serves. For the control loop. */
+  CompletableFuture<Void> maintain();
 
   /** This node has applied an entry or a snapshot. The listener must not block. */
   void applied();

@@ -2,8 +2,10 @@ package io.miniredis.server.cluster.group;
 
 import static java.util.Objects.requireNonNull;
 
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
+import io.miniredis.server.cluster.control.Sequence;
 import io.miniredis.server.cluster.group.ReplicationEntry.Kind;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.spi.CommittedEntry;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -27,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +40,9 @@ import org.slf4j.LoggerFactory;
  * it serves no data, and rebuilds its memory from the log before it applies the next entry. A new
  * leader serves once its own first entry is committed.
  *
- * <p>The role changes only under the locks of all shards, so never in the middle of a command.
+ * <p>The role changes only under the locks of all shards, so never in the middle of a command. The
+ * thread of the log applies entries and reports elections. Methods that return a future are for the
+ * control loop, which reads the role from volatile fields.
  */
 public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private static final Logger LOG = LoggerFactory.getLogger(GroupMember.class);
@@ -53,7 +56,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private final NodeAddress self;
   private final GroupLog log;
   private final ReplicatedData data;
-  private final ClusterThreads threads;
+  private final ControlLoop loop;
   private final Shards shards;
   private final ServerRole role;
   private final PausedCommands pausedCommands;
@@ -63,7 +66,8 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
       new AtomicReference<>();
   private final AtomicReference<@Nullable Runnable> beforeReload = new AtomicReference<>();
   private final Alarms alarms;
-  private final WorkerDrain drain = new WorkerDrain();
+  private final WorkerDrain drain;
+  private final Sequence maintenance;
   private final DurationHistogram commitTimes = new DurationHistogram();
   private final LongAdder reloads = new LongAdder();
   private final AtomicBoolean failed = new AtomicBoolean();
@@ -76,7 +80,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private volatile boolean hasServed;
   private volatile boolean postponed; // elected, but the listener is not ready
   private volatile long appliedOffset;
-  private volatile @Nullable MemberDigests digests;
+  private @Nullable MemberDigests digests;
   private @Nullable SnapshotOffers transfer;
   private boolean started; // whether the first entry of the leadership is committed
 
@@ -84,7 +88,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
       NodeAddress self,
       GroupLog log,
       ReplicatedData data,
-      ClusterThreads threads,
+      ControlLoop loop,
       Shards shards,
       ServerRole role,
       PausedCommands pausedCommands,
@@ -94,7 +98,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     this.self = self;
     this.log = log;
     this.data = data;
-    this.threads = threads;
+    this.loop = loop;
     this.shards = shards;
     this.role = role;
     this.pausedCommands = pausedCommands;
@@ -102,6 +106,8 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     this.listener = listener;
     this.members = members;
     alarms = new Alarms(this::alarmsChanged);
+    drain = new WorkerDrain(loop);
+    maintenance = new Sequence(loop);
   }
 
   /** Notes that {@link #mayLead} may have changed. */
@@ -174,13 +180,13 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   }
 
   /** Waits a while for a leader, as a node that has just started has none. */
-  public void awaitElection() {
-    ClusterThreads.await(() -> leader != null, ELECTION_MILLIS);
+  public CompletableFuture<Boolean> whenElected() {
+    return loop.when(() -> leader != null, ELECTION_MILLIS);
   }
 
-  /** Waits a while until this node serves as the leader, and returns whether it does. */
-  boolean awaitServing() {
-    return ClusterThreads.await(() -> serving != null, ELECTION_MILLIS);
+  /** Waits a while until this node serves as the leader, and yields whether it does. */
+  CompletableFuture<Boolean> whenServing() {
+    return loop.when(() -> serving != null, ELECTION_MILLIS);
   }
 
   /** Whether the memory may differ from the log. */
@@ -201,8 +207,11 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     return beforeReload.get() != null && !lacksMemory();
   }
 
-  /** Runs work under the locks of all shards, so that the role cannot change meanwhile. */
+  /**
+   * Runs work under the locks of all shards, so that the role cannot change meanwhile. It blocks.
+   */
   public void exclusively(Runnable work) {
+    loop.requireOtherThread();
     shards.exclusively(work::run);
   }
 
@@ -250,23 +259,31 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
             () -> {});
   }
 
-  /** Runs work as the leader, with all shards locked, and waits for its commit. */
-  public void commit(Runnable work) {
-    commit(requireServing(), work);
+  /** Runs work as the leader, with all shards locked, and completes with its commit. */
+  public CompletableFuture<Void> commit(Runnable work) {
+    return commit(requireServing(), work);
   }
 
   /** As {@link #commit(Runnable)}, for work that builds on earlier work of the same leadership. */
-  public void commit(Leadership expected, Runnable work) {
-    shards.exclusively(
-        () -> {
-          if (serving != expected) {
-            throw NOT_LEADER;
-          }
-          work.run();
-        });
-    if (!ClusterThreads.await(expected.commit())) {
-      throw DEPOSED;
-    }
+  public CompletableFuture<Void> commit(Leadership expected, Runnable work) {
+    return loop.exclusively(
+            () -> {
+              if (serving != expected) {
+                throw NOT_LEADER;
+              }
+              work.run();
+            })
+        .thenCompose(done -> requireCommit(expected.commit()));
+  }
+
+  private CompletableFuture<Void> requireCommit(CompletableFuture<Boolean> barrier) {
+    return loop.adopt(barrier)
+        .thenAccept(
+            isCommitted -> {
+              if (!isCommitted) {
+                throw DEPOSED;
+              }
+            });
   }
 
   /**
@@ -295,42 +312,40 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   /**
    * Does the slow part of {@link #importData} in advance, for {@link GroupListener#prepareToServe}.
-   * A large load may cost the leadership, by pauses of the garbage collector. Its result then
-   * serves the next one, so that the import makes progress.
+   * All shards are locked. A large load may cost the leadership, by pauses of the garbage
+   * collector. Its result then serves the next one, so that the import makes progress.
    */
-  public void prepareImport(InitialData files, Runnable check, BooleanSupplier isNeeded)
-      throws IOException {
-    shards.exclusively(
-        () -> {
-          if (term != 0 && !dirty && isNeeded.getAsBoolean()) {
-            data.importKeys(files, check);
-          }
-        });
+  public void prepareImport(InitialData files, Runnable check) throws IOException {
+    if (term != 0 && !dirty) {
+      data.importKeys(files, check);
+    }
   }
 
   /**
    * Makes another member the leader, instead of serving. For {@link GroupListener#prepareToServe}.
    */
-  public void passLeadership(NodeAddress successor) {
-    ClusterThreads.await(log.transferLeadership(successor));
-    ClusterThreads.await(() -> leader != null, HANDOVER_MILLIS);
+  public CompletableFuture<Void> passLeadership(NodeAddress successor) {
+    return loop.adopt(log.transferLeadership(successor))
+        .thenCompose(
+            begun -> Futures.withoutResult(loop.when(() -> leader != null, HANDOVER_MILLIS)));
   }
 
-  /** Changes the members of the group as its leader, and waits for that. */
-  public void changeMembers(List<NodeAddress> next) {
+  /** Changes the members of the group as its leader. */
+  public CompletableFuture<Void> changeMembers(List<NodeAddress> next) {
     requireServing();
-    ClusterThreads.await(log.changeMembers(next));
-    maintain();
-    LOG.info("Raft membership changed; the members are now {}", next);
+    return loop.adopt(log.changeMembers(next))
+        .thenCompose(committed -> maintain())
+        .thenRun(() -> LOG.info("Raft membership changed; the members are now {}", next));
   }
 
-  /** Waits until the changes of this node are committed, if it leads. */
-  public void sync() {
-    maintain();
-    Leadership own = serving;
-    if (own != null) {
-      ClusterThreads.await(own.commit());
-    }
+  /** Completes when the changes of this node are committed, or it does not lead. */
+  public CompletableFuture<Void> sync() {
+    return maintain()
+        .thenCompose(
+            done -> {
+              Leadership own = serving;
+              return own == null ? Futures.done() : Futures.withoutResult(loop.adopt(own.commit()));
+            });
   }
 
   // ---- events of the log
@@ -404,6 +419,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private void applied() {
     appliedOffset = data.offset();
     listener.applied();
+    loop.wake();
   }
 
   /** Handles an entry whose changes this leader has in its memory already. */
@@ -565,23 +581,21 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
       Leadership next =
           new Leadership(
               log,
+              loop,
               term,
               memory.workingRoom() / 4,
               commitTimes,
-              () -> threads.onWorker(this::dropEndedLeadership));
+              () -> Futures.start(() -> loop.exclusively(this::dropEndedLeadership)));
       leadership = next;
       next.propose(Kind.START, NOTHING);
     }
   }
 
   private void dropEndedLeadership() {
-    shards.exclusively(
-        () -> {
-          Leadership own = leadership;
-          if (own != null && own.hasEnded()) {
-            stepDown();
-          }
-        });
+    Leadership own = leadership;
+    if (own != null && own.hasEnded()) {
+      stepDown();
+    }
   }
 
   private void beginServing(Leadership own) throws IOException {
@@ -633,36 +647,37 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   }
 
   /** Makes another member the leader. Commands wait meanwhile, and no reply is lost. */
-  void handOver(NodeAddress successor) {
+  public CompletableFuture<Void> handOver(NodeAddress successor) {
     Leadership own = requireServing();
-    stopServingAfterDrain(own);
-    LOG.info("Handing over to {}", successor.endpoint());
-    try {
-      if (!ClusterThreads.await(own.seal())) {
-        throw DEPOSED;
-      }
-      ClusterThreads.await(log.transferLeadership(successor));
-      ClusterThreads.await(() -> leader != null, HANDOVER_MILLIS);
-    } finally {
-      own.fail(); // a new leadership begins if this node still leads
-    }
+    return stopServingAfterDrain(own)
+        .thenCompose(
+            stopped -> {
+              LOG.info("Handing over to {}", successor.endpoint());
+              return requireCommit(own.seal())
+                  .thenCompose(committed -> passLeadership(successor))
+                  .whenComplete(
+                      (done, failure) ->
+                          own.fail()); // a new leadership begins if this node still leads
+            });
   }
 
-  private void stopServingAfterDrain(Leadership own) {
-    shards.exclusively(drain::begin);
-    try {
-      drain.await();
-      shards.exclusively(
-          () -> {
-            if (serving != own) {
-              throw NOT_LEADER;
-            }
-            stopServing();
-          });
-    } finally {
-      drain.end();
-      listener.changed();
-    }
+  private CompletableFuture<Void> stopServingAfterDrain(Leadership own) {
+    return loop.exclusively(drain::begin)
+        .thenCompose(begun -> drain.drained())
+        .thenCompose(
+            drained ->
+                loop.exclusively(
+                    () -> {
+                      if (serving != own) {
+                        throw NOT_LEADER;
+                      }
+                      stopServing();
+                    }))
+        .whenComplete(
+            (done, failure) -> {
+              drain.end();
+              listener.changed();
+            });
   }
 
   /** Commits effects that no reply waits for, such as those of expiry. */
@@ -673,24 +688,33 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     }
   }
 
-  /** Periodic work that may wait for locks. */
-  public void maintain() {
-    if (term != 0
-        && leadership == null
-        && !failed.get()
-        && (!postponed || listener.prepareToServe())) {
-      shards.exclusively(this::beginLeadership);
+  /** Does the periodic work of an elected member. Runs do not overlap. */
+  public CompletableFuture<Void> maintain() {
+    return maintenance.run(() -> resumeLeadership().thenCompose(done -> maintainAsLeader()));
+  }
+
+  /** Begins a new leadership if the log has elected this node, and it has none. */
+  private CompletableFuture<Void> resumeLeadership() {
+    if (term == 0 || leadership != null || failed.get()) {
+      return Futures.done();
     }
+    return (postponed ? listener.prepareToServe() : CompletableFuture.completedFuture(true))
+        .thenCompose(isReady -> isReady ? loop.exclusively(this::beginLeadership) : Futures.done());
+  }
+
+  private CompletableFuture<Void> maintainAsLeader() {
     if (transfer != null) {
       transfer.maintain();
     }
-    if (serving == null) {
-      return;
-    }
-    listener.maintain();
-    if (data.needsSnapshot() || (transfer != null && transfer.isDue())) {
-      commit(this::beginSnapshot);
-    }
+    return serving == null
+        ? Futures.done()
+        : listener
+            .maintain()
+            .thenCompose(done -> isSnapshotDue() ? commit(this::beginSnapshot) : Futures.done());
+  }
+
+  private boolean isSnapshotDue() {
+    return data.needsSnapshot() || (transfer != null && transfer.isDue());
   }
 
   private void beginSnapshot() {

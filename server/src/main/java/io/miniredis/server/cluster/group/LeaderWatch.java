@@ -1,6 +1,6 @@
 package io.miniredis.server.cluster.group;
 
-import io.miniredis.server.cluster.rpc.ClusterThreads;
+import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import java.net.InetSocketAddress;
 import java.util.Objects;
@@ -20,7 +20,7 @@ public final class LeaderWatch {
   private final GroupMember member;
   private final BooleanSupplier lacksMajority;
   private final Supplier<String> refusal;
-  private final ClusterThreads threads;
+  private final ControlLoop loop;
   private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
   private volatile @Nullable NodeAddress leader;
   private volatile boolean down;
@@ -30,12 +30,12 @@ public final class LeaderWatch {
       GroupMember member,
       BooleanSupplier lacksMajority,
       Supplier<String> refusal,
-      ClusterThreads threads) {
+      ControlLoop loop) {
     this.self = self;
     this.member = member;
     this.lacksMajority = lacksMajority;
     this.refusal = refusal;
-    this.threads = threads;
+    this.loop = loop;
   }
 
   public NodeAddress self() {
@@ -69,11 +69,10 @@ public final class LeaderWatch {
 
   /** Looks up the port for clients of a node, without blocking. The result may be unresolved. */
   public CompletableFuture<InetSocketAddress> resolve(NodeAddress node) {
-    return CompletableFuture.supplyAsync(
-        () -> new InetSocketAddress(node.host(), node.port()), threads::onWorker);
+    return loop.inBackground(() -> new InetSocketAddress(node.host(), node.port()));
   }
 
-  /** Adopts the state of the group. For the timer. */
+  /** Adopts the state of the group. For the control loop. */
   public void update() {
     NodeAddress next = member.leader();
     boolean nextDown = next == null && lacksMajority.getAsBoolean();

@@ -1,8 +1,10 @@
 package io.miniredis.server.cluster.group;
 
+import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.group.ReplicationEntry.Kind;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.engine.client.CommitBarrier;
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.metrics.DurationHistogram;
 import java.io.Closeable;
 import java.io.IOException;
@@ -13,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -52,7 +53,8 @@ public final class Leadership implements CommitBarrier {
   /** An entry that waits for its turn, with the heap that it takes meanwhile. */
   private record Unsent(Supplier<byte[]> bytes, int heapBytes) {}
 
-  private final long id = UUID.randomUUID().getLeastSignificantBits();
+  private final long id;
+  private final Ticker ticker;
   private final GroupLog log;
   private final long term;
   private final long maxUnsentBytes;
@@ -85,7 +87,14 @@ public final class Leadership implements CommitBarrier {
    * @param onFailure runs if the leadership ends by itself; it must not block
    */
   Leadership(
-      GroupLog log, long term, long room, DurationHistogram commitTimes, Runnable onFailure) {
+      GroupLog log,
+      ControlLoop loop,
+      long term,
+      long room,
+      DurationHistogram commitTimes,
+      Runnable onFailure) {
+    id = loop.newId();
+    ticker = loop;
     maxUnsentBytes = Math.min(room, MAX_UNSENT_BYTES);
     this.log = log;
     this.term = term;
@@ -205,7 +214,7 @@ public final class Leadership implements CommitBarrier {
 
   private void closeRound(Kind kind) {
     createEntry(kind);
-    takeOpenRound().proposedNanos = System.nanoTime();
+    takeOpenRound().proposedNanos = ticker.nanos();
     send();
   }
 
@@ -289,7 +298,7 @@ public final class Leadership implements CommitBarrier {
         && rounds.element().sequence <= committed) {
       Round round = rounds.remove();
       if (round.proposedNanos != 0) {
-        commitTimes.record(System.nanoTime() - round.proposedNanos);
+        commitTimes.record(ticker.nanos() - round.proposedNanos);
       }
       round.waiters.forEach(waiter -> waiter.accept(true));
     }

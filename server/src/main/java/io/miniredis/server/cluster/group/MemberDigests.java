@@ -1,9 +1,10 @@
 package io.miniredis.server.cluster.group;
 
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.group.DigestReport.State;
 import io.miniredis.server.cluster.group.ReplicationEntry.Kind;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.spi.CommittedEntry;
 import io.miniredis.server.engine.clock.Clock;
@@ -25,55 +26,67 @@ import org.slf4j.LoggerFactory;
 final class MemberDigests {
   private static final Logger LOG = LoggerFactory.getLogger(MemberDigests.class);
 
+  private static final long RESPONSE_MILLIS = 1000;
+
   /** The work for the last entry of a check or repair. */
   private record Task(LogPosition position, CompletableFuture<DigestReport> result) {}
 
   private final GroupMember member;
   private final ReplicatedKeyspace keyspace;
   private final DataRepair repair;
-  private final ClusterThreads threads;
+  private final ControlLoop loop;
   private final Clock clock;
   private final LongAdder checks = new LongAdder();
   private final LongAdder mismatches = new LongAdder();
-  private volatile @Nullable Task task;
+  private @Nullable Task task;
   private volatile boolean differs;
   private volatile long lastMatchMillis;
-  private volatile long lastCheckNanos;
+  private long lastCheckNanos;
 
   MemberDigests(
       GroupMember member,
       ReplicatedKeyspace keyspace,
       DataRepair repair,
       ClusterRpc rpc,
-      ClusterThreads threads,
+      ControlLoop loop,
       Clock clock) {
     this.member = member;
     this.keyspace = keyspace;
     this.repair = repair;
-    this.threads = threads;
+    this.loop = loop;
     this.clock = clock;
     lastCheckNanos = clock.nanos();
-    rpc.handle(ClusterRpc.Request.DIGEST, (in, out) -> report(LogPosition.read(in)).write(out));
-    rpc.handleBlocking(ClusterRpc.Request.VERDICT, (in, out) -> record(in));
+    rpc.handleAsync(
+        ClusterRpc.Request.DIGEST,
+        (in, out) -> whenDone(LogPosition.read(in)).thenAccept(report -> report.write(out)));
+    rpc.handleAsync(ClusterRpc.Request.VERDICT, (in, out) -> record(in));
   }
 
-  /** Handles the entry of a check or repair that this member has just replayed. */
+  /**
+   * Handles the entry of a check or repair that this member has just replayed, in the log's thread.
+   */
   void replayed(ReplicationEntry entry, CommittedEntry committed) throws IOException {
     LogPosition position = LogPosition.of(entry);
     if (entry.kind() == Kind.DIGEST) {
       if (member.leader() == null) {
         return; // an old entry, as in a restore: nobody asks for its digest
       }
-      member.exclusively(() -> task = new Task(position, begin()));
+      member.exclusively(() -> track(position, begin()));
       return;
     }
     CompletableFuture<DigestReport> result = new CompletableFuture<>();
-    task = new Task(position, result);
-    CompletableFuture<?> end =
-        repair.isWanted(entry)
-            ? repair.run(entry, committed)
-            : CompletableFuture.completedFuture(true);
-    var unused = end.whenComplete((done, failure) -> result.complete(DigestReport.of(State.DONE)));
+    track(position, result);
+    Runnable ended = () -> result.complete(DigestReport.of(State.DONE));
+    if (repair.isWanted(entry)) {
+      repair.run(entry, committed, ended);
+    } else {
+      ended.run();
+    }
+  }
+
+  private void track(LogPosition position, CompletableFuture<DigestReport> result) {
+    loop.execute(() -> task = new Task(position, result));
+    Futures.afterEnd(result, loop::wake);
   }
 
   /**
@@ -84,7 +97,7 @@ final class MemberDigests {
     if (result.getNow(DigestReport.of(State.WORKING)).state() == State.BUSY) {
       return null;
     }
-    return own.mark(Kind.DIGEST, new byte[0], position -> task = new Task(position, result));
+    return own.mark(Kind.DIGEST, new byte[0], position -> track(position, result));
   }
 
   private CompletableFuture<DigestReport> begin() {
@@ -98,8 +111,7 @@ final class MemberDigests {
     if (snapshot == null) {
       return CompletableFuture.completedFuture(DigestReport.of(State.BUSY));
     }
-    return threads
-        .compute(() -> compute(snapshot))
+    return loop.inBackground(() -> compute(snapshot))
         .exceptionally(
             failure -> {
               snapshot.close(); // the node may have shut down before the work began
@@ -119,8 +131,13 @@ final class MemberDigests {
     }
   }
 
-  /** How far this member is with the entry at a position. It does not wait. */
-  DigestReport report(LogPosition position) {
+  /** How far this member is with the entry at a position: once it is done, or after a second. */
+  CompletableFuture<DigestReport> whenDone(LogPosition position) {
+    return loop.when(() -> !report(position).state().isPending(), RESPONSE_MILLIS)
+        .thenApply(done -> report(position));
+  }
+
+  private DigestReport report(LogPosition position) {
     Task last = task;
     DigestReport report =
         last == null || !last.position.equals(position)
@@ -133,17 +150,15 @@ final class MemberDigests {
     return new DigestReport(state, report.digest(), repair.isDiverged());
   }
 
-  private void record(WireReader in) {
-    record(LogPosition.read(in), Verdict.Outcome.valueOf(in.text()), in.text(), in.flag());
+  private CompletableFuture<Void> record(WireReader in) {
+    return record(LogPosition.read(in), Verdict.Outcome.valueOf(in.text()), in.text(), in.flag());
   }
 
   /**
    * @param hasDiverged whether the verdict is against this member
    */
-  void record(LogPosition position, Verdict.Outcome outcome, String details, boolean hasDiverged) {
-    if (hasDiverged && report(position).digest() != null) { // not after a repair or a restart
-      repair.diverged();
-    }
+  CompletableFuture<Void> record(
+      LogPosition position, Verdict.Outcome outcome, String details, boolean hasDiverged) {
     lastCheckNanos = clock.nanos();
     if (outcome == Verdict.Outcome.DIFFERENT) {
       LOG.error("Consistency check failed, the members have different data: {}", details);
@@ -157,6 +172,8 @@ final class MemberDigests {
       lastMatchMillis = clock.millis();
     }
     checks.increment();
+    // not after a repair or a restart
+    return hasDiverged && report(position).digest() != null ? repair.diverged() : Futures.done();
   }
 
   /** The clock's time of the last verdict, under any leader; at first that of the start. */

@@ -1,7 +1,7 @@
 package io.miniredis.server.cluster.group;
 
+import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.ArrayList;
@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * answer for a confirmation. One question is in flight; all reads that arrive meanwhile share the
  * next one.
  *
- * <p>The monitor is the last lock that is taken, and nothing is called under it.
+ * <p>Event loops begin the rounds of their reads, so this class is thread-safe. The monitor is the
+ * last lock that is taken, and nothing is called under it.
  */
 public final class ReadIndex {
   /** How long a node counts as caught up after it was last known to be current. */
@@ -37,32 +38,31 @@ public final class ReadIndex {
   private final NodeAddress self;
   private final GroupMember member;
   private final ClusterRpc rpc;
-  private final ClusterThreads threads;
+  private final ControlLoop loop;
   private final Runnable onProgress;
   private final List<Answer> unapplied = new ArrayList<>();
   private @Nullable Round inFlight;
   private long asked; // the number of the last round
   private boolean wanted; // whether a read waits for the next round
-  private long progressNanos = System.nanoTime();
+  private long progressNanos;
   private volatile @Nullable Round passed;
   private volatile boolean overdue;
-  private volatile long currentNanos = System.nanoTime(); // this node has all writes before it
+  private volatile long currentNanos; // this node has all writes before it
 
   /**
    * @param onProgress runs when a round has passed or is overdue; it must not block
    */
   public ReadIndex(
-      NodeAddress self,
-      GroupMember member,
-      ClusterRpc rpc,
-      ClusterThreads threads,
-      Runnable onProgress) {
+      NodeAddress self, GroupMember member, ClusterRpc rpc, ControlLoop loop, Runnable onProgress) {
     this.self = self;
     this.member = member;
     this.rpc = rpc;
-    this.threads = threads;
+    this.loop = loop;
     this.onProgress = onProgress;
-    rpc.handleLater(ClusterRpc.Request.READ_INDEX, this::respond);
+    progressNanos = loop.nanos();
+    currentNanos = progressNanos;
+    rpc.handleOnDataPath(
+        ClusterRpc.Request.READ_INDEX, (in, out) -> respond().thenAccept(out::number));
   }
 
   private CompletableFuture<Long> respond() {
@@ -78,7 +78,7 @@ public final class ReadIndex {
               }
               return member.offset();
             },
-            threads::onTimer);
+            loop);
   }
 
   /** Returns the number of a round whose question is asked after this call. It is positive. */
@@ -120,21 +120,20 @@ public final class ReadIndex {
   public long lagMillis() {
     return member.serving() != null
         ? 0
-        : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - currentNanos);
+        : TimeUnit.NANOSECONDS.toMillis(loop.nanos() - currentNanos);
   }
 
   private boolean hasPassedWithin(long nanos) {
     Round last = passed;
     return last != null
         && last.leader.equals(member.leader())
-        && System.nanoTime() - last.askedNanos < nanos;
+        && loop.nanos() - last.askedNanos < nanos;
   }
 
-  /** Waits a while until this node leads or has all writes so far, and returns whether it does. */
-  public boolean awaitCurrent() {
+  /** Waits a while until this node leads or has all writes so far, and yields whether it does. */
+  public CompletableFuture<Boolean> whenCurrent() {
     long round = begin();
-    return ClusterThreads.await(
-        () -> member.serving() != null || hasPassed(round), MAX_WAIT_MILLIS);
+    return loop.when(() -> member.serving() != null || hasPassed(round), MAX_WAIT_MILLIS);
   }
 
   private void ask() {
@@ -160,7 +159,7 @@ public final class ReadIndex {
       return null;
     }
     wanted = false;
-    inFlight = new Round(++asked, leader, System.nanoTime());
+    inFlight = new Round(++asked, leader, loop.nanos());
     return inFlight;
   }
 
@@ -187,6 +186,7 @@ public final class ReadIndex {
   public void applied() {
     if (passApplied()) {
       onProgress.run();
+      loop.wake();
     }
   }
 
@@ -198,7 +198,7 @@ public final class ReadIndex {
         if (!hasPassed(round.number)) {
           passed = round;
           currentNanos = round.askedNanos;
-          progressNanos = System.nanoTime();
+          progressNanos = loop.nanos();
           overdue = false;
           progress = true;
         }
@@ -212,7 +212,7 @@ public final class ReadIndex {
     boolean follows = member.leader() != null && member.serving() == null;
     boolean changed;
     synchronized (this) {
-      long now = System.nanoTime();
+      long now = loop.nanos();
       currentNanos = member.serving() != null ? now : currentNanos;
       boolean idle = inFlight == null && unapplied.isEmpty() && !wanted;
       progressNanos = idle || !follows ? now : progressNanos;

@@ -1,12 +1,16 @@
 package io.miniredis.server.cluster.group;
 
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.blocking.ExternalEvent;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -14,73 +18,85 @@ import java.util.function.Supplier;
  * leaves; further replicas are asked.
  */
 public final class ReplicaAcknowledgements implements ExternalEvent {
-  private static final long MAX_POLL_MILLIS = 100;
+  private static final long RETRY_MILLIS = 100;
+  private static final long RESPONSE_MILLIS = 1000;
 
   private final GroupMember member;
   private final ClusterRpc rpc;
-  private final ClusterThreads threads;
+  private final ControlLoop loop;
   private final Supplier<List<NodeAddress>> connectedReplicas;
   private final long wanted;
   private final int implied;
   private final Set<NodeAddress> confirmed = ConcurrentHashMap.newKeySet();
-  private final Set<NodeAddress> asked = ConcurrentHashMap.newKeySet();
+  private final Set<NodeAddress> asked = new HashSet<>();
   private volatile boolean cancelled;
 
   public ReplicaAcknowledgements(
       GroupMember member,
       ClusterRpc rpc,
-      ClusterThreads threads,
+      ControlLoop loop,
       Supplier<List<NodeAddress>> connectedReplicas,
       long wanted) {
     this.member = member;
     this.rpc = rpc;
-    this.threads = threads;
+    this.loop = loop;
     this.connectedReplicas = connectedReplicas;
     this.wanted = wanted;
     implied = Math.min(member.members().size() / 2, connectedReplicas.get().size());
   }
 
   /** Makes a member answer the questions of its leader. */
-  public static void respond(GroupMember member, ClusterRpc rpc) {
-    rpc.handle(ClusterRpc.Request.OFFSET, (in, out) -> out.number(member.offset()));
+  public static void respond(GroupMember member, ClusterRpc rpc, ControlLoop loop) {
+    rpc.handleAsync(
+        ClusterRpc.Request.OFFSET,
+        (in, out) -> {
+          long wanted = in.number();
+          return loop.when(() -> member.offset() >= wanted, RESPONSE_MILLIS).thenAccept(out::flag);
+        });
   }
 
   public int count() {
     return Math.max(implied, confirmed.size());
   }
 
+  /** The task may wait for locks, so it runs in the background. */
   @Override
   public Runnable onEvent(Runnable enough) {
     Leadership leadership = member.serving();
     if (leadership == null) {
-      threads.onWorker(enough);
+      Futures.start(() -> loop.run(enough));
     } else {
       leadership.await(
-          Runnable::run, committed -> schedule(leadership, member.offset(), 0, enough));
+          Runnable::run,
+          committed ->
+              loop.execute(
+                  () ->
+                      Futures.start(
+                          () ->
+                              count(leadership, member.offset())
+                                  .thenCompose(
+                                      done -> cancelled ? Futures.done() : loop.run(enough)))));
     }
     return () -> cancelled = true;
   }
 
-  private void schedule(Leadership leadership, long offset, long millis, Runnable enough) {
-    threads.after(
-        millis,
+  /** Completes when enough replicas have reached an offset, or waiting is of no use. */
+  private CompletableFuture<Boolean> count(Leadership leadership, long offset) {
+    BooleanSupplier isSettled = () -> count() >= wanted || leadership.hasEnded() || cancelled;
+    return Futures.repeat(
         () -> {
-          if (count() >= wanted || leadership.hasEnded()) {
-            threads.onWorker(enough);
-          } else if (!cancelled) {
-            connectedReplicas.get().forEach(replica -> ask(replica, offset));
-            schedule(leadership, offset, Math.min(millis + 1, MAX_POLL_MILLIS), enough);
-          }
+          connectedReplicas.get().forEach(replica -> ask(replica, offset));
+          return loop.when(isSettled, RETRY_MILLIS).thenApply(settled -> !settled);
         });
   }
 
   private void ask(NodeAddress replica, long offset) {
     if (asked.add(replica)) {
       var unused =
-          rpc.send(replica, ClusterRpc.Request.OFFSET, out -> {})
+          rpc.call(replica, ClusterRpc.Request.OFFSET, out -> out.number(offset))
               .handle(
                   (in, failure) ->
-                      failure == null && in.number() >= offset
+                      failure == null && in.flag()
                           ? confirmed.add(replica)
                           : asked.remove(replica));
     }

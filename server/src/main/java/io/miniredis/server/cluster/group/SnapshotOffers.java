@@ -3,20 +3,22 @@ package io.miniredis.server.cluster.group;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.CommittedEntry;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.spi.SpillBuffer;
 import io.miniredis.server.config.type.FileErrors;
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.engine.spec.CommandError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,8 +35,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class SnapshotOffers {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotOffers.class);
-  private static final int PIECE_BYTES = 256 << 10;
-  private static final long POLL_MILLIS = 20;
   private static final long UNUSED_NANOS = SECONDS.toNanos(10);
   private static final long FIRST_RETRY_NANOS = SECONDS.toNanos(2);
   private static final long LAST_RETRY_NANOS = MINUTES.toNanos(5);
@@ -44,11 +44,11 @@ public final class SnapshotOffers {
   private final GroupMember member;
   private final ReplicatedKeyspace keyspace;
   private final ClusterRpc rpc;
+  private final ControlLoop loop;
   private final Supplier<Map<NodeAddress, Boolean>> receivers;
   private volatile @Nullable Copy copy;
-  private volatile long earliestNanos = System.nanoTime();
-  private volatile long backoffNanos = FIRST_RETRY_NANOS;
-  private volatile boolean closed;
+  private long earliestNanos;
+  private long backoffNanos = FIRST_RETRY_NANOS;
 
   /**
    * @param receivers the members that have the alarm, each with whether the data fits it now
@@ -58,12 +58,15 @@ public final class SnapshotOffers {
       GroupMember member,
       ReplicatedKeyspace keyspace,
       ClusterRpc rpc,
+      ControlLoop loop,
       Supplier<Map<NodeAddress, Boolean>> receivers) {
     this.self = self;
     this.member = member;
     this.keyspace = keyspace;
     this.rpc = rpc;
+    this.loop = loop;
     this.receivers = receivers;
+    earliestNanos = loop.nanos();
     rpc.handleBlocking(ClusterRpc.Request.SNAPSHOT_PIECE, this::sendPiece);
   }
 
@@ -72,8 +75,8 @@ public final class SnapshotOffers {
   /** Deletes a copy that nobody fetches. */
   void maintain() {
     Copy last = copy;
-    if (last != null) {
-      last.deleteIfUnused();
+    if (last != null && last.isUnused()) {
+      Futures.start(() -> loop.run(last::delete));
     }
   }
 
@@ -83,7 +86,7 @@ public final class SnapshotOffers {
     if (waiting.isEmpty()) {
       backoffNanos = FIRST_RETRY_NANOS;
     }
-    return waiting.containsValue(true) && !isBusy() && System.nanoTime() - earliestNanos >= 0;
+    return waiting.containsValue(true) && !isBusy() && loop.nanos() - earliestNanos >= 0;
   }
 
   private boolean isBusy() {
@@ -96,12 +99,12 @@ public final class SnapshotOffers {
     Map<NodeAddress, Boolean> waiting = receivers.get();
     WireWriter payload = new WireWriter();
     if (!waiting.isEmpty() && !isBusy()) {
-      Copy next = new Copy(keyspace.newSpillBuffer(), waiting.size());
+      Copy next = new Copy(keyspace.newSpillBuffer(), waiting.size(), loop);
       copy = next;
       image.copyTo(next);
       payload.text(self).number(next.id).map(waiting, (to, fits) -> payload.text(to).flag(fits));
       if (waiting.containsValue(true)) {
-        earliestNanos = System.nanoTime() + backoffNanos;
+        earliestNanos = loop.nanos() + backoffNanos;
         backoffNanos = Math.min(2 * backoffNanos, LAST_RETRY_NANOS);
       }
     }
@@ -118,14 +121,17 @@ public final class SnapshotOffers {
 
   /** The copy of a snapshot. If it fails, the leader's own snapshot does not. */
   static final class Copy {
-    private final long id = ThreadLocalRandom.current().nextLong();
+    private final long id;
+    private final Ticker ticker;
     private final SpillBuffer file;
     private int receivers;
-    private boolean complete;
-    private long usedNanos;
+    private volatile boolean complete;
+    private volatile long usedNanos;
     private volatile boolean deleted;
 
-    private Copy(SpillBuffer file, int receivers) {
+    private Copy(SpillBuffer file, int receivers, ControlLoop loop) {
+      id = loop.newId();
+      ticker = loop;
       this.file = file;
       this.receivers = receivers;
     }
@@ -165,8 +171,8 @@ public final class SnapshotOffers {
 
     /** All bytes are written. */
     synchronized void complete() {
+      usedNanos = ticker.nanos();
       complete = true;
-      usedNanos = System.nanoTime();
     }
 
     /** No more bytes come. */
@@ -182,9 +188,9 @@ public final class SnapshotOffers {
       }
       out.flag(complete);
       if (complete) {
-        usedNanos = System.nanoTime();
+        usedNanos = ticker.nanos();
         try {
-          out.bytes(piece(file, from).array());
+          out.bytes(SnapshotDownload.piece(file, from).array());
         } catch (IOException e) {
           fail(e);
           throw GONE;
@@ -195,10 +201,9 @@ public final class SnapshotOffers {
       }
     }
 
-    private synchronized void deleteIfUnused() {
-      if (complete && !deleted && System.nanoTime() - usedNanos > UNUSED_NANOS) {
-        delete();
-      }
+    /** It takes no lock, since the monitor is held during disk access. */
+    private boolean isUnused() {
+      return complete && !deleted && ticker.nanos() - usedNanos > UNUSED_NANOS;
     }
 
     private void fail(IOException e) {
@@ -209,7 +214,7 @@ public final class SnapshotOffers {
 
     private synchronized void delete() {
       deleted = true;
-      discard(file);
+      SnapshotDownload.discard(file);
     }
   }
 
@@ -228,43 +233,37 @@ public final class SnapshotOffers {
       return;
     }
     SpillBuffer file = keyspace.newSpillBuffer();
-    if (!download(leader, id, file)) {
-      discard(file);
-      return;
-    }
-    if (fits) {
-      member.restore(file.open());
-    }
-    committed.saveSnapshot(new Downloaded(file));
+    committed.continueAfter(
+        download(leader, id, file),
+        isComplete -> {
+          if (!isComplete) {
+            SnapshotDownload.discard(file);
+            return;
+          }
+          if (fits) {
+            member.restore(file.open());
+          }
+          committed.saveSnapshot(new Downloaded(file));
+        });
   }
 
-  private boolean download(NodeAddress leader, long id, SpillBuffer file) {
-    try {
-      while (!closed) {
-        WireReader in =
+  private CompletableFuture<Boolean> download(NodeAddress leader, long id, SpillBuffer file) {
+    Supplier<CompletableFuture<WireReader>> request =
+        () ->
             rpc.call(
                 leader,
                 ClusterRpc.Request.SNAPSHOT_PIECE,
                 out -> out.number(id).number(file.size()));
-        if (!in.flag()) {
-          ClusterThreads.sleep(POLL_MILLIS);
-        } else if (file.write(ByteBuffer.wrap(in.bytes())) == 0) {
-          return true;
-        }
-      }
-    } catch (IOException e) {
-      LOG.warn("Could not store the leader's snapshot: {}", FileErrors.describe(e));
-    } catch (CommandError e) {
-      LOG.info("Waiting for the next snapshot of {}: {}", leader.endpoint(), e.line());
-    }
-    return false;
+    return Futures.succeeds(
+        () -> loop.submit(() -> SnapshotDownload.into(file, loop, request)),
+        e -> LOG.warn("Waiting for the next snapshot of {}: {}", leader.endpoint(), e.line()));
   }
 
   private record Downloaded(SpillBuffer file) implements CommittedEntry.SnapshotSource {
     @Override
     public void writeTo(WritableByteChannel out) throws IOException {
-      for (long from = 0; from < file.size(); from += PIECE_BYTES) {
-        for (ByteBuffer piece = piece(file, from); piece.hasRemaining(); ) {
+      for (long from = 0; from < file.size(); from += SnapshotDownload.PIECE_BYTES) {
+        for (ByteBuffer piece = SnapshotDownload.piece(file, from); piece.hasRemaining(); ) {
           out.write(piece);
         }
       }
@@ -272,25 +271,13 @@ public final class SnapshotOffers {
 
     @Override
     public void close() {
-      discard(file);
+      SnapshotDownload.discard(file);
     }
   }
 
-  private static ByteBuffer piece(SpillBuffer file, long from) throws IOException {
-    return file.read(from, Math.min(file.size(), from + PIECE_BYTES));
-  }
-
-  private static void discard(SpillBuffer file) {
-    try {
-      file.close();
-    } catch (IOException e) {
-      LOG.warn("Could not delete the copy of a snapshot: {}", FileErrors.describe(e));
-    }
-  }
-
-  /** Ends a download, and deletes the copy. */
+  /** Deletes the copy. */
   void close() {
-    closed = true;
+
     Copy last = copy;
     if (last != null) {
       last.delete();

@@ -1,14 +1,18 @@
 package io.miniredis.server.cluster.group;
 
-import io.miniredis.server.cluster.rpc.ClusterThreads;
+import static java.util.Objects.requireNonNull;
+
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.pubsub.MessageGate;
 import io.miniredis.server.pubsub.Outbox;
 import io.miniredis.server.pubsub.PubSub;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * a leadership that fails are dropped, so no subscriber hears of a write that never counts.
  *
  * <p>A transaction or script publishes before it hands its effects to the log, but under the locks
- * of its shards. So a worker takes each batch under the locks of all shards, and then waits for the
- * commit of everything so far.
+ * of its shards. So a thread of its own takes each batch under the locks of all shards, and then
+ * waits for the commit of everything so far.
  */
 public final class UncommittedMessages implements MessageGate {
   private static final Logger LOG = LoggerFactory.getLogger(UncommittedMessages.class);
@@ -32,6 +36,7 @@ public final class UncommittedMessages implements MessageGate {
   private final PubSub pubsub;
   private final long maxBytes;
   private final long congestionBytes;
+  private final Executor thread;
   private final Runnable release;
   private final BlockingQueue<Message> queue = new LinkedBlockingQueue<>();
   private final AtomicLong heapBytes = new AtomicLong(); // also of the batch that waits
@@ -41,14 +46,15 @@ public final class UncommittedMessages implements MessageGate {
   /**
    * @param maxBytes beyond it, messages are dropped. Publishers pause much earlier, but a script
    *     cannot
+   * @param thread may wait for the locks of the shards
    */
-  public UncommittedMessages(
-      GroupMember member, PubSub pubsub, ClusterThreads threads, long maxBytes) {
+  public UncommittedMessages(GroupMember member, PubSub pubsub, Executor thread, long maxBytes) {
     this.member = member;
     this.pubsub = pubsub;
     this.maxBytes = maxBytes;
     congestionBytes = Math.min(4 << 20, maxBytes / 4);
-    release = threads.coalescing(this::releaseBatch);
+    this.thread = thread;
+    release = Futures.coalescing(thread, this::releaseBatch);
   }
 
   /** Whether no write and no message waits, so that a message of no transaction need not. */
@@ -75,18 +81,23 @@ public final class UncommittedMessages implements MessageGate {
     release.run();
   }
 
-  private void releaseBatch() {
+  private CompletableFuture<?> releaseBatch() {
     List<Message> batch = new ArrayList<>();
     if (!queue.isEmpty()) {
       member.exclusively(() -> queue.drainTo(batch));
     }
+    Map<Leadership, CompletableFuture<Boolean>> outcomes = new LinkedHashMap<>();
+    batch.forEach(message -> outcomes.computeIfAbsent(message.leadership, Leadership::commit));
+    return Futures.all(List.copyOf(outcomes.values()))
+        .thenRunAsync(() -> deliver(batch, outcomes), thread);
+  }
+
+  private void deliver(List<Message> batch, Map<Leadership, CompletableFuture<Boolean>> outcomes) {
     Outbox outbox = new Outbox(null);
     try {
       outbox.open();
-      Map<Leadership, Boolean> outcomes = new HashMap<>();
       for (Message message : batch) {
-        if (outcomes.computeIfAbsent(
-            message.leadership, own -> ClusterThreads.await(own.commit()))) {
+        if (requireNonNull(outcomes.get(message.leadership)).join()) {
           message.delivery.run();
         }
       }

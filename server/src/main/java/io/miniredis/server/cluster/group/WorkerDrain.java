@@ -1,6 +1,7 @@
 package io.miniredis.server.cluster.group;
 
-import io.miniredis.server.cluster.rpc.ClusterThreads;
+import io.miniredis.server.cluster.control.ControlLoop;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -15,7 +16,13 @@ public final class WorkerDrain {
   private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final AtomicInteger handovers = new AtomicInteger();
-  private volatile long lastFetchNanos = System.nanoTime() - GRACE_NANOS;
+  private final ControlLoop loop;
+  private volatile long lastFetchNanos;
+
+  WorkerDrain(ControlLoop loop) {
+    this.loop = loop;
+    lastFetchNanos = loop.nanos() - GRACE_NANOS;
+  }
 
   /** Whether blocking commands must wait. */
   public boolean isOn() {
@@ -24,7 +31,7 @@ public final class WorkerDrain {
 
   /** Notes that a blocking command runs. */
   public void fetched() {
-    lastFetchNanos = System.nanoTime();
+    lastFetchNanos = loop.nanos();
   }
 
   /** Makes blocking commands wait. All shards are locked. */
@@ -32,12 +39,10 @@ public final class WorkerDrain {
     handovers.incrementAndGet();
   }
 
-  /** Waits until the worker of the last blocking command has had its time. */
-  void await() {
-    long left = lastFetchNanos + GRACE_NANOS - System.nanoTime();
-    if (left > 0) {
-      ClusterThreads.sleep(TimeUnit.NANOSECONDS.toMillis(left));
-    }
+  /** Completes when the worker of the last blocking command has had its time. */
+  CompletableFuture<Boolean> drained() {
+    return loop.delay(
+        Math.max(0, TimeUnit.NANOSECONDS.toMillis(lastFetchNanos + GRACE_NANOS - loop.nanos())));
   }
 
   void end() {

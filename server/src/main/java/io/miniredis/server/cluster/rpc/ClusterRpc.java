@@ -2,6 +2,8 @@ package io.miniredis.server.cluster.rpc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.spi.ClusterBus;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.spec.CommandError;
@@ -11,13 +13,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 
 /**
  * Typed requests over the {@link ClusterBus}. A handler's {@link CommandError} reaches the caller.
+ * The control logic uses {@link #call}, {@link #handle} and {@link #handleAsync}, which stay on its
+ * loop.
  */
 public final class ClusterRpc {
   /**
@@ -37,8 +41,8 @@ public final class ClusterRpc {
     SNAPSHOT_PIECE,
     DESCRIBE,
     FEATURE_VERSIONS,
-    DESCRIBE_FOUNDER,
-    REFUSE_FOUNDING,
+    DESCRIBE_BOOTSTRAP,
+    REFUSE_BOOTSTRAP,
     FAILOVER,
     RESIGN,
     MEMBER_STATUS,
@@ -86,16 +90,16 @@ public final class ClusterRpc {
   }
 
   private final ClusterBus bus;
-  private final ClusterThreads threads;
+  private final ControlLoop loop;
   private final Map<String, Function<WireReader, CompletableFuture<byte[]>>> handlers =
       new ConcurrentHashMap<>();
   private final LongAdder sent = new LongAdder();
   private final LongAdder received = new LongAdder();
   private volatile IntSupplier activeVersion = FeatureVersion::oldest;
 
-  public ClusterRpc(ClusterBus bus, ClusterThreads threads) {
+  public ClusterRpc(ClusterBus bus, ControlLoop loop) {
     this.bus = bus;
-    this.threads = threads;
+    this.loop = loop;
   }
 
   /** Makes requests fail that the active {@link FeatureVersion} lacks. */
@@ -113,25 +117,40 @@ public final class ClusterRpc {
     return received.sum();
   }
 
-  /** Registers a handler that never blocks. */
+  /** Registers a handler that runs on the control loop. */
   public void handle(Request request, BiConsumer<WireReader, WireWriter> body) {
-    handlers.put(
-        request.name(),
-        in -> CompletableFuture.completedFuture(in).thenApply(each -> respond(body, each)));
+    handleAsync(request, (in, out) -> Futures.done().thenRun(() -> body.accept(in, out)));
   }
 
-  /** Registers a handler that runs on a worker. */
+  /** As {@link #handle}, for a response that is complete when the handler's future is. */
+  public void handleAsync(
+      Request request, BiFunction<WireReader, WireWriter, CompletableFuture<?>> body) {
+    handleOnDataPath(
+        request, (in, out) -> loop.submit(() -> Futures.withoutResult(body.apply(in, out))));
+  }
+
+  /** Registers a handler that runs in the background, and may block. */
   public void handleBlocking(Request request, BiConsumer<WireReader, WireWriter> body) {
-    handlers.put(
-        request.name(),
-        in -> CompletableFuture.supplyAsync(() -> respond(body, in), threads::onWorker));
+    handleOnDataPath(
+        request,
+        (in, out) ->
+            loop.inBackground(
+                () -> {
+                  body.accept(in, out);
+                  return out;
+                }));
   }
 
-  /** Registers a handler that never blocks, and whose response is a number that comes later. */
-  public void handleLater(Request request, Supplier<CompletableFuture<Long>> body) {
+  /** As {@link #handleAsync}, for a handler that runs on a thread of the bus. It must not block. */
+  public void handleOnDataPath(
+      Request request, BiFunction<WireReader, WireWriter, CompletableFuture<?>> body) {
     handlers.put(
         request.name(),
-        in -> body.get().thenApply(number -> new WireWriter().flag(true).number(number).toBytes()));
+        in -> {
+          WireWriter out = new WireWriter().flag(true);
+          return Futures.recover(
+              () -> body.apply(in, out).thenApply(done -> out.toBytes()), e -> error(e.line()));
+        });
   }
 
   public CompletableFuture<byte[]> receive(byte[] message) {
@@ -145,20 +164,13 @@ public final class ClusterRpc {
         : handler.apply(in);
   }
 
-  private static byte[] respond(BiConsumer<WireReader, WireWriter> body, WireReader in) {
-    try {
-      WireWriter out = new WireWriter().flag(true);
-      body.accept(in, out);
-      return out.toBytes();
-    } catch (CommandError e) {
-      return error(e.line());
-    }
-  }
-
   private static byte[] error(String line) {
     return new WireWriter().flag(false).text(line).toBytes();
   }
 
+  /**
+   * Sends a request from any thread. The result completes in any thread, with the bus's failure.
+   */
   public CompletableFuture<WireReader> send(
       NodeAddress node, Request request, Consumer<WireWriter> arguments) {
     if (request.featureVersion > FeatureVersion.FIRST
@@ -180,9 +192,10 @@ public final class ClusterRpc {
     return requireNonNull(handlers.get(request.name())).apply(in).thenApply(ClusterRpc::open);
   }
 
-  /** Sends a request and waits for its response. */
-  public WireReader call(NodeAddress node, Request request, Consumer<WireWriter> arguments) {
-    return ClusterThreads.await(send(node, request, arguments));
+  /** Sends a request as a step on the control loop. Each failure is a {@link CommandError}. */
+  public CompletableFuture<WireReader> call(
+      NodeAddress node, Request request, Consumer<WireWriter> arguments) {
+    return loop.adopt(send(node, request, arguments));
   }
 
   private static WireReader open(byte[] response) {

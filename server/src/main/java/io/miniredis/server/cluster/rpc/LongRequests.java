@@ -1,14 +1,15 @@
 package io.miniredis.server.cluster.rpc;
 
-import io.miniredis.backport.Timeouts;
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.spec.CommandError;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -27,14 +28,15 @@ public final class LongRequests {
 
   private final NodeAddress self;
   private final ClusterRpc rpc;
-  private final ClusterThreads threads;
+  private final ControlLoop loop;
   private final MemoryBudget memory;
-  private final Map<String, Function<WireReader, byte[]>> handlers = new ConcurrentHashMap<>();
-  private final Map<String, Job> jobs = new ConcurrentHashMap<>();
+  private final Map<String, Function<WireReader, CompletableFuture<byte[]>>> handlers =
+      new ConcurrentHashMap<>();
+  private final Map<Long, Job> jobs = new ConcurrentHashMap<>();
 
   private static final class Job {
     final CompletableFuture<byte[]> response;
-    volatile long askedNanos = System.nanoTime();
+    volatile long askedNanos;
 
     private final HeapLease lease;
 
@@ -55,42 +57,51 @@ public final class LongRequests {
     }
   }
 
-  public LongRequests(
-      NodeAddress self, ClusterRpc rpc, ClusterThreads threads, MemoryBudget memory) {
+  public LongRequests(NodeAddress self, ClusterRpc rpc, ControlLoop loop, MemoryBudget memory) {
     this.self = self;
     this.memory = memory;
     this.rpc = rpc;
-    this.threads = threads;
-    rpc.handleBlocking(
+    this.loop = loop;
+    rpc.handleOnDataPath(
         ClusterRpc.Request.LONG_BEGIN,
         (in, out) -> {
-          String id = in.text();
-          jobs.put(id, new Job(begin(in.text(), in), memory));
-          respond(id, 0, out);
+          long id = in.number();
+          Job job = new Job(begin(in.text(), in), memory);
+          job.askedNanos = loop.nanos();
+          jobs.put(id, job);
+          return respond(id, 0, out);
         });
-    rpc.handleBlocking(
-        ClusterRpc.Request.LONG_NEXT, (in, out) -> respond(in.text(), (int) in.number(), out));
+    rpc.handleOnDataPath(
+        ClusterRpc.Request.LONG_NEXT, (in, out) -> respond(in.number(), (int) in.number(), out));
   }
 
-  /** Registers a handler, which runs on a worker. Its {@link CommandError} reaches the sender. */
-  public void handle(ClusterRpc.Request request, Function<WireReader, byte[]> handler) {
-    handlers.put(request.name(), handler);
+  /**
+   * Registers a handler that runs in the background. Its {@link CommandError} reaches the sender.
+   */
+  public void handleBlocking(ClusterRpc.Request request, Function<WireReader, byte[]> handler) {
+    handlers.put(request.name(), in -> loop.inBackground(() -> handler.apply(in)));
   }
 
-  /** Sends a request to any node, also to this one, without blocking. */
+  /** As {@link #handleBlocking}, for an operation on the control loop. */
+  public void handleAsync(
+      ClusterRpc.Request request, Function<WireReader, CompletableFuture<byte[]>> handler) {
+    handlers.put(request.name(), in -> loop.submit(() -> handler.apply(in)));
+  }
+
+  /** Sends a request to any node, also to this one. The result completes in any thread. */
   public CompletableFuture<byte[]> send(
       NodeAddress node, ClusterRpc.Request request, Consumer<WireWriter> arguments) {
     if (node.equals(self)) {
       return begin(request.name(), new WireReader(new WireWriter().value(arguments).toBytes()));
     }
-    String id = UUID.randomUUID().toString();
+    long id = loop.newId();
     CompletableFuture<byte[]> response = new CompletableFuture<>();
     HeapLease lease = new HeapLease(memory);
     receive(
         rpc.send(
             node,
             ClusterRpc.Request.LONG_BEGIN,
-            out -> out.text(id).text(request).value(arguments)),
+            out -> out.number(id).text(request).value(arguments)),
         node,
         id,
         new ByteArrayOutputStream(),
@@ -102,7 +113,7 @@ public final class LongRequests {
   private void receive(
       CompletableFuture<WireReader> piece,
       NodeAddress node,
-      String id,
+      long id,
       ByteArrayOutputStream received,
       HeapLease lease,
       CompletableFuture<byte[]> response) {
@@ -120,7 +131,7 @@ public final class LongRequests {
                         rpc.send(
                             node,
                             ClusterRpc.Request.LONG_NEXT,
-                            out -> out.text(id).number(received.size())),
+                            out -> out.number(id).number(received.size())),
                         node,
                         id,
                         received,
@@ -145,33 +156,44 @@ public final class LongRequests {
   }
 
   private CompletableFuture<byte[]> begin(String name, WireReader in) {
-    Function<WireReader, byte[]> handler = handlers.get(name);
+    var handler = handlers.get(name);
     if (handler == null) {
       throw CommandError.of("ERR This version does not know the request " + name);
     }
-    return threads.compute(() -> handler.apply(in));
+    return handler.apply(in);
   }
 
   /**
    * Writes the piece from an offset on, which is empty while the job runs, and whether it is last.
    */
-  private void respond(String id, int offset, WireWriter out) {
+  private CompletableFuture<?> respond(long id, int offset, WireWriter out) {
     Job job = jobs.get(id);
     if (job == null) {
       throw CommandError.of("TRYAGAIN Another node has aborted the request");
     }
-    job.askedNanos = System.nanoTime();
-    if (!ClusterThreads.await(
-        Timeouts.completeOnTimeout(
-            job.response.handle((bytes, failure) -> true),
-            false,
-            POLL_MILLIS,
-            TimeUnit.MILLISECONDS))) {
-      out.bytes(new byte[0]).flag(false);
-      return;
-    }
+    job.askedNanos = loop.nanos();
+    CompletableFuture<Boolean> hasEnded = job.response.handle((bytes, failure) -> true);
+    Scheduler.Timer timeout = loop.after(POLL_MILLIS, () -> hasEnded.complete(false));
+    return hasEnded.thenAccept(
+        ended -> {
+          timeout.cancel();
+          if (ended) {
+            writePiece(id, job, offset, out);
+          } else {
+            out.bytes(new byte[0]).flag(false);
+          }
+        });
+  }
+
+  private void writePiece(long id, Job job, int offset, WireWriter out) {
     jobs.remove(id);
-    byte[] response = ClusterThreads.await(job.response);
+    byte[] response =
+        job.response
+            .exceptionally(
+                failure -> {
+                  throw Futures.asCommandError(failure);
+                })
+            .join();
     int end = Math.min(response.length - offset, PIECE_BYTES) + offset;
     if (end < response.length) {
       jobs.put(id, job);
@@ -181,11 +203,11 @@ public final class LongRequests {
     out.bytes(Arrays.copyOfRange(response, offset, end)).flag(end == response.length);
   }
 
-  /** Forgets the responses whose senders have stopped asking. For the timer. */
+  /** Forgets the responses whose senders have stopped asking. */
   public void tick() {
     jobs.forEach(
         (id, job) -> {
-          if (System.nanoTime() - job.askedNanos > ABANDONED_NANOS && jobs.remove(id, job)) {
+          if (loop.nanos() - job.askedNanos > ABANDONED_NANOS && jobs.remove(id, job)) {
             job.forget();
           }
         });

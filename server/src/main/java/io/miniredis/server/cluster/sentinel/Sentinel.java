@@ -4,7 +4,6 @@ import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
 import io.miniredis.server.cluster.gossip.Announcement;
 import io.miniredis.server.cluster.gossip.Heartbeats;
-import io.miniredis.server.cluster.group.Failover;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.LeaderWatch;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
@@ -52,7 +51,7 @@ public final class Sentinel {
   private volatile @Nullable Node master;
   private volatile boolean down;
 
-  // for the timer: the state that events have reported
+  // for the control loop: the state that events have reported
   private @Nullable Announcement reportedMaster;
   private final Map<NodeAddress, Boolean> reportedUp = new HashMap<>();
 
@@ -60,7 +59,6 @@ public final class Sentinel {
       LeaderWatch watch,
       GroupMember member,
       Heartbeats heartbeats,
-      Failover failover,
       ClusterRpc rpc,
       Users users,
       Config config) {
@@ -69,14 +67,14 @@ public final class Sentinel {
     this.heartbeats = heartbeats;
     this.rpc = rpc;
     this.config = config;
-    rpc.handleBlocking(
+    rpc.handleAsync(
         ClusterRpc.Request.RESIGN,
         (in, out) -> {
           User anonymous = users.defaultUser(); // the leader decides, since its users are current
           if (!in.flag() && !(anonymous.needsNoPassword() && anonymous.isUnlimited())) {
             throw NOT_PERMITTED;
           }
-          failover.handOver(heartbeats.mostCurrentReplica().orElseThrow(() -> NO_SUCCESSOR));
+          return member.handOver(heartbeats.mostCurrentReplica().orElseThrow(() -> NO_SUCCESSOR));
         });
   }
 
@@ -174,7 +172,9 @@ public final class Sentinel {
     return rpc.send(leader.address, ClusterRpc.Request.RESIGN, out -> out.flag(authenticated));
   }
 
-  /** Adopts the state of the {@link LeaderWatch}, and publishes its changes. For the timer. */
+  /**
+   * Adopts the state of the {@link LeaderWatch}, and publishes its changes. For the control loop.
+   */
   public void update() {
     if (config.integer(Settings.SENTINEL_PORT) == 0) {
       return;

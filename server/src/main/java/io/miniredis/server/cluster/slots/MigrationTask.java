@@ -1,6 +1,5 @@
 package io.miniredis.server.cluster.slots;
 
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.engine.clock.Clock;
@@ -86,11 +85,14 @@ public final class MigrationTask {
     return true;
   }
 
-  /** Waits for the end, and throws a {@link CommandError} unless the slots have moved. */
-  public void await() {
-    if (ClusterThreads.await(end) != State.COMPLETED) {
-      throw CommandError.of("ERR " + lastError);
-    }
+  /** Completes in any thread when the slots have moved, or fails with a {@link CommandError}. */
+  public CompletableFuture<Void> completion() {
+    return end.thenAccept(
+        result -> {
+          if (result != State.COMPLETED) {
+            throw CommandError.of("ERR " + lastError);
+          }
+        });
   }
 
   /** The fields of the reply, in their order: strings and longs. */

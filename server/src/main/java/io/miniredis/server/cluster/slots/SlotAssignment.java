@@ -1,5 +1,7 @@
 package io.miniredis.server.cluster.slots;
 
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.GroupStateEditor;
 import io.miniredis.server.cluster.gossip.Heartbeats;
@@ -14,13 +16,14 @@ import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.cluster.topology.Topology;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the slots of this group by hand: CLUSTER ADDSLOTS, DELSLOTS, SETSLOT. The methods wait
- * for the commit, so they are not for an event loop, and report failures as {@link CommandError}.
+ * Changes the slots of this group by hand: CLUSTER ADDSLOTS, DELSLOTS, SETSLOT. For the control
+ * loop. The results complete with the commit, or fail with a {@link CommandError}.
  */
 public final class SlotAssignment {
   private static final Logger LOG = LoggerFactory.getLogger(SlotAssignment.class);
@@ -31,6 +34,7 @@ public final class SlotAssignment {
   private final GroupStateEditor editor;
   private final Heartbeats heartbeats;
   private final ClusterRpc rpc;
+  private final ControlLoop loop;
   private final Migrations migrations;
   private final SlotImporter importer;
   private final ReplicatedKeyspace keyspace;
@@ -42,6 +46,7 @@ public final class SlotAssignment {
       GroupStateEditor editor,
       Heartbeats heartbeats,
       ClusterRpc rpc,
+      ControlLoop loop,
       Migrations migrations,
       SlotImporter importer,
       ReplicatedKeyspace keyspace) {
@@ -51,14 +56,15 @@ public final class SlotAssignment {
     this.editor = editor;
     this.heartbeats = heartbeats;
     this.rpc = rpc;
+    this.loop = loop;
     this.migrations = migrations;
     this.importer = importer;
     this.keyspace = keyspace;
-    rpc.handleBlocking(ClusterRpc.Request.ADOPT_SLOT, (in, out) -> adopt(SlotSet.readSlot(in)));
+    rpc.handleAsync(ClusterRpc.Request.ADOPT_SLOT, (in, out) -> adopt(SlotSet.readSlot(in)));
   }
 
-  public void add(SlotSet slots) {
-    change(
+  public CompletableFuture<Void> add(SlotSet slots) {
+    return change(
         state -> {
           refuse(slots.intersection(view.topology().assigned()), "ERR Slot %s is already busy");
           requireTrimmed(state, slots);
@@ -70,13 +76,13 @@ public final class SlotAssignment {
    * Takes the share that {@code cluster-nodes} gives a new group, once the other groups are known.
    * Slots that have an owner stay there: their keys would be lost.
    */
-  public void takeFoundingShare() {
+  public CompletableFuture<Void> takeFoundingShare() {
     if (view.state().group.epoch() != 0
         || layout.cofounders().isEmpty()
         || !layout.cofounders().stream().allMatch(this::isKnown)) {
-      return;
+      return Futures.done();
     }
-    change(
+    return change(
         state -> {
           SlotSet busy = layout.slots().intersection(view.topology().assigned());
           if (state.group.epoch() == 0) {
@@ -96,9 +102,9 @@ public final class SlotAssignment {
     return members.stream().anyMatch(each -> view.topology().groupOfNode(each.id()) != null);
   }
 
-  /** Gives up slots. Their keys stay. */
-  public void remove(SlotSet slots) {
-    change(
+  /** Releases slots. Their keys stay. */
+  public CompletableFuture<Void> remove(SlotSet slots) {
+    return change(
         state -> {
           refuse(slots.minus(view.topology().assigned()), "ERR Slot %s is already unassigned");
           refuse(slots.minus(state.group.slots()), "ERR I'm not the owner of hash slot %s");
@@ -106,8 +112,8 @@ public final class SlotAssignment {
         });
   }
 
-  public void removeAll() {
-    change(
+  public CompletableFuture<Void> removeAll() {
+    return change(
         state -> {
           if (!keyspace.isEmpty()) {
             throw CommandError.of("ERR DB must be empty to perform CLUSTER FLUSHSLOTS.");
@@ -117,8 +123,8 @@ public final class SlotAssignment {
   }
 
   /** Deletes the keys of slots that this group does not serve. */
-  public void trim(SlotSet slots) {
-    change(
+  public CompletableFuture<Void> trim(SlotSet slots) {
+    return change(
         state -> {
           refuse(slots.intersection(state.group.slots()), "ERR the slot %s is served by this node");
           if (state.isAnyOpen(slots)) {
@@ -129,17 +135,17 @@ public final class SlotAssignment {
   }
 
   /** Makes the epoch of this group the highest; false if it is that already. */
-  public boolean bumpEpoch() {
+  public CompletableFuture<Boolean> bumpEpoch() {
     Topology topology = view.topology();
     if (topology.epoch() > 0 && topology.own().epoch() == topology.epoch()) {
-      return false;
+      return CompletableFuture.completedFuture(false);
     }
-    change(state -> state.addSlots(SlotSet.EMPTY, view.topology().epoch() + 1));
-    return true;
+    return change(state -> state.addSlots(SlotSet.EMPTY, view.topology().epoch() + 1))
+        .thenApply(done -> true);
   }
 
-  public void setMigrating(int slot, String target) {
-    change(
+  public CompletableFuture<Void> setMigrating(int slot, String target) {
+    return change(
         state -> {
           refuse(
               SlotSet.range(slot, slot).minus(state.group.slots()),
@@ -148,9 +154,9 @@ public final class SlotAssignment {
         });
   }
 
-  public void setImporting(int slot, String source) {
+  public CompletableFuture<Void> setImporting(int slot, String source) {
     SlotSet one = SlotSet.range(slot, slot);
-    change(
+    return change(
         state -> {
           refuse(
               one.intersection(state.group.slots()), "ERR I'm already the owner of hash slot %s");
@@ -159,8 +165,8 @@ public final class SlotAssignment {
         });
   }
 
-  public void setStable(int slot) {
-    change(
+  public CompletableFuture<Void> setStable(int slot) {
+    return change(
         state -> {
           state.migrating.remove(slot);
           state.importing.remove(slot);
@@ -168,37 +174,40 @@ public final class SlotAssignment {
   }
 
   /** Makes all slots stable. */
-  public void closeAll() {
+  public CompletableFuture<Void> closeAll() {
     if (view.state().isAnyOpen(SlotSet.ALL)) {
-      change(
+      return change(
           state -> {
             state.migrating.clear();
             state.importing.clear();
           });
     }
+    return Futures.done();
   }
 
   /** Gives a slot to a master. The previous owner must agree, and have no key of it. */
-  public void setOwner(int slot, String id) {
+  public CompletableFuture<Void> setOwner(int slot, String id) {
     GroupInfo target = master(id, "ERR Unknown node ");
     if (target.leader().equals(view.self())) {
-      adopt(slot);
+      return adopt(slot);
     } else if (!target.slots().contains(slot)) {
-      rpc.call(target.leader(), ClusterRpc.Request.ADOPT_SLOT, out -> out.number(slot));
-      heartbeats.exchange(target.leader());
+      return rpc.call(target.leader(), ClusterRpc.Request.ADOPT_SLOT, out -> out.number(slot))
+          .thenCompose(adopted -> heartbeats.exchange(target.leader()));
     }
+    return Futures.done();
   }
 
-  private void adopt(int slot) {
+  private CompletableFuture<Void> adopt(int slot) {
     Topology topology = view.topology();
     SlotSet one = SlotSet.range(slot, slot);
     if (!topology.assigned().contains(slot)) {
-      add(one);
+      return add(one);
     } else if (!topology.own().slots().contains(slot)) {
-      importer.start(one, false).await();
+      return importer.start(one, false).thenCompose(task -> loop.adopt(task.completion()));
     } else if (view.state().isAnyOpen(one)) {
-      setStable(slot);
+      return setStable(slot);
     }
+    return Futures.done();
   }
 
   private GroupInfo otherMaster(String id) {
@@ -230,12 +239,15 @@ public final class SlotAssignment {
     }
   }
 
-  private void change(Consumer<GroupState> edit) {
-    member.awaitElection();
-    member.commit(
-        () -> {
-          migrations.requireNone();
-          editor.update(edit);
-        });
+  private CompletableFuture<Void> change(Consumer<GroupState> edit) {
+    return member
+        .whenElected()
+        .thenCompose(
+            elected ->
+                member.commit(
+                    () -> {
+                      migrations.requireNone();
+                      editor.update(edit);
+                    }));
   }
 }

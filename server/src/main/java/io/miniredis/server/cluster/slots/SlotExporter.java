@@ -1,5 +1,7 @@
 package io.miniredis.server.cluster.slots;
 
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.GroupStateEditor;
 import io.miniredis.server.cluster.gossip.Heartbeats;
@@ -26,6 +28,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,6 +52,7 @@ public final class SlotExporter {
   private final GroupStateEditor editor;
   private final Heartbeats heartbeats;
   private final ClusterRpc rpc;
+  private final ControlLoop loop;
   private final Migrations migrations;
   private final SlotKeys keys;
   private final SlotRouter router;
@@ -63,6 +67,7 @@ public final class SlotExporter {
       GroupStateEditor editor,
       Heartbeats heartbeats,
       ClusterRpc rpc,
+      ControlLoop loop,
       Migrations migrations,
       SlotKeys keys,
       SlotRouter router,
@@ -74,16 +79,16 @@ public final class SlotExporter {
     this.editor = editor;
     this.heartbeats = heartbeats;
     this.rpc = rpc;
+    this.loop = loop;
     this.migrations = migrations;
     this.keys = keys;
     this.router = router;
     this.keyspace = keyspace;
     this.memory = memory;
     this.clock = clock;
-    rpc.handleBlocking(
-        ClusterRpc.Request.EXPORT_BEGIN, (in, out) -> member.commit(() -> begin(in)));
-    rpc.handleBlocking(ClusterRpc.Request.EXPORT_NEXT, this::next);
-    rpc.handleBlocking(ClusterRpc.Request.EXPORT_END, (in, out) -> settle());
+    rpc.handleAsync(ClusterRpc.Request.EXPORT_BEGIN, (in, out) -> member.commit(() -> begin(in)));
+    rpc.handleAsync(ClusterRpc.Request.EXPORT_NEXT, this::next);
+    rpc.handleAsync(ClusterRpc.Request.EXPORT_END, (in, out) -> settle());
   }
 
   private void begin(WireReader in) {
@@ -115,50 +120,60 @@ public final class SlotExporter {
   /**
    * Responds with the next piece of a batch, whether more of it follow, and whether it is the last.
    */
-  private void next(WireReader in, WireWriter out) {
+  private CompletableFuture<Void> next(WireReader in, WireWriter out) {
     Export export = current;
     if (export == null || !export.handoff.attempt().equals(in.text())) {
       throw GONE;
     }
-    export.usedNanos = System.nanoTime();
-    if (export.batch.size() == 0) {
-      member.commit(export.leadership, export::fillBatch);
-    }
-    out.bytes(export.batch.take(2 * BATCH_BYTES))
-        .flag(export.batch.size() > 0)
-        .flag(export.released)
-        .number(view.topology().epoch());
+    export.usedNanos = loop.nanos();
+    return (export.batch.size() == 0
+            ? member.commit(export.leadership, export::fillBatch)
+            : Futures.done())
+        .thenRun(
+            () ->
+                out.bytes(export.batch.take(2 * BATCH_BYTES))
+                    .flag(export.batch.size() > 0)
+                    .flag(export.released)
+                    .number(view.topology().epoch()));
   }
 
   /** Asks the target for the outcome of the open export or handoff, and ends it if there is one. */
-  public void settle() {
+  public CompletableFuture<Void> settle() {
     Export export = current;
-    if (export != null && export.isAbandoned()) {
-      member.exclusively(() -> endExport(export.handoff, false));
-    }
-    GroupState.Handoff handoff = export == null ? view.state().handoff : export.handoff;
-    if (handoff == null || member.serving() == null) {
-      return;
-    }
-    SlotImporter.Outcome outcome = outcome(handoff);
-    if (outcome != SlotImporter.Outcome.OPEN) {
-      member.commit(() -> end(handoff, outcome == SlotImporter.Outcome.TAKEN));
-    }
+
+    return (export != null && export.isAbandoned()
+            ? loop.exclusively(() -> endExport(export.handoff, false))
+            : Futures.done())
+        .thenCompose(done -> settle(export == null ? view.state().handoff : export.handoff));
   }
 
-  private SlotImporter.Outcome outcome(GroupState.Handoff handoff) {
-    GroupInfo target = view.topology().group(handoff.target());
-    if (target == null) { // forgotten or founded anew
-      return SlotImporter.Outcome.DECLINED;
+  private CompletableFuture<Void> settle(GroupState.@Nullable Handoff handoff) {
+    if (handoff == null || member.serving() == null) {
+      return Futures.done();
     }
-    WireReader in =
-        rpc.call(
+    return outcome(handoff)
+        .thenCompose(
+            outcome ->
+                outcome == SlotImporter.Outcome.OPEN
+                    ? Futures.done()
+                    : member.commit(() -> end(handoff, outcome == SlotImporter.Outcome.TAKEN)));
+  }
+
+  private CompletableFuture<SlotImporter.Outcome> outcome(GroupState.Handoff handoff) {
+    GroupInfo target = view.topology().group(handoff.target());
+    if (target == null) { // forgotten, or bootstrapped again
+      return CompletableFuture.completedFuture(SlotImporter.Outcome.DECLINED);
+    }
+    return rpc.call(
             target.leader(),
             ClusterRpc.Request.IMPORT_OUTCOME,
-            out -> out.text(target.id()).text(handoff.attempt()));
-    SlotImporter.Outcome outcome = SlotImporter.Outcome.valueOf(in.text());
-    heartbeats.learn(ClusterMetadata.read(in));
-    return outcome;
+            out -> out.text(target.id()).text(handoff.attempt()))
+        .thenApply(
+            in -> {
+              SlotImporter.Outcome outcome = SlotImporter.Outcome.valueOf(in.text());
+              heartbeats.learn(ClusterMetadata.read(in));
+              return outcome;
+            });
   }
 
   private void end(GroupState.Handoff handoff, boolean taken) {
@@ -199,9 +214,9 @@ public final class SlotExporter {
     final Leadership leadership = member.requireServing();
     final Set<String> written = ConcurrentHashMap.newKeySet();
     final HeapLease lease = new HeapLease(memory); // of the batch
-    volatile KeyBatch batch = new KeyBatch();
-    volatile long usedNanos = System.nanoTime();
-    volatile boolean released;
+    KeyBatch batch = new KeyBatch();
+    long usedNanos = loop.nanos();
+    boolean released;
     private final long flushes = keys.flushes();
     private final Deque<String> scanned = new ArrayDeque<>();
     private final Set<String> linked = new HashSet<>();
@@ -216,9 +231,7 @@ public final class SlotExporter {
     }
 
     boolean isAbandoned() {
-      return leadership.hasEnded()
-          || !task.isActive()
-          || System.nanoTime() - usedNanos > IDLE_NANOS;
+      return leadership.hasEnded() || !task.isActive() || loop.nanos() - usedNanos > IDLE_NANOS;
     }
 
     void fillBatch() {

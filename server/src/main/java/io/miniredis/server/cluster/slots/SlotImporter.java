@@ -3,6 +3,8 @@ package io.miniredis.server.cluster.slots;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.backport.Lists;
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.GroupStateEditor;
 import io.miniredis.server.cluster.gossip.Heartbeats;
@@ -10,8 +12,8 @@ import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.Leadership;
 import io.miniredis.server.cluster.group.ReplicatedKeyspace;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.rpc.WireReader;
+import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.topology.ClusterIds;
 import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.cluster.topology.SlotSet;
@@ -23,7 +25,8 @@ import io.miniredis.server.engine.spec.CommandError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +68,7 @@ public final class SlotImporter {
   private final GroupStateEditor editor;
   private final Heartbeats heartbeats;
   private final ClusterRpc rpc;
-  private final ClusterThreads threads;
+  private final ControlLoop loop;
   private final Migrations migrations;
   private final SlotKeys keys;
   private final SlotTrimmer trimmer;
@@ -73,7 +76,7 @@ public final class SlotImporter {
   private final MemoryBudget memory;
   private final Clock clock;
   private final Runnable onChange;
-  private final Consumer<SlotSet> beforeTakeover;
+  private final Function<SlotSet, CompletableFuture<Void>> beforeTakeover;
   private volatile @Nullable Import current; // replaced under the locks of all shards
 
   public SlotImporter(
@@ -82,7 +85,7 @@ public final class SlotImporter {
       GroupStateEditor editor,
       Heartbeats heartbeats,
       ClusterRpc rpc,
-      ClusterThreads threads,
+      ControlLoop loop,
       Migrations migrations,
       SlotKeys keys,
       SlotTrimmer trimmer,
@@ -90,14 +93,14 @@ public final class SlotImporter {
       MemoryBudget memory,
       Clock clock,
       Runnable onChange,
-      Consumer<SlotSet> beforeTakeover) {
+      Function<SlotSet, CompletableFuture<Void>> beforeTakeover) {
     this.beforeTakeover = beforeTakeover;
     this.view = view;
     this.member = member;
     this.editor = editor;
     this.heartbeats = heartbeats;
     this.rpc = rpc;
-    this.threads = threads;
+    this.loop = loop;
     this.migrations = migrations;
     this.keys = keys;
     this.trimmer = trimmer;
@@ -105,12 +108,12 @@ public final class SlotImporter {
     this.memory = memory;
     this.clock = clock;
     this.onChange = onChange;
-    rpc.handleBlocking(
+    rpc.handleAsync(
         ClusterRpc.Request.IMPORT_OUTCOME,
-        (in, out) -> {
-          member.commit(() -> out.text(outcome(in.text(), in.text())));
-          view.metadata().write(out);
-        });
+        (in, out) ->
+            member
+                .commit(() -> out.text(outcome(in.text(), in.text())))
+                .thenRun(() -> view.metadata().write(out)));
   }
 
   private Outcome outcome(String group, String attempt) {
@@ -126,34 +129,37 @@ public final class SlotImporter {
         : Outcome.DECLINED;
   }
 
-  /** Begins to import slots of one other group. Not for an event loop. */
-  public MigrationTask start(SlotSet slots) {
+  /** Begins to import slots of one other group. */
+  public CompletableFuture<MigrationTask> start(SlotSet slots) {
     return start(slots, true);
   }
 
   /**
    * @param withKeys false for one slot whose keys MIGRATE has moved
    */
-  MigrationTask start(SlotSet slots, boolean withKeys) {
+  CompletableFuture<MigrationTask> start(SlotSet slots, boolean withKeys) {
     if (member.serving() == null) {
       throw CommandError.of("ERR slot migration not allowed on replica.");
     }
     Import next = new Import(slots, source(slots), withKeys);
-    member.exclusively(
-        () -> {
-          migrations.requireNone();
-          source(slots); // another import may just have taken them
-          if (withKeys && view.state().isAnyOpen(slots)) {
-            throw NOT_STABLE;
-          }
-          current = next;
-          migrations.beginImport(next.task);
-        });
-    if (withKeys) {
-      migrations.archive(next.task);
-    }
-    threads.onWorker(next::run);
-    return next.task;
+    return loop.exclusively(
+            () -> {
+              migrations.requireNone();
+              source(slots); // another import may just have taken them
+              if (withKeys && view.state().isAnyOpen(slots)) {
+                throw NOT_STABLE;
+              }
+              current = next;
+              migrations.beginImport(next.task);
+              if (withKeys) {
+                migrations.archive(next.task);
+              }
+            })
+        .thenApply(
+            begun -> {
+              Futures.start(next::run);
+              return next.task;
+            });
   }
 
   private GroupInfo source(SlotSet slots) {
@@ -183,94 +189,126 @@ public final class SlotImporter {
       this.withKeys = withKeys;
       task =
           new MigrationTask(
-              clock, view.self(), ClusterIds.next(clock), slots, source.leader(), view.self());
+              clock,
+              view.self(),
+              ClusterIds.next(clock, loop::newId),
+              slots,
+              source.leader(),
+              view.self());
     }
 
-    void run() {
-      try {
-        for (int retry = 0;
-            retry <= (withKeys ? MAX_RETRIES : 0) && task.isActive() && !leadership.hasEnded();
-            retry++) {
-          task.retries = retry;
-          ClusterThreads.sleep(retry * RETRY_MILLIS);
-          tryOnce();
-        }
-      } finally {
-        task.finish(MigrationTask.State.FAILED);
-        onChange.run();
+    CompletableFuture<?> run() {
+      return Futures.repeat(this::tryOnce)
+          .whenComplete(
+              (done, failure) -> {
+                task.finish(MigrationTask.State.FAILED);
+                onChange.run();
+              });
+    }
+
+    /** Yields whether to try again. */
+    private CompletableFuture<Boolean> tryOnce() {
+      return Futures.succeeds(() -> importFrom(source(task.slots)), this::failed)
+          .thenCompose(
+              succeeded -> {
+                if (succeeded
+                    || !withKeys
+                    || task.retries == MAX_RETRIES
+                    || !task.isActive()
+                    || leadership.hasEnded()) {
+                  return CompletableFuture.completedFuture(false);
+                }
+                long retries = task.retries + 1;
+                task.retries = retries;
+                return loop.delay(retries * RETRY_MILLIS);
+              });
+    }
+
+    private void failed(CommandError error) {
+      if (task.isActive()) {
+        task.lastError = error.line().replaceFirst("^ERR ", "");
+        LOG.warn("Importing the slots {} failed: {}", task.slots, task.lastError);
       }
     }
 
-    private void tryOnce() {
-      try {
-        GroupInfo source = source(task.slots);
-        attempt = ClusterIds.next(clock);
-        try {
-          prepare(source);
-          transfer(source);
-        } finally {
-          attempt = "";
+    private CompletableFuture<Void> importFrom(GroupInfo source) {
+      attempt = ClusterIds.next(clock, loop::newId);
+      CompletableFuture<Boolean> moved =
+          prepare(source).thenCompose(begun -> Futures.repeat(() -> transferBatch(source)));
+      return moved
+          .handle((done, failure) -> attempt = "")
           // only a shortcut: the source also asks by itself
-          ClusterThreads.await(
-              rpc.send(source.leader(), ClusterRpc.Request.EXPORT_END, out -> {})
-                  .handle((in, failure) -> true));
-        }
-        LOG.info("Imported the slots {} from {}", task.slots, source.leader().endpoint());
-        task.finish(MigrationTask.State.COMPLETED);
-      } catch (CommandError e) {
-        if (task.isActive()) {
-          task.lastError = e.line().replaceFirst("^ERR ", "");
-          LOG.warn("Importing the slots {} failed: {}", task.slots, task.lastError);
-        }
+          .thenCompose(ended -> rpc.call(source.leader(), ClusterRpc.Request.EXPORT_END, out -> {}))
+          .handle((in, failure) -> moved.join())
+          .thenRun(
+              () -> {
+                LOG.info("Imported the slots {} from {}", task.slots, source.leader().endpoint());
+                task.finish(MigrationTask.State.COMPLETED);
+              });
+    }
+
+    private CompletableFuture<Void> prepare(GroupInfo source) {
+      return heartbeats
+          .exchange(source.leader()) // the source must know this group
+          .thenCompose(known -> step(this::markAsGarbage))
+          .thenCompose(
+              marked ->
+                  view.state().garbage.intersection(task.slots).isEmpty()
+                      ? Futures.done()
+                      : trimmer.deleteKeys(task.slots, this::step))
+          .thenCompose(
+              deleted -> rpc.call(source.leader(), ClusterRpc.Request.EXPORT_BEGIN, this::describe))
+          .thenRun(() -> task.enter(MigrationTask.State.ACCUMULATE_BUFFER));
+    }
+
+    /** The copied keys are deleted again, unless the slots are taken. */
+    private void markAsGarbage() {
+      flushes = keys.flushes();
+      if (withKeys) {
+        editor.update(state -> state.garbage = state.garbage.plus(task.slots));
       }
     }
 
-    private void prepare(GroupInfo source) {
-      heartbeats.exchange(source.leader()); // the source must know this group
-      step(
-          () -> {
-            flushes = keys.flushes();
-            if (withKeys) {
-              editor.update(state -> state.garbage = state.garbage.plus(task.slots));
-            }
-          });
-      if (!view.state().garbage.intersection(task.slots).isEmpty()) {
-        trimmer.deleteKeys(task.slots, this::step);
-      }
-      rpc.call(
-          source.leader(),
-          ClusterRpc.Request.EXPORT_BEGIN,
-          out ->
-              out.text(attempt)
-                  .text(view.state().group.id())
-                  .value(task.slots::write)
-                  .text(task.id())
-                  .text(view.self())
-                  .flag(withKeys));
-      task.enter(MigrationTask.State.ACCUMULATE_BUFFER);
+    private void describe(WireWriter out) {
+      out.text(attempt).text(view.state().group.id()).value(task.slots::write);
+      out.text(task.id()).text(view.self()).flag(withKeys);
     }
 
-    private void transfer(GroupInfo source) {
-      while (true) {
-        try (HeapLease lease = new HeapLease(memory)) {
-          List<byte[]> pieces = new ArrayList<>();
-          WireReader in;
-          do {
-            in =
-                rpc.call(source.leader(), ClusterRpc.Request.EXPORT_NEXT, out -> out.text(attempt));
-            pieces.add(in.bytes());
-            lease.reserve(Lists.last(pieces).length);
-          } while (in.flag());
-          byte[] batch = join(pieces, lease);
-          if (in.flag()) {
-            long epoch = in.number();
-            beforeTakeover.accept(task.slots);
-            step(() -> take(batch, source, epoch));
-            return;
-          }
-          step(() -> store(batch));
-        }
-      }
+    /** Yields whether more batches follow. */
+    private CompletableFuture<Boolean> transferBatch(GroupInfo source) {
+      HeapLease lease = new HeapLease(memory);
+      List<byte[]> pieces = new ArrayList<>();
+      return fetch(source, pieces, lease)
+          .thenCompose(
+              in -> {
+                if (!in.flag()) {
+                  return step(() -> store(join(pieces, lease))).thenApply(stored -> true);
+                }
+                long epoch = in.number();
+                return beforeTakeover
+                    .apply(task.slots)
+                    .thenCompose(ready -> step(() -> take(join(pieces, lease), source, epoch)))
+                    .thenApply(taken -> false);
+              })
+          .whenComplete((more, failure) -> lease.close());
+    }
+
+    /** Collects the pieces of a batch, and yields the rest of the last response. */
+    private CompletableFuture<WireReader> fetch(
+        GroupInfo source, List<byte[]> pieces, HeapLease lease) {
+      return rpc.call(source.leader(), ClusterRpc.Request.EXPORT_NEXT, out -> out.text(attempt))
+          .thenCompose(
+              in -> {
+                pieces.add(in.bytes());
+                return loop.run(
+                        () ->
+                            lease.reserve(Lists.last(pieces).length)) // it may wait for a snapshot
+                    .thenCompose(
+                        reserved ->
+                            in.flag()
+                                ? fetch(source, pieces, lease)
+                                : CompletableFuture.completedFuture(in));
+              });
     }
 
     private static byte[] join(List<byte[]> pieces, HeapLease lease) {
@@ -305,8 +343,8 @@ public final class SlotImporter {
           });
     }
 
-    private void step(Runnable work) {
-      member.commit(
+    private CompletableFuture<Void> step(Runnable work) {
+      return member.commit(
           leadership,
           () -> {
             if (!task.isActive()) {

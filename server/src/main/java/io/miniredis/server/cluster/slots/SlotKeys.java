@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.KeyReader;
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.engine.keyspace.Databases;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.bytes.HashSlot;
@@ -47,13 +48,15 @@ public final class SlotKeys {
 
   private final Databases databases;
   private final KeyReader reader;
+  private final Ticker ticker;
   private volatile @Nullable Window window;
   private volatile long usedNanos;
   private long flushes;
 
-  public SlotKeys(Databases databases, KeyReader reader) {
+  public SlotKeys(Databases databases, KeyReader reader, Ticker ticker) {
     this.databases = databases;
     this.reader = reader;
+    this.ticker = ticker;
   }
 
   /** At most {@code limit} keys of a slot. */
@@ -81,7 +84,7 @@ public final class SlotKeys {
   }
 
   private Window windowOf(int slot) {
-    usedNanos = System.nanoTime();
+    usedNanos = ticker.nanos();
     Window last = window;
     if (last != null && last.number == slot / WINDOW_SLOTS) {
       return last;
@@ -154,7 +157,7 @@ public final class SlotKeys {
 
   /** Drops an unused window. Needs no lock. */
   public void tick() {
-    if (System.nanoTime() - usedNanos > WINDOW_NANOS) {
+    if (ticker.nanos() - usedNanos > WINDOW_NANOS) {
       window = null;
     }
   }

@@ -4,13 +4,13 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.miniredis.server.cluster.config.ClusterUsers;
+import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.gossip.ClientEndpoints;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.Exclusion;
 import io.miniredis.server.cluster.group.Alarms;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReadIndex;
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.cluster.topology.GroupState;
@@ -23,8 +23,11 @@ import io.miniredis.server.engine.client.ClusterRouting;
 import io.miniredis.server.engine.client.CommitBarrier;
 import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.spec.Arguments;
+import io.miniredis.server.engine.spec.CommandError;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,9 +55,10 @@ public final class SlotRouter implements ClusterRouting {
   private final Migrations migrations;
   private final SlotUsage usage;
   private final Config config;
+  private final ControlLoop loop;
   private final Supplier<ClusterGate> gates;
   private final Runnable onChange;
-  private long leaderSeenNanos = System.nanoTime();
+  private long leaderSeenNanos;
   private long handoffSeenNanos;
   private boolean warned;
   private GroupState.@Nullable Handoff lastHandoff;
@@ -77,6 +81,7 @@ public final class SlotRouter implements ClusterRouting {
       Migrations migrations,
       SlotUsage usage,
       Config config,
+      ControlLoop loop,
       Supplier<ClusterGate> gates,
       Runnable onChange) {
     this.view = view;
@@ -89,8 +94,10 @@ public final class SlotRouter implements ClusterRouting {
     this.migrations = migrations;
     this.usage = usage;
     this.config = config;
+    this.loop = loop;
     this.gates = gates;
     this.onChange = onChange;
+    leaderSeenNanos = loop.nanos();
   }
 
   @Override
@@ -234,12 +241,26 @@ public final class SlotRouter implements ClusterRouting {
   @Override
   public @Nullable String awaitRead() {
     long round = beginRead();
-    ClusterThreads.await(() -> !WAIT.equals(refusalOfDatasetIn(round)), MAX_ELECTION_MILLIS);
+    BooleanSupplier isDecided = () -> !WAIT.equals(refusalOfDatasetIn(round));
+    if (!isDecided.getAsBoolean()) {
+      loop.await(() -> loop.when(isDecided, MAX_ELECTION_MILLIS));
+    }
     String refusal = refusalOfDatasetIn(round);
     if (WAIT.equals(refusal)) {
       return member.leader() == null ? noLeader() : LoadingState.REPLY;
     }
     return refusal;
+  }
+
+  /** Completes when this node leads or has all writes so far, and fails if that takes too long. */
+  public CompletableFuture<Void> requireCurrent() {
+    return (lacksMajority() ? CompletableFuture.completedFuture(false) : readIndex.whenCurrent())
+        .thenAccept(
+            isCurrent -> {
+              if (!isCurrent) {
+                throw CommandError.of(member.leader() == null ? noLeader() : LoadingState.REPLY);
+              }
+            });
   }
 
   private @Nullable String refusalOfDatasetIn(long round) {
@@ -380,9 +401,11 @@ public final class SlotRouter implements ClusterRouting {
     usage.count(slot, nanos, command, replyBytes);
   }
 
-  /** Ends the wait of commands when an election or a handoff takes too long. For the timer. */
+  /**
+   * Ends the wait of commands when an election or a handoff takes too long. For the control loop.
+   */
   public void tick() {
-    long now = System.nanoTime();
+    long now = loop.nanos();
     GroupState.Handoff handoff = view.state().handoff;
     leaderSeenNanos = member.leader() == null ? leaderSeenNanos : now;
     handoffSeenNanos = handoff != null && handoff.equals(lastHandoff) ? handoffSeenNanos : now;

@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.slots;
 
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.GroupStateEditor;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.Leadership;
@@ -8,8 +9,9 @@ import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Deletes the keys of slots that have moved away or whose import has failed, in short steps. */
 public final class SlotTrimmer {
@@ -33,14 +35,14 @@ public final class SlotTrimmer {
   }
 
   /** Deletes all garbage, if this node leads. */
-  public void trim() {
+  public CompletableFuture<Void> trim() {
     Leadership leadership = member.serving();
     SlotSet slots = migrations.garbage();
     if (leadership == null || slots.isEmpty()) {
-      return;
+      return Futures.done();
     }
     List<MigrationTask> before = migrations.all();
-    Consumer<Runnable> step =
+    Function<Runnable, CompletableFuture<Void>> step =
         work ->
             member.commit(
                 leadership,
@@ -53,24 +55,28 @@ public final class SlotTrimmer {
                   }
                   work.run();
                 });
-    deleteKeys(slots, step);
-    step.accept(() -> editor.update(state -> state.garbage = state.garbage.minus(slots)));
+    return deleteKeys(slots, step)
+        .thenCompose(
+            deleted ->
+                step.apply(
+                    () -> editor.update(state -> state.garbage = state.garbage.minus(slots))));
   }
 
   /**
    * @param step runs work under the locks of all shards, and commits it
    */
-  void deleteKeys(SlotSet slots, Consumer<Runnable> step) {
+  CompletableFuture<Void> deleteKeys(
+      SlotSet slots, Function<Runnable, CompletableFuture<Void>> step) {
     AtomicLong cursor = new AtomicLong();
-    do {
-      step.accept(
-          () -> {
-            List<String> names = new ArrayList<>();
-            cursor.set(keys.scan(cursor.get(), slots, names));
-            KeyBatch batch = new KeyBatch();
-            names.forEach(batch::delete);
-            keyspace.execute(batch.toBytes());
-          });
-    } while (cursor.get() != 0);
+    Runnable deleteSome =
+        () -> {
+          List<String> names = new ArrayList<>();
+          cursor.set(keys.scan(cursor.get(), slots, names));
+          KeyBatch batch = new KeyBatch();
+          names.forEach(batch::delete);
+          keyspace.execute(batch.toBytes());
+        };
+    return Futures.withoutResult(
+        Futures.repeat(() -> step.apply(deleteSome).thenApply(done -> cursor.get() != 0)));
   }
 }

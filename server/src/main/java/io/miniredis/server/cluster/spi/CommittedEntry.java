@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.channels.WritableByteChannel;
+import java.util.concurrent.CompletableFuture;
 
 /** A proposed entry that a majority has stored. Valid during {@link StateMachine#apply} only. */
 public interface CommittedEntry {
@@ -19,6 +20,23 @@ public interface CommittedEntry {
 
   /** Reads the last snapshot, if any, and the entries between it and this one (exclusive). */
   void readHistory(History reader) throws IOException;
+
+  /**
+   * Finishes applying this entry once something has arrived, such as a snapshot from the leader.
+   * The log delivers no other event meanwhile, and the entry stays valid. It must be the last
+   * action of {@link StateMachine#apply}.
+   *
+   * @param download must not fail, and must end when the node does
+   */
+  default <T> void continueAfter(CompletableFuture<T> download, Continuation<T> rest)
+      throws IOException {
+    rest.accept(download.join());
+  }
+
+  /** The rest of the work on an entry. */
+  interface Continuation<T> {
+    void accept(T value) throws IOException;
+  }
 
   /** A point-in-time image of the state. */
   interface SnapshotSource extends AutoCloseable {

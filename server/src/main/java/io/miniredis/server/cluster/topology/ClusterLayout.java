@@ -1,6 +1,5 @@
 package io.miniredis.server.cluster.topology;
 
-import io.miniredis.server.cluster.rpc.ClusterThreads;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
@@ -161,7 +160,7 @@ public record ClusterLayout(
         nodes.stream().filter(node -> ports.contains(node.port())).toList();
     List<NodeAddress> matches =
         announced.isEmpty()
-            ? awaitLocal(candidates, ClusterLayout::isLocal, () -> ClusterThreads.sleep(1000))
+            ? awaitLocal(candidates, ClusterLayout::isLocal, ClusterLayout::pause)
             : candidates.stream().filter(node -> announced.equals(node.host())).toList();
     if (matches.size() != 1) {
       throw new ConfigException(
@@ -212,6 +211,16 @@ public record ClusterLayout(
     }
   }
 
+  /** The node does not exist yet, so its start waits in the caller's thread. */
+  private static void pause() {
+    try {
+      Thread.sleep(1000);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ConfigException("the start was interrupted");
+    }
+  }
+
   private static boolean isLocal(String host) {
     try {
       for (InetAddress address : InetAddress.getAllByName(host)) {
@@ -225,7 +234,7 @@ public record ClusterLayout(
     }
   }
 
-  /** The state of the group before its founding, on a server with so many databases. */
+  /** The state of the group before its founding, on a server with this number of databases. */
   public GroupState unfounded(int databases) {
     return new GroupState(
         new GroupForm(hasSlots, hasSlots ? 1 : databases),

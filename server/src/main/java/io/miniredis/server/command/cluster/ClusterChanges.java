@@ -1,5 +1,6 @@
 package io.miniredis.server.command.cluster;
 
+import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.cluster.slots.SlotAssignment;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -11,9 +12,9 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Case;
-import java.util.concurrent.Callable;
-import java.util.concurrent.Executors;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The subcommands that change slots or members. Each replies when its change is committed. */
 final class ClusterChanges {
@@ -30,7 +31,7 @@ final class ClusterChanges {
           .docs("3.0.0", "O(N) for N slots", "Assigns hash slots to this node.");
 
   static void addSlots(Call call, ClusterNode node) {
-    change(call, node.slots()::add, SlotArguments.list(call, 2));
+    change(call, node, node.slots()::add, SlotArguments.list(call, 2));
   }
 
   static final CommandSpec CLUSTER_ADDSLOTSRANGE =
@@ -39,7 +40,7 @@ final class ClusterChanges {
           .docs("7.0.0", "O(N) for N slots", "Assigns ranges of hash slots to this node.");
 
   static void addSlotsRange(Call call, ClusterNode node) {
-    change(call, node.slots()::add, SlotArguments.ranges(call, 2));
+    change(call, node, node.slots()::add, SlotArguments.ranges(call, 2));
   }
 
   static final CommandSpec CLUSTER_DELSLOTS =
@@ -47,7 +48,7 @@ final class ClusterChanges {
           .docs("3.0.0", "O(N) for N slots", "Removes hash slots from this node.");
 
   static void delSlots(Call call, ClusterNode node) {
-    change(call, node.slots()::remove, SlotArguments.list(call, 2));
+    change(call, node, node.slots()::remove, SlotArguments.list(call, 2));
   }
 
   static final CommandSpec CLUSTER_DELSLOTSRANGE =
@@ -56,7 +57,7 @@ final class ClusterChanges {
           .docs("7.0.0", "O(N) for N slots", "Removes ranges of hash slots from this node.");
 
   static void delSlotsRange(Call call, ClusterNode node) {
-    change(call, node.slots()::remove, SlotArguments.ranges(call, 2));
+    change(call, node, node.slots()::remove, SlotArguments.ranges(call, 2));
   }
 
   static final CommandSpec CLUSTER_FLUSHSLOTS =
@@ -64,7 +65,7 @@ final class ClusterChanges {
           .docs("3.0.0", "O(1)", "Removes all hash slots from this node.");
 
   static void flushSlots(Call call, ClusterNode node) {
-    change(call, node.slots()::removeAll);
+    change(call, node, node.slots()::removeAll);
   }
 
   static final CommandSpec TRIMSLOTS =
@@ -83,7 +84,7 @@ final class ClusterChanges {
     if (call.longArg(2) != (call.argc() - 3) / 2 || call.argc() % 2 == 0) {
       throw CommandError.of("ERR invalid number of ranges");
     }
-    change(call, node.slots()::trim, SlotArguments.ranges(call, 3));
+    change(call, node, node.slots()::trim, SlotArguments.ranges(call, 3));
   }
 
   static final CommandSpec CLUSTER_BUMPEPOCH =
@@ -92,7 +93,7 @@ final class ClusterChanges {
           .docs("3.0.0", "O(1)", "Increments the configuration epoch.");
 
   static void bumpEpoch(Call call, ClusterNode node) {
-    boolean bumped = offload(call, node.slots()::bumpEpoch);
+    boolean bumped = offload(call, node, node.slots()::bumpEpoch);
     call.reply().simple((bumped ? "BUMPED " : "STILL ") + node.topology().own().epoch());
   }
 
@@ -101,7 +102,7 @@ final class ClusterChanges {
           .docs("3.0.0", "O(1)", "Saves the configuration of the cluster.");
 
   static void saveConfig(Call call, ClusterNode node) {
-    change(call, node::sync);
+    change(call, node, node::sync);
   }
 
   static final CommandSpec CLUSTER_SETSLOT =
@@ -123,10 +124,10 @@ final class ClusterChanges {
     String other = call.arg(call.argc() - 1).toString();
     SlotAssignment slots = node.slots();
     switch (Case.upper(call.arg(3).toString())) {
-      case "STABLE" -> change(call, () -> slots.setStable(slot));
-      case "MIGRATING" -> change(call, () -> slots.setMigrating(slot, other));
-      case "IMPORTING" -> change(call, () -> slots.setImporting(slot, other));
-      case "NODE" -> change(call, () -> slots.setOwner(slot, other));
+      case "STABLE" -> change(call, node, () -> slots.setStable(slot));
+      case "MIGRATING" -> change(call, node, () -> slots.setMigrating(slot, other));
+      case "IMPORTING" -> change(call, node, () -> slots.setImporting(slot, other));
+      case "NODE" -> change(call, node, () -> slots.setOwner(slot, other));
       default -> throw BAD_SETSLOT;
     }
   }
@@ -146,7 +147,7 @@ final class ClusterChanges {
     } catch (IllegalArgumentException e) {
       throw CommandError.of("ERR Invalid node address specified: " + address);
     }
-    change(call, node.membership()::meet, other);
+    change(call, node, node.membership()::meet, other);
   }
 
   private static long port(Call call, int arg, String kind) {
@@ -161,7 +162,7 @@ final class ClusterChanges {
   static void forget(Call call, ClusterNode node) {
     String name = call.arg(2).toString();
     Session client = call.session();
-    change(call, () -> node.forget(name, client));
+    change(call, node, () -> node.forget(name, client));
   }
 
   static final CommandSpec CLUSTER_FAILOVER =
@@ -176,7 +177,7 @@ final class ClusterChanges {
     if (call.argc() == 3 && !call.argIs(2, "FORCE") && !call.argIs(2, "TAKEOVER")) {
       throw CommandError.SYNTAX;
     }
-    change(call, node::failover);
+    change(call, node, node::failover);
   }
 
   static final CommandSpec CLUSTER_VERIFY =
@@ -188,22 +189,25 @@ final class ClusterChanges {
 
   /** Replies OK only if all members were compared, and are equal. A repair follows the reply. */
   static void verify(Call call, ClusterNode node) {
-    change(call, node::verify);
+    change(call, node, node::verify);
   }
 
-  private static <T> void change(Call call, Consumer<T> work, T argument) {
-    change(call, () -> work.accept(argument));
+  private static <T> void change(
+      Call call, ClusterNode node, Function<T, CompletableFuture<Void>> operation, T argument) {
+    change(call, node, () -> operation.apply(argument));
   }
 
-  private static void change(Call call, Runnable work) {
-    call.reply().simple(offload(call, Executors.callable(work, "OK")));
+  private static void change(
+      Call call, ClusterNode node, Supplier<CompletableFuture<Void>> operation) {
+    offload(call, node, () -> operation.get().thenApply(done -> true));
+    call.reply().simple(SharedReplies.OK);
   }
 
   /** A transaction holds locks that the commit needs. */
-  static <T> T offload(Call call, Callable<T> work) {
+  static <T> T offload(Call call, ClusterNode node, Supplier<CompletableFuture<T>> operation) {
     if (call.isNested()) {
       throw NESTED;
     }
-    return call.offload(work);
+    return node.loop().offload(call, operation);
   }
 }

@@ -25,7 +25,7 @@ final class ClusterMembers {
   private ClusterMembers() {}
 
   static void execute(Call call, ClusterNode node) {
-    List<MemberList.Row> rows = call.offload(node.memberList()::all);
+    List<MemberList.Row> rows = node.loop().offload(call, node.memberList()::all);
     call.reply().array(rows.size());
     rows.forEach(row -> call.reply().bulk(line(row, node)));
   }

@@ -26,7 +26,8 @@ final class ClusterMigration {
   static void execute(Call call, ClusterNode node) {
     if (call.argIs(2, "IMPORT")) {
       SlotSet slots = SlotArguments.ranges(call, 3);
-      call.reply().bulk(ClusterChanges.offload(call, () -> node.importer().start(slots)).id());
+      call.reply()
+          .bulk(ClusterChanges.offload(call, node, () -> node.importer().start(slots)).id());
     } else if (call.argIs(2, "STATUS")) {
       List<MigrationTask> tasks = selected(call, node);
       call.reply().array(tasks.size());

@@ -39,8 +39,8 @@ public final class ClusterMode {
   }
 
   void begin(ClusterNode node) {
-    onJoin.accept(node);
     this.node = node;
+    onJoin.accept(node);
   }
 
   /** The server as a member of a group; null on a single server. */
@@ -111,7 +111,7 @@ public final class ClusterMode {
   /** The role in replication. */
   public ReplicationRole role() {
     ClusterNode joined = node;
-    return joined == null ? single : joined;
+    return joined == null ? single : joined.role();
   }
 
   /**

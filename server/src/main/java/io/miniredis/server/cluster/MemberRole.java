@@ -1,0 +1,81 @@
+package io.miniredis.server.cluster;
+
+import io.miniredis.server.cluster.config.ClusterUsers;
+import io.miniredis.server.cluster.gossip.Announcement;
+import io.miniredis.server.cluster.gossip.ClusterView;
+import io.miniredis.server.cluster.gossip.Heartbeats;
+import io.miniredis.server.cluster.group.Alarms;
+import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.group.ReadIndex;
+import io.miniredis.server.cluster.slots.SlotRouter;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.engine.keyspace.ReplicationRole;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A member of a group as Redis's clients and tools see it: a master, or a replica. Thread-safe. */
+record MemberRole(
+    ClusterView view,
+    GroupMember member,
+    ReadIndex readIndex,
+    Heartbeats heartbeats,
+    SlotRouter router,
+    ClusterUsers users)
+    implements ReplicationRole {
+
+  /** See {@link ClusterNode#isCaughtUp}. */
+  boolean isCaughtUp() {
+    Alarms alarms = member.alarms();
+    return readIndex.isCaughtUp()
+        && users.areKnown()
+        && (member.serving() != null || (alarms.isEmpty() && !alarms.arePending()));
+  }
+
+  @Override
+  public @Nullable Master master() {
+    NodeAddress self = view.self();
+    NodeAddress leader = view.topology().own().leader();
+    if (leader.equals(self) && (readIndex.isStarting() || router.lacksMajority())) {
+      // the health check of a proxy must not take this node for the master
+      leader =
+          member.members().stream().filter(other -> !other.equals(self)).findFirst().orElse(leader);
+    }
+    if (leader.equals(self)) {
+      return null;
+    }
+    Announcement address = announced(leader);
+    return new Master(address.host(), address.port(), isCaughtUp());
+  }
+
+  @Override
+  public List<Replica> replicas() {
+    return heartbeats.connectedReplicas().stream()
+        .map(
+            each -> {
+              Announcement replica = announced(each);
+              return new Replica(replica.host(), replica.port(), heartbeats.link(each).offset());
+            })
+        .toList();
+  }
+
+  /** The address that clients know a node by. */
+  private Announcement announced(NodeAddress node) {
+    Announcement known = view.hasSlots() ? null : heartbeats.announcement(node);
+    return known != null ? known : Announcement.presumed(node);
+  }
+
+  @Override
+  public long offset() {
+    return member.offset();
+  }
+
+  /**
+   * The replicas that count for {@code min-replicas-to-write}. Every write reaches a majority
+   * anyway, and other members than the leader redirect it.
+   */
+  int goodReplicas() {
+    return member.serving() != null
+        ? Math.max(member.members().size() / 2, heartbeats.connectedReplicas().size())
+        : Integer.MAX_VALUE;
+  }
+}

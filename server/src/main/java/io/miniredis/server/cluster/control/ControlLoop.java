@@ -1,0 +1,276 @@
+package io.miniredis.server.cluster.control;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.clock.Scheduler;
+import io.miniredis.server.engine.clock.Ticker;
+import io.miniredis.server.engine.keyspace.Shards;
+import io.miniredis.server.engine.spec.CommandError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The one thread that runs a node's control logic: membership, heartbeats, bootstrap, handover,
+ * alarms, consistency checks, feature versions, users and slot migration. Its events come from the
+ * log, from messages and from timers.
+ *
+ * <p>The loop never waits: not for a lock of the data, the disk, another node or time. An operation
+ * of several steps is a chain of futures, under one rule: <em>a future that a method of the control
+ * logic returns completes on the loop</em>, and such methods are called only there. So every step
+ * runs on the loop, and the state between steps needs no synchronization. Other threads enter by
+ * {@link #execute}, {@link #submit}, {@link #await} or {@link #offload}. They read control state
+ * only where it is published in a volatile field.
+ *
+ * <p>Slow work leaves the loop and returns as an event: by {@link #exclusively} if it needs the
+ * locks of the data, which a script may hold for long, and by {@link #compute} otherwise.
+ *
+ * <p>Threads, time and randomness are injected, so a simulation can run nodes from a seed.
+ */
+public final class ControlLoop implements Executor, Ticker, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
+  private static final CommandError CLOSED = CommandError.of("ERR The node has shut down");
+
+  /** A step that waits for a condition. */
+  private record Guard(BooleanSupplier condition, CompletableFuture<Boolean> result) {}
+
+  private final Ticker ticker;
+  private final Scheduler.Loop loop;
+  private final Scheduler.Loop locks;
+  private final Executor background;
+  private final Shards shards;
+  private final RandomGenerator random;
+  private final List<Guard> guards = new ArrayList<>();
+  private final Set<CompletableFuture<?>> unfinished = ConcurrentHashMap.newKeySet();
+  private volatile boolean hasGuards;
+  private volatile boolean closed;
+
+  /**
+   * @param random must be thread-safe
+   */
+  public ControlLoop(Scheduler scheduler, Shards shards, RandomGenerator random) {
+    ticker = scheduler.ticker();
+    loop = scheduler.newLoop("mini-redis-cluster");
+    locks = scheduler.newLoop("mini-redis-cluster-locks");
+    background = scheduler.background("mini-redis-cluster-worker");
+    this.shards = shards;
+    this.random = random;
+  }
+
+  // ---- for any thread
+
+  @Override
+  public long nanos() {
+    return ticker.nanos();
+  }
+
+  /** A random number that identifies something, such as a request. */
+  public long newId() {
+    return random.nextLong();
+  }
+
+  /** Whether the caller runs on this loop. */
+  public boolean inLoop() {
+    return loop.inLoop();
+  }
+
+  /** Queues an event. It is dropped once the node has shut down. */
+  @Override
+  public void execute(Runnable event) {
+    loop.execute(() -> handle(event));
+  }
+
+  /** Queues an event after a delay. */
+  public Scheduler.Timer after(long millis, Runnable event) {
+    return loop.schedule(() -> handle(event), millis);
+  }
+
+  /** Queues an event again and again, with this delay before each. */
+  public void every(long millis, Runnable event) {
+    after(
+        millis,
+        () -> {
+          every(millis, event);
+          event.run();
+        });
+  }
+
+  /** Reports a change that a condition of {@link #when} may depend on. Cheap if none waits. */
+  public void wake() {
+    if (hasGuards) {
+      execute(() -> {});
+    }
+  }
+
+  /** Starts an operation on the loop. The result also fails if the node shuts down before. */
+  public <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> operation) {
+    CompletableFuture<T> result = failingAtClose();
+    execute(() -> Futures.relay(Futures.attempt(operation), result));
+    return result;
+  }
+
+  /** Runs an operation and returns its result. It blocks, so it is for no loop of any kind. */
+  public <T> T await(Supplier<CompletableFuture<T>> operation) {
+    requireOtherThread();
+    return Futures.await(submit(operation));
+  }
+
+  /** Runs an operation for a command, which is held meanwhile: see {@link Call#offload}. */
+  public <T> T offload(Call call, Supplier<CompletableFuture<T>> operation) {
+    if (call.isResumed()) {
+      return call.offloaded();
+    }
+    CompletableFuture<T> result = submit(operation);
+    return call.offload(() -> Futures.await(result), task -> Futures.afterEnd(result, task), null);
+  }
+
+  /**
+   * Returns a trigger for an operation. Runs do not overlap; triggers during one cause one more.
+   */
+  public Runnable coalescing(Supplier<CompletableFuture<?>> operation) {
+    return Futures.coalescing(this, operation);
+  }
+
+  /**
+   * Starts a job that may block. Its result completes in any thread. When the node shuts down, the
+   * result fails, and the job is interrupted or never begins.
+   */
+  public <T> CompletableFuture<T> inBackground(Supplier<T> job) {
+    CompletableFuture<T> result = failingAtClose();
+    FutureTask<Boolean> task = new FutureTask<>(() -> Futures.completeWith(job, result), true);
+    Futures.afterEnd(
+        result,
+        () -> {
+          if (closed) {
+            task.cancel(true);
+          }
+        });
+    background.execute(task);
+    return result;
+  }
+
+  /** Throws if the caller, which is about to block, is this loop. */
+  public void requireOtherThread() {
+    if (inLoop()) {
+      throw new IllegalStateException("the control loop must not block");
+    }
+  }
+
+  // ---- steps of an operation; their futures complete on the loop
+
+  /** Completes after a delay. */
+  public CompletableFuture<Boolean> delay(long millis) {
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    after(millis, () -> result.complete(true));
+    return result;
+  }
+
+  /**
+   * Completes with true when a condition holds, or with false at the timeout. The condition is
+   * checked after each event, so whoever changes it outside the loop must {@link #wake} it.
+   */
+  public CompletableFuture<Boolean> when(BooleanSupplier condition, long timeoutMillis) {
+    hasGuards = true; // first, so that a change after the check causes an event
+    if (condition.getAsBoolean()) {
+      return CompletableFuture.completedFuture(true);
+    }
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    guards.add(new Guard(condition, result));
+    Scheduler.Timer timeout = after(timeoutMillis, () -> result.complete(condition.getAsBoolean()));
+    Futures.afterEnd(result, timeout::cancel);
+    return result;
+  }
+
+  /**
+   * Takes the outcome of a future of the bus or the log. Each failure is a {@link CommandError}.
+   */
+  public <T> CompletableFuture<T> adopt(CompletableFuture<T> foreign) {
+    return onLoop(
+        foreign.exceptionally(
+            failure -> {
+              throw Futures.asCommandError(failure);
+            }));
+  }
+
+  /** Runs work under the locks of all shards. Such work runs in the order of these calls. */
+  public CompletableFuture<Void> exclusively(Runnable work) {
+    return onLoop(CompletableFuture.runAsync(() -> shards.exclusively(work::run), locks));
+  }
+
+  /** As {@link #exclusively}, for work that has a result. */
+  public <T> CompletableFuture<T> computeExclusively(Supplier<T> work) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    return exclusively(() -> result.complete(work.get())).thenCompose(done -> result);
+  }
+
+  /** Runs a job that may block, such as disk access. */
+  public <T> CompletableFuture<T> compute(Supplier<T> job) {
+    return onLoop(inBackground(job));
+  }
+
+  /** As {@link #compute}, for a job without a result. */
+  public CompletableFuture<Void> run(Runnable job) {
+    return Futures.withoutResult(
+        compute(
+            () -> {
+              job.run();
+              return true;
+            }));
+  }
+
+  private <T> CompletableFuture<T> onLoop(CompletableFuture<T> foreign) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    Futures.afterEnd(foreign, () -> execute(() -> Futures.relay(foreign, result)));
+    return result;
+  }
+
+  private <T> CompletableFuture<T> failingAtClose() {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    unfinished.add(result);
+    Futures.afterEnd(result, () -> unfinished.remove(result));
+    if (closed) {
+      result.completeExceptionally(CLOSED);
+    }
+    return result;
+  }
+
+  private void handle(Runnable event) {
+    try {
+      event.run();
+    } catch (CommandError e) {
+      LOG.debug("A cluster task was aborted: {}", e.getMessage());
+    } finally {
+      passGuards();
+    }
+  }
+
+  /** A step that continues may add guards, or satisfy earlier ones. */
+  private void passGuards() {
+    for (int i = 0; i < guards.size(); i++) {
+      Guard guard = guards.get(i);
+      if (guard.result.isDone() || guard.condition.getAsBoolean()) {
+        guards.remove(i);
+        guard.result.complete(true);
+        i = -1;
+      }
+    }
+    hasGuards = !guards.isEmpty();
+  }
+
+  /** Drops all events, and fails the operations that other threads wait for. */
+  @Override
+  public void close() {
+    closed = true;
+    loop.close();
+    unfinished.forEach(result -> result.completeExceptionally(CLOSED));
+    locks.close();
+  }
+}

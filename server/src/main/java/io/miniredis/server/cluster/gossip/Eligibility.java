@@ -1,0 +1,84 @@
+package io.miniredis.server.cluster.gossip;
+
+import io.miniredis.server.cluster.control.Futures;
+import io.miniredis.server.cluster.group.Failover;
+import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.topology.Topology;
+import java.util.concurrent.CompletableFuture;
+
+/** Decides whether this member may be elected, and whether it may serve once it is. */
+public final class Eligibility {
+  private final ClusterView view;
+  private final GroupMember member;
+  private final Heartbeats heartbeats;
+  private final StartupCheck startupCheck;
+  private final AlarmHandover alarmHandover;
+  private final Failover failover;
+  private final Founding founding;
+  private final FeatureNegotiation features;
+
+  public Eligibility(
+      ClusterView view,
+      GroupMember member,
+      Heartbeats heartbeats,
+      StartupCheck startupCheck,
+      AlarmHandover alarmHandover,
+      Failover failover,
+      Founding founding,
+      FeatureNegotiation features) {
+    this.view = view;
+    this.member = member;
+    this.heartbeats = heartbeats;
+    this.startupCheck = startupCheck;
+    this.alarmHandover = alarmHandover;
+    this.failover = failover;
+    this.founding = founding;
+    this.features = features;
+  }
+
+  /**
+   * See {@link GroupListener#mayLead}. If the settings forbid its promotion, a master still keeps
+   * its role, also after a restart. If they forbid that of all members, the first one bootstraps
+   * the group. So does one that has the data to import.
+   */
+  public boolean mayLead() {
+    if (!alarmsAllowLeading()) {
+      return false;
+    }
+    if (heartbeats.isPromotable(view.self()) || failover.isTakingOver() || hasDataToImport()) {
+      return true;
+    }
+    Topology topology = view.topology();
+    return topology.lastMaster().equals(view.self())
+        && (!topology.own().id().isEmpty()
+            || member.members().stream().noneMatch(heartbeats::isPromotable));
+  }
+
+  /** See {@link GroupListener#mayServe}. */
+  public boolean mayServe() {
+    return startupCheck.allowsLeading() && founding.isReady() && alarmsAllowLeading();
+  }
+
+  /** See {@link GroupListener#prepareToServe}. */
+  public CompletableFuture<Boolean> prepareToServe() {
+    if (!startupCheck.allowsLeading()) {
+      startupCheck.ask();
+      return CompletableFuture.completedFuture(false);
+    }
+    if (!alarmsAllowLeading()) {
+      return alarmHandover.passOn().thenApply(done -> false);
+    }
+    // the data to import may need a later feature version
+    return (founding.hasData() ? features.raise() : Futures.done())
+        .thenCompose(done -> founding.prepare());
+  }
+
+  /** The member that has the data to import must lead first. It hands over afterwards. */
+  private boolean alarmsAllowLeading() {
+    return alarmHandover.mayLead() || (member.alarms().allowLeading() && hasDataToImport());
+  }
+
+  private boolean hasDataToImport() {
+    return view.topology().own().id().isEmpty() && founding.hasData();
+  }
+}

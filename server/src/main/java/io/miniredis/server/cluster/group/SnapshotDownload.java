@@ -1,0 +1,63 @@
+package io.miniredis.server.cluster.group;
+
+import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.control.Futures;
+import io.miniredis.server.cluster.rpc.WireReader;
+import io.miniredis.server.cluster.spi.SpillBuffer;
+import io.miniredis.server.config.type.FileErrors;
+import io.miniredis.server.engine.spec.CommandError;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Transfers a snapshot from the leader to a follower, piece by piece. */
+final class SnapshotDownload {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotDownload.class);
+  static final int PIECE_BYTES = 256 << 10;
+  private static final long RETRY_MILLIS = 20;
+
+  private SnapshotDownload() {}
+
+  /** The piece of a file that begins at a position. It is empty at the end. */
+  static ByteBuffer piece(SpillBuffer file, long from) throws IOException {
+    return file.read(from, Math.min(file.size(), from + PIECE_BYTES));
+  }
+
+  /**
+   * Appends all pieces to a file. Each failure is a {@link CommandError}.
+   *
+   * @param request asks for the piece at the end of the file. The response says whether the
+   *     snapshot is written yet, and then has the piece
+   */
+  static CompletableFuture<Boolean> into(
+      SpillBuffer file, ControlLoop loop, Supplier<CompletableFuture<WireReader>> request) {
+    return Futures.repeat(
+        () ->
+            request
+                .get()
+                .thenCompose(
+                    in ->
+                        in.flag()
+                            ? loop.compute(() -> append(in.bytes(), file))
+                            : loop.delay(RETRY_MILLIS)));
+  }
+
+  static void discard(SpillBuffer file) {
+    try {
+      file.close();
+    } catch (IOException e) {
+      LOG.warn("Could not delete the copy of a snapshot: {}", FileErrors.describe(e));
+    }
+  }
+
+  private static boolean append(byte[] piece, SpillBuffer file) {
+    try {
+      return file.write(ByteBuffer.wrap(piece)) > 0;
+    } catch (IOException e) {
+      throw CommandError.of("ERR could not store the leader's snapshot: " + FileErrors.describe(e));
+    }
+  }
+}
