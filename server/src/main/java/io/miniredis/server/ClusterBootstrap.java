@@ -1,7 +1,7 @@
 package io.miniredis.server;
 
 import io.miniredis.backport.Lists;
-import io.miniredis.server.cluster.gossip.Founding;
+import io.miniredis.server.cluster.bootstrap.GroupBootstrap;
 import io.miniredis.server.cluster.local.LocalNetwork;
 import io.miniredis.server.cluster.spi.ClusterProvider;
 import io.miniredis.server.cluster.topology.ClusterLayout;
@@ -122,7 +122,7 @@ final class ClusterBootstrap {
             .withRestoredSlots();
     InitialData.DataFile file = data == null || data.hasRaftLog() ? null : data.source();
     if (file != null && file.group().isEmpty() && layout.slots().isEmpty()) {
-      throw new IOException(Founding.withoutSlots(file));
+      throw new IOException(GroupBootstrap.withoutSlots(file));
     }
     ClusterProvider provider = provider(layout, keepsData);
     server.join(

@@ -159,7 +159,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     try {
       server.join(
           hasSlots
-              ? ClusterLayout.founding(self, groups, null)
+              ? ClusterLayout.amongShards(self, groups, null)
               : ClusterLayout.withoutSlots(self, groups.get(0), null),
           network);
     } catch (IOException e) {

@@ -189,18 +189,18 @@ class EmbeddedReplicationGroupTest {
   @CsvSource({"false, 4", "true, 16"})
   void aMemberWithOtherSettingsExits(boolean hasSlots, String databases) throws IOException {
     LocalNetwork network = new LocalNetwork();
-    try (MiniRedis founder = MiniRedis.start();
+    try (MiniRedis first = MiniRedis.start();
         MiniRedis other = MiniRedis.builder().config("databases", databases).start()) {
       List<NodeAddress> members =
-          List.of(new NodeAddress("a", founder.port(), 0), new NodeAddress("b", other.port(), 0));
-      EngineAccess.parts(founder)
+          List.of(new NodeAddress("a", first.port(), 0), new NodeAddress("b", other.port(), 0));
+      EngineAccess.parts(first)
           .join(ClusterLayout.withoutSlots(members.get(0), members, null), network);
-      founder.execute(9, "SET", "k", "v");
+      first.execute(9, "SET", "k", "v");
 
       EngineAccess.parts(other)
           .join(
               hasSlots
-                  ? ClusterLayout.founding(members.get(1), List.of(members), null)
+                  ? ClusterLayout.amongShards(members.get(1), List.of(members), null)
                   : ClusterLayout.withoutSlots(members.get(1), members, null),
               network);
 
@@ -209,7 +209,7 @@ class EmbeddedReplicationGroupTest {
           .singleElement()
           .asString()
           .contains("bootstrapped with 'cluster-enabled no, databases 16', but this node has");
-      assertThat(fixture.client(founder).pipeline("SELECT 9", "GET k")).endsWith("v");
+      assertThat(fixture.client(first).pipeline("SELECT 9", "GET k")).endsWith("v");
     }
   }
 

@@ -32,7 +32,7 @@ final class RaftLogExport {
       NodeAddress self = new NodeAddress("127.0.0.1", 1);
       ClusterLayout layout =
           config.isOn(Settings.CLUSTER_ENABLED)
-              ? ClusterLayout.founding(self, List.of(List.of(self)), null)
+              ? ClusterLayout.amongShards(self, List.of(List.of(self)), null)
               : ClusterLayout.withoutSlots(self, List.of(self), null);
       ClusterProvider provider = ServiceLoader.load(ClusterProvider.class).iterator().next();
       server.join(layout, ReplayedLog.provider(provider, raft)).enforceReplayed();

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The parts of docs/guides/high-availability.md that an embedded group lacks: TLS, and the founding
- * by Raft.
+ * The parts of docs/guides/high-availability.md that an embedded group lacks: TLS, and the
+ * bootstrap by Raft.
  */
 class ReplicationGroupOnRaftTest {
   @TempDir Path directory;
@@ -42,7 +42,7 @@ class ReplicationGroupOnRaftTest {
 
   @Test
   @Tag("slow")
-  void theGroupIsFoundedOnlyWhenItsSettingsAgree() throws IOException {
+  void theGroupIsBootstrappedOnlyWhenItsSettingsAgree() throws IOException {
     for (NodeAddress member : members) {
       String databases = member.equals(members.get(0)) ? "4" : "16";
       running.add(node(member).port(member.port()).config("databases", databases).start());

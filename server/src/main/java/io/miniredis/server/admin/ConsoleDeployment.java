@@ -5,7 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.miniredis.backport.Timeouts;
 import io.miniredis.server.cluster.ClusterNode;
-import io.miniredis.server.cluster.gossip.MemberList;
+import io.miniredis.server.cluster.membership.MemberList;
 import io.miniredis.server.cluster.rpc.ClusterRpc.Request;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;

@@ -1,5 +1,7 @@
 package io.miniredis.server.cluster;
 
+import io.miniredis.server.cluster.bootstrap.GroupBootstrap;
+import io.miniredis.server.cluster.config.BusGuard;
 import io.miniredis.server.cluster.config.ClusterUsers;
 import io.miniredis.server.cluster.config.ConfigCommands;
 import io.miniredis.server.cluster.config.ConfigDrift;
@@ -14,27 +16,13 @@ import io.miniredis.server.cluster.gather.Coordinator;
 import io.miniredis.server.cluster.gather.RequestRunner;
 import io.miniredis.server.cluster.gather.SharedDefinitions;
 import io.miniredis.server.cluster.gather.StrayKeys;
-import io.miniredis.server.cluster.gossip.AlarmHandover;
-import io.miniredis.server.cluster.gossip.BusGuard;
 import io.miniredis.server.cluster.gossip.ClientEndpoints;
 import io.miniredis.server.cluster.gossip.ClockSkew;
-import io.miniredis.server.cluster.gossip.ClusterMembership;
-import io.miniredis.server.cluster.gossip.ClusterPubSub;
 import io.miniredis.server.cluster.gossip.ClusterView;
-import io.miniredis.server.cluster.gossip.Eligibility;
-import io.miniredis.server.cluster.gossip.Exclusion;
-import io.miniredis.server.cluster.gossip.FeatureNegotiation;
-import io.miniredis.server.cluster.gossip.Founding;
 import io.miniredis.server.cluster.gossip.GossipState;
-import io.miniredis.server.cluster.gossip.GroupHealth;
 import io.miniredis.server.cluster.gossip.GroupStateCopy;
-import io.miniredis.server.cluster.gossip.GroupStateEditor;
 import io.miniredis.server.cluster.gossip.Heartbeats;
-import io.miniredis.server.cluster.gossip.MemberChanges;
-import io.miniredis.server.cluster.gossip.MemberList;
 import io.miniredis.server.cluster.gossip.MemberReport;
-import io.miniredis.server.cluster.gossip.MemoryLimits;
-import io.miniredis.server.cluster.gossip.StartupCheck;
 import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.Alarms;
 import io.miniredis.server.cluster.group.ConsistencyCheck;
@@ -49,6 +37,15 @@ import io.miniredis.server.cluster.group.ReplicatedData;
 import io.miniredis.server.cluster.group.ReplicatedKeyspace;
 import io.miniredis.server.cluster.group.SnapshotOffers;
 import io.miniredis.server.cluster.group.UncommittedMessages;
+import io.miniredis.server.cluster.health.AlarmHandover;
+import io.miniredis.server.cluster.health.Eligibility;
+import io.miniredis.server.cluster.health.GroupHealth;
+import io.miniredis.server.cluster.health.StartupCheck;
+import io.miniredis.server.cluster.membership.ClusterMembership;
+import io.miniredis.server.cluster.membership.Exclusion;
+import io.miniredis.server.cluster.membership.MemberChanges;
+import io.miniredis.server.cluster.membership.MemberList;
+import io.miniredis.server.cluster.pubsub.ClusterPubSub;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.rpc.LongRequests;
 import io.miniredis.server.cluster.sentinel.Sentinel;
@@ -63,6 +60,9 @@ import io.miniredis.server.cluster.slots.SlotTrimmer;
 import io.miniredis.server.cluster.slots.SlotUsage;
 import io.miniredis.server.cluster.spi.ClusterProvider;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.state.FeatureNegotiation;
+import io.miniredis.server.cluster.state.GroupStateEditor;
+import io.miniredis.server.cluster.state.MemoryLimits;
 import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.cluster.topology.Topology;
@@ -128,7 +128,7 @@ public final class ClusterNode {
   private final GroupHealth health;
   private final FeatureNegotiation features;
   private final ClientEndpoints endpoints;
-  final Founding founding;
+  final GroupBootstrap bootstrap;
   final GroupStateEditor editor;
   private final Exclusion exclusion;
   private final MemberList memberList;
@@ -195,7 +195,7 @@ public final class ClusterNode {
     GroupStateCopy state =
         new GroupStateCopy(
             self,
-            layout.unfounded(config.integer(Settings.DATABASES)),
+            layout.beforeBootstrap(config.integer(Settings.DATABASES)),
             layout.initialData(),
             gossip,
             engine.clientSideCaching(),
@@ -246,8 +246,8 @@ public final class ClusterNode {
     features =
         new FeatureNegotiation(view, member::members, heartbeats, rpc, config, layout.seeds());
     endpoints = new ClientEndpoints(self, heartbeats, config);
-    founding =
-        new Founding(
+    bootstrap =
+        new GroupBootstrap(
             layout, member, state, gossip, rpc, loop, keyspace, engine.users(), files.lines());
     editor =
         new GroupStateEditor(
@@ -257,14 +257,14 @@ public final class ClusterNode {
             gossip,
             heartbeats,
             keyspace,
-            founding,
+            bootstrap,
             memoryLimits,
             clock,
             loop);
     startupCheck = new StartupCheck(view, member, heartbeats, clocks, editor, rpc);
     eligibility =
         new Eligibility(
-            view, member, heartbeats, startupCheck, alarmHandover, failover, founding, features);
+            view, member, heartbeats, startupCheck, alarmHandover, failover, bootstrap, features);
     exclusion = new Exclusion(view, member);
     memberList =
         new MemberList(
@@ -746,14 +746,14 @@ public final class ClusterNode {
 
     @Override
     public void beforeFollowing() {
-      founding.leadershipLost();
+      bootstrap.leadershipLost();
       formerLeader.electionEnded();
     }
 
     @Override
     public CompletableFuture<Void> maintain() {
       raiseFeatureVersion.run();
-      return editor.commitNews().thenCompose(done -> slots.takeFoundingShare());
+      return editor.commitNews().thenCompose(done -> slots.takeInitialShare());
     }
 
     @Override

@@ -42,7 +42,7 @@ public record ServerBackupSource(ReplicationRole single, Supplier<@Nullable Clus
   @Override
   public Origin origin() {
     ClusterNode node = member.get();
-    return node == null ? Origin.SINGLE_SERVER : node.founding.origin();
+    return node == null ? Origin.SINGLE_SERVER : node.bootstrap.origin();
   }
 
   @Override

@@ -65,7 +65,7 @@ class GroupMemberTest {
     member =
         server
             .parts()
-            .join(ClusterLayout.founding(self, List.of(List.of(self)), null), provider)
+            .join(ClusterLayout.amongShards(self, List.of(List.of(self)), null), provider)
             .member;
     elect();
     assertThat(committed("SET", "k", "old")).isEqualTo("+OK");

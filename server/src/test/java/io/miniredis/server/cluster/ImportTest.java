@@ -92,7 +92,7 @@ class ImportTest {
     return server
         .parts()
         .join(
-            ClusterLayout.founding(
+            ClusterLayout.amongShards(
                 self, List.of(List.of(self)), server.parts().persistence().initialData()),
             (config, address, all) ->
                 new ClusterProvider.Services(

@@ -414,7 +414,7 @@ class ReadGateTest {
       }
       case RESTARTED_NODE_OF_A_CLUSTER -> {
         List<List<NodeAddress>> shards = List.of(List.of(address(server)));
-        join(server, ClusterLayout.founding(address(server), shards, null), leaderLog);
+        join(server, ClusterLayout.amongShards(address(server), shards, null), leaderLog);
       }
       case LEADER_THAT_LOST_ITS_MAJORITY -> {
         lead();

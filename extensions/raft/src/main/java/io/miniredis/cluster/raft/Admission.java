@@ -18,8 +18,8 @@ import java.util.UUID;
  * <p>Raft assumes that a member never forgets a vote or an entry, and an empty node cannot know
  * whether it has. So it asks all other members first, much as in the recovery protocol of
  * Viewstamped Replication (Liskov and Cowling, 2012). It starts in their highest term with its vote
- * spent, and votes as if it had their newest log. A group is founded only if all members are empty,
- * and agree in their settings.
+ * spent, and votes as if it had their newest log. A group is bootstrapped only if all members are
+ * empty, and agree in their settings.
  */
 final class Admission {
   sealed interface Decision {}
@@ -107,11 +107,11 @@ final class Admission {
   }
 
   private Decision found() {
-    NodeAddress founder = Collections.min(configured, Comparator.comparing(NodeAddress::toString));
-    return founder.equals(self)
+    NodeAddress first = Collections.min(configured, Comparator.comparing(NodeAddress::toString));
+    return first.equals(self)
         ? new Enter(
             new MemberIdentity(self, "group-" + UUID.randomUUID(), configured, new LogId()), 0)
-        : new Wait(founder + " has not bootstrapped the Raft log yet");
+        : new Wait(first + " has not bootstrapped the Raft log yet");
   }
 
   private Decision join(String groupId, boolean forceRecovery) {

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
  *
  * @param groupId empty if the node's own disk is empty
  * @param members according to its log, or else its settings
- * @param form the settings in which the founders of a group must agree; empty if the node has data
+ * @param form the settings in which the first members of a group must agree; empty if the node has
+ *     data
  */
 record MemberStatus(
     String groupId,

@@ -112,9 +112,9 @@ class UpgradesPageTest {
 
   @Test
   void theVersionOfAClusterWaitsForEveryShard() throws IOException {
-    String[] founders = {"cluster-enabled yes", "cluster-nodes 127.0.0.1:7000 127.0.0.1:7001"};
-    start("new", 7000, founders);
-    start("old", 7001, founders);
+    String[] shards = {"cluster-enabled yes", "cluster-nodes 127.0.0.1:7000 127.0.0.1:7001"};
+    start("new", 7000, shards);
+    start("old", 7001, shards);
     start("new", 7002, "cluster-enabled yes", "cluster-nodes 127.0.0.1:7002");
     List.of(7000, 7001, 7002).forEach(this::awaitReady);
 

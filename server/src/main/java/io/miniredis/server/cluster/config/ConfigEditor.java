@@ -3,16 +3,15 @@ package io.miniredis.server.cluster.config;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.control.Sequence;
-import io.miniredis.server.cluster.gossip.BusGuard;
 import io.miniredis.server.cluster.gossip.ClusterView;
-import io.miniredis.server.cluster.gossip.FeatureNegotiation;
-import io.miniredis.server.cluster.gossip.GroupStateEditor;
 import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.gossip.MemberReport;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.Leadership;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.state.FeatureNegotiation;
+import io.miniredis.server.cluster.state.GroupStateEditor;
 import io.miniredis.server.cluster.topology.ConfigTable;
 import io.miniredis.server.cluster.topology.ConfigVersion;
 import io.miniredis.server.cluster.topology.GroupState;
@@ -117,15 +116,15 @@ public final class ConfigEditor {
   /**
    * Gives a new group its users and settings: those of a backup, or else of its first members.
    *
-   * @param founders the files of each member; empty if they are all alike
+   * @param firstMembers the files of each member; empty if they are all alike
    */
   public void bootstrap(
-      GroupState state, List<Map<String, String>> founders, @Nullable PendingRestore restore) {
+      GroupState state, List<Map<String, String>> firstMembers, @Nullable PendingRestore restore) {
     Map<String, String> all = new HashMap<>(files.lines());
-    founders.forEach(each -> each.forEach(all::putIfAbsent));
-    state.files = new FilesRule(syntax, founders, founders.size()).majority(all);
+    firstMembers.forEach(each -> each.forEach(all::putIfAbsent));
+    state.files = new FilesRule(syntax, firstMembers, firstMembers.size()).majority(all);
     Map<String, String> firstUsers = syntax.usersOf(all);
-    for (Map<String, String> each : founders) { // they differ only in what some of them lack
+    for (Map<String, String> each : firstMembers) { // they differ only in what some of them lack
       String line = ConfigLines.get(syntax.usersOf(each), ConfigLines.DEFAULT_USER);
       if (!syntax.isUnconfigured(line)) {
         firstUsers.put(ConfigLines.DEFAULT_USER, line);

@@ -49,7 +49,7 @@ public final class ControlLoop implements Executor, Ticker, AutoCloseable {
   private final Shards shards;
   private final RandomGenerator random;
   private final List<Guard> guards = new ArrayList<>();
-  private final Set<CompletableFuture<?>> unfinished = ConcurrentHashMap.newKeySet();
+  private final Set<Runnable> atClose = ConcurrentHashMap.newKeySet();
   private volatile boolean hasGuards;
   private volatile boolean closed;
 
@@ -234,10 +234,11 @@ public final class ControlLoop implements Executor, Ticker, AutoCloseable {
 
   private <T> CompletableFuture<T> failingAtClose() {
     CompletableFuture<T> result = new CompletableFuture<>();
-    unfinished.add(result);
-    Futures.afterEnd(result, () -> unfinished.remove(result));
+    Runnable fail = () -> result.completeExceptionally(CLOSED);
+    atClose.add(fail);
+    Futures.afterEnd(result, () -> atClose.remove(fail));
     if (closed) {
-      result.completeExceptionally(CLOSED);
+      fail.run();
     }
     return result;
   }
@@ -270,7 +271,7 @@ public final class ControlLoop implements Executor, Ticker, AutoCloseable {
   public void close() {
     closed = true;
     loop.close();
-    unfinished.forEach(result -> result.completeExceptionally(CLOSED));
+    atClose.forEach(Runnable::run);
     locks.close();
   }
 }

@@ -106,7 +106,7 @@ public final class ClockSkew {
   }
 
   /** Whether this node has a clock of its own. */
-  boolean isOwn() {
+  public boolean isOwn() {
     return isOwn;
   }
 
@@ -121,7 +121,7 @@ public final class ClockSkew {
   }
 
   /** Whether the clock has been found right or wrong since the start. */
-  boolean isDecided() {
+  public boolean isDecided() {
     return decided;
   }
 

@@ -16,7 +16,7 @@ import io.miniredis.server.engine.spec.FeatureVersion;
  * @param active that of its deployment, as far as it knows
  */
 public record FeatureSupport(int oldest, int newest, int allowed, int active) {
-  static FeatureSupport of(Config config, ClusterMetadata known) {
+  public static FeatureSupport of(Config config, ClusterMetadata known) {
     int newest = FeatureVersion.newest();
     int limit = config.integer(Settings.CLUSTER_MAX_FEATURE_VERSION);
     return new FeatureSupport(
@@ -26,15 +26,15 @@ public record FeatureSupport(int oldest, int newest, int allowed, int active) {
         known.featureVersion());
   }
 
-  boolean supports(int version) {
+  public boolean supports(int version) {
     return version >= oldest && version <= newest;
   }
 
-  void write(WireWriter out) {
+  public void write(WireWriter out) {
     out.number(oldest).number(newest).number(allowed).number(active);
   }
 
-  static FeatureSupport read(WireReader in) {
+  public static FeatureSupport read(WireReader in) {
     return new FeatureSupport(
         (int) in.number(), (int) in.number(), (int) in.number(), (int) in.number());
   }

@@ -48,7 +48,7 @@ public final class GossipState {
   }
 
   /** Sets the check of {@link #learnFromPeer}, before the bus starts. */
-  void admitOnly(Predicate<ClusterMetadata> check) {
+  public void admitOnly(Predicate<ClusterMetadata> check) {
     admission = check;
   }
 

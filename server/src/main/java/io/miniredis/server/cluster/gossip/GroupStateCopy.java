@@ -10,15 +10,20 @@ import io.miniredis.server.cluster.topology.IncompatibleVersionException;
 import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.engine.tracking.ClientSideCaching;
 import io.miniredis.server.persistence.InitialData;
+import io.miniredis.server.persistence.InitialData.DataFile;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** This node's copy of the {@link GroupState} that its group replicates. */
 public final class GroupStateCopy implements ReplicatedState {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupStateCopy.class);
+
   private final NodeAddress self;
-  private final GroupState unfounded;
+  private final GroupState beforeBootstrap;
   private final GossipState gossip;
   private final ClientSideCaching caching;
   private final Runnable onSlotsLost;
@@ -30,7 +35,7 @@ public final class GroupStateCopy implements ReplicatedState {
   private @Nullable InitialData unchecked;
 
   /**
-   * @param unfounded the group before its founding
+   * @param beforeBootstrap the group before its bootstrap
    * @param files those of this node, which the group must know
    * @param onSlotsLost runs when slots may have left the group; like {@code onChange}, it must not
    *     block
@@ -38,7 +43,7 @@ public final class GroupStateCopy implements ReplicatedState {
    */
   public GroupStateCopy(
       NodeAddress self,
-      GroupState unfounded,
+      GroupState beforeBootstrap,
       @Nullable InitialData files,
       GossipState gossip,
       ClientSideCaching caching,
@@ -46,18 +51,18 @@ public final class GroupStateCopy implements ReplicatedState {
       Runnable onChange,
       Runnable onCommitted) {
     this.self = self;
-    this.unfounded = unfounded;
+    this.beforeBootstrap = beforeBootstrap;
     this.gossip = gossip;
     this.caching = caching;
     this.onSlotsLost = onSlotsLost;
     this.onChange = onChange;
     this.onCommitted = onCommitted;
-    state = unfounded;
-    lastCommitted = unfounded;
+    state = beforeBootstrap;
+    lastCommitted = beforeBootstrap;
     unchecked = files;
   }
 
-  GroupState get() {
+  public GroupState get() {
     return state;
   }
 
@@ -66,7 +71,7 @@ public final class GroupStateCopy implements ReplicatedState {
   }
 
   /** Reports the commit of a state that this node has {@link #set} as the leader. */
-  void committed(GroupState next) {
+  public void committed(GroupState next) {
     lastCommitted = next;
     onChange.run();
   }
@@ -77,7 +82,7 @@ public final class GroupStateCopy implements ReplicatedState {
   }
 
   /** Replaces the state. Clients get no more messages about slots that have left. */
-  void set(GroupState next) {
+  public void set(GroupState next) {
     boolean shrinks = !state.group.slots().minus(next.group.slots()).isEmpty();
     replace(next);
     if (shrinks) {
@@ -104,22 +109,47 @@ public final class GroupStateCopy implements ReplicatedState {
     } catch (IncompatibleVersionException e) {
       throw new IOException(e.getMessage(), e);
     }
-    if (!committed.form.equals(unfounded.form)) {
+    if (!committed.form.equals(beforeBootstrap.form)) {
       throw new IOException(
           "the members were bootstrapped with '"
               + committed.form
               + "', but this node has '"
-              + unfounded.form
+              + beforeBootstrap.form
               + "'. Correct its settings");
     }
-    if (unchecked != null && committed.isFounded()) {
-      Founding.requireKnown(unchecked, committed);
+    if (unchecked != null && committed.isBootstrapped()) {
+      requireKnown(unchecked, committed);
       unchecked = null;
     }
     gossip.learn(committed.metadata.merge(ClusterMetadata.of(committed.group)));
     lastCommitted = committed;
     set(committed);
     onCommitted.run();
+  }
+
+  /**
+   * Checks that a bootstrapped group knows the files of a member.
+   *
+   * @throws IOException for a file that it has neither begun with nor written
+   */
+  private static void requireKnown(InitialData data, GroupState state) throws IOException {
+
+    for (DataFile file : data.files()) {
+      if (file.group().equals(state.group.id())) {
+        LOG.info(
+            "{} is a backup, and is not loaded: the Raft log has the data. To restore it, start all"
+                + " members without their directory raft",
+            file.path());
+      } else if (state.initialData.contains(file.fingerprint())) {
+        LOG.info("{} is no longer needed: the Raft log has the data", file.path());
+      } else {
+        throw new IOException(
+            file.path()
+                + " has other data than the Raft log, which began without it. To keep the data of"
+                + " the log, move this file away. To load it instead, stop all members, and move"
+                + " the directory raft away on each");
+      }
+    }
   }
 
   @Override
@@ -142,7 +172,7 @@ public final class GroupStateCopy implements ReplicatedState {
 
   @Override
   public void clear() {
-    replace(unfounded);
+    replace(beforeBootstrap);
   }
 
   @Override

@@ -153,7 +153,7 @@ public final class Heartbeats {
   /**
    * The bytes of changes that this node had when it sent the last heartbeat, and another lacked.
    */
-  long lagBytes(NodeAddress other) {
+  public long lagBytes(NodeAddress other) {
     Peer peer = peers.get(other);
     return peer == null ? 0 : peer.contact.lagBytes;
   }
@@ -173,7 +173,7 @@ public final class Heartbeats {
   }
 
   /** Whether a node is connected, promotable, and has reported no alarm. */
-  boolean isEligible(NodeAddress node) {
+  public boolean isEligible(NodeAddress node) {
     return link(node).connected() && isPromotable(node) && !hasAlarm(node);
   }
 
@@ -207,7 +207,7 @@ public final class Heartbeats {
     return peer == null ? null : peer.contact.report;
   }
 
-  MemberReport ownReport() {
+  public MemberReport ownReport() {
     return new MemberReport(
         MiniRedisVersion.own(),
         FeatureSupport.of(config, gossip.metadata()),
@@ -225,7 +225,7 @@ public final class Heartbeats {
   }
 
   /** Merges a change of this node, and sends it to all others. */
-  void announce(ClusterMetadata news) {
+  public void announce(ClusterMetadata news) {
     if (gossip.learn(news)) {
       loop.execute(() -> beat(0));
     }
@@ -260,7 +260,7 @@ public final class Heartbeats {
   }
 
   /** Sends a heartbeat to each member; completes when all have ended. */
-  CompletableFuture<Void> askMembers() {
+  public CompletableFuture<Void> askMembers() {
     return askAll(member.members()::contains, config.number(Settings.CLUSTER_NODE_TIMEOUT));
   }
 
@@ -280,7 +280,7 @@ public final class Heartbeats {
   }
 
   /** Asks a node, which may be unknown, for its report. */
-  CompletableFuture<MemberReport> askForReport(NodeAddress other) {
+  public CompletableFuture<MemberReport> askForReport(NodeAddress other) {
     return rpc.call(other, ClusterRpc.Request.HEARTBEAT, ClusterMetadata.EMPTY::write)
         .thenApply(
             in -> {

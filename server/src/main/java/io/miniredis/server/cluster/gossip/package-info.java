@@ -1,4 +1,4 @@
-/** The knowledge that all nodes of a cluster share: groups, failures, users, messages. */
+/** What a node knows of the others, from its log and from heartbeats: groups, failures, clocks. */
 @NullMarked
 package io.miniredis.server.cluster.gossip;
 

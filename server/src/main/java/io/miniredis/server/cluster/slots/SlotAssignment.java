@@ -3,12 +3,12 @@ package io.miniredis.server.cluster.slots;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.ClusterView;
-import io.miniredis.server.cluster.gossip.GroupStateEditor;
 import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReplicatedKeyspace;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.state.GroupStateEditor;
 import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.cluster.topology.GroupState;
@@ -76,10 +76,10 @@ public final class SlotAssignment {
    * Takes the share that {@code cluster-nodes} gives a new group, once the other groups are known.
    * Slots that have an owner stay there: their keys would be lost.
    */
-  public CompletableFuture<Void> takeFoundingShare() {
+  public CompletableFuture<Void> takeInitialShare() {
     if (view.state().group.epoch() != 0
-        || layout.cofounders().isEmpty()
-        || !layout.cofounders().stream().allMatch(this::isKnown)) {
+        || layout.otherShards().isEmpty()
+        || !layout.otherShards().stream().allMatch(this::isKnown)) {
       return Futures.done();
     }
     return change(

@@ -7,10 +7,10 @@ import io.miniredis.server.cluster.config.ClusterUsers;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.gossip.ClientEndpoints;
 import io.miniredis.server.cluster.gossip.ClusterView;
-import io.miniredis.server.cluster.gossip.Exclusion;
 import io.miniredis.server.cluster.group.Alarms;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReadIndex;
+import io.miniredis.server.cluster.membership.Exclusion;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.cluster.topology.GroupState;
@@ -349,7 +349,7 @@ public final class SlotRouter implements ClusterRouting {
     Topology topology = view.topology();
     return member.leader() != null
         && exclusion.reason() == null
-        && view.state().isFounded()
+        && view.state().isBootstrapped()
         && !topology.assigned().isEmpty()
         && !lacksCoverage(topology);
   }

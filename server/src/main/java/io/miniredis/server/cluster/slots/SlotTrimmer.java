@@ -1,10 +1,10 @@
 package io.miniredis.server.cluster.slots;
 
 import io.miniredis.server.cluster.control.Futures;
-import io.miniredis.server.cluster.gossip.GroupStateEditor;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.Leadership;
 import io.miniredis.server.cluster.group.ReplicatedKeyspace;
+import io.miniredis.server.cluster.state.GroupStateEditor;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.ArrayList;

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  *
  * @param members of its group
  * @param seeds nodes to contact until the cluster is known
- * @param cofounders the other groups of {@code cluster-nodes}, whose settings may differ. The group
- *     takes its slots only when it knows theirs
+ * @param otherShards the other groups of {@code cluster-nodes}, whose settings may differ. The
+ *     group takes its slots only when it knows theirs
  * @param initialData the files in its directory; null if it keeps its data in memory
  * @param hasSlots false for a group without {@code cluster-enabled}. Clients then see no slots,
  *     though its state names all of them
@@ -33,7 +33,7 @@ public record ClusterLayout(
     SlotSet slots,
     long epoch,
     List<NodeAddress> seeds,
-    List<List<NodeAddress>> cofounders,
+    List<List<NodeAddress>> otherShards,
     @Nullable InitialData initialData,
     boolean hasSlots) {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterLayout.class);
@@ -46,7 +46,7 @@ public record ClusterLayout(
   }
 
   /** The place of a node among groups that share all slots, and are known to agree on that. */
-  public static ClusterLayout founding(
+  public static ClusterLayout amongShards(
       NodeAddress self, List<List<NodeAddress>> groups, @Nullable InitialData initialData) {
     int index = 0;
     while (!groups.get(index).contains(self)) {
@@ -106,7 +106,7 @@ public record ClusterLayout(
     }
     NodeAddress self =
         findSelf(groups.stream().flatMap(List::stream).toList(), announced, own, busPort);
-    ClusterLayout layout = founding(self, groups, initialData);
+    ClusterLayout layout = amongShards(self, groups, initialData);
     if (!join.isEmpty()) {
       return new ClusterLayout(
           self, layout.members, SlotSet.EMPTY, 0, join, List.of(), initialData, true);
@@ -117,7 +117,9 @@ public record ClusterLayout(
         self, layout.members, layout.slots, layout.epoch, layout.seeds, others, initialData, true);
   }
 
-  /** This place with the slots of a shard's backup, if the node is to found its shard with one. */
+  /**
+   * This place with the slots of a shard's backup, if the node is to bootstrap its shard with one.
+   */
   public ClusterLayout withRestoredSlots() {
     Origin shard = initialData == null || !hasSlots ? null : initialData.restoredShard();
     if (shard == null) {
@@ -234,8 +236,8 @@ public record ClusterLayout(
     }
   }
 
-  /** The state of the group before its founding, on a server with this number of databases. */
-  public GroupState unfounded(int databases) {
+  /** The state of the group before its bootstrap, on a server with this number of databases. */
+  public GroupState beforeBootstrap(int databases) {
     return new GroupState(
         new GroupForm(hasSlots, hasSlots ? 1 : databases),
         new GroupInfo("", 0, 0, SlotSet.EMPTY, members.get(0), members, ConfigVersion.NONE));

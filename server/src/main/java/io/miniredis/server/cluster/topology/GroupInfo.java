@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * A group as other nodes know it: a shard in Redis's terms, whose master is the leader.
  *
- * @param id 40 hexadecimal digits that begin with the time of its founding; empty before that
+ * @param id 40 hexadecimal digits that begin with the time of its bootstrap; empty before that
  * @param version grows with each change of this record
  * @param epoch exceeds that of the previous owner of each of its slots
  * @param usersVersion of the users in its log

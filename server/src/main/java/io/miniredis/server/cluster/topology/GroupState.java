@@ -56,7 +56,7 @@ public final class GroupState {
     this.group = group;
   }
 
-  public boolean isFounded() {
+  public boolean isBootstrapped() {
     return !group.id().isEmpty();
   }
 
@@ -91,7 +91,7 @@ public final class GroupState {
     migrating.keySet().removeIf(slots::contains);
   }
 
-  /** The least of the {@link #memoryLimits} for data; 0 before the founding. */
+  /** The least of the {@link #memoryLimits} for data; 0 before the bootstrap. */
   public long smallestMemoryLimit() {
     long smallest = memoryLimits.isEmpty() ? 0 : Long.MAX_VALUE;
     for (MemoryLimit limit : memoryLimits.values()) {

@@ -70,7 +70,7 @@ public final class Topology {
   /** A follower may have heard of its group before its log has caught up. */
   private static GroupInfo committedGroup(
       NodeAddress self, GroupState state, ClusterMetadata metadata) {
-    return state.isFounded()
+    return state.isBootstrapped()
         ? metadata.groups().getOrDefault(state.group.id(), state.group)
         : metadata.groups().values().stream()
             .filter(group -> group.members().contains(self))
@@ -79,7 +79,8 @@ public final class Topology {
   }
 
   /**
-   * All groups, the highest epoch first. A group that was founded anew replaces its predecessor.
+   * All groups, the highest epoch first. A group that was bootstrapped again replaces its
+   * predecessor.
    */
   private static List<GroupInfo> claims(GroupInfo own, ClusterMetadata metadata) {
     List<GroupInfo> claims = new ArrayList<>(List.of(own));
@@ -111,7 +112,7 @@ public final class Topology {
     return own;
   }
 
-  /** The last member that has served as the master; the first member before the founding. */
+  /** The last member that has served as the master; the first member before the bootstrap. */
   public NodeAddress lastMaster() {
     return lastMaster;
   }
@@ -130,7 +131,7 @@ public final class Topology {
     return assigned;
   }
 
-  /** Whether every slot has an owner, so that all shards of the founding are known. */
+  /** Whether every slot has an owner, so that all shards of the bootstrap are known. */
   public boolean hasAllSlots() {
     return assigned.size() == HashSlot.COUNT;
   }

@@ -1,7 +1,7 @@
 package io.miniredis.server.command.cluster;
 
 import io.miniredis.server.cluster.ClusterNode;
-import io.miniredis.server.cluster.gossip.MemberList;
+import io.miniredis.server.cluster.membership.MemberList;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;

@@ -31,7 +31,7 @@ public interface ClusterRouting {
   /** Whether keys have hash slots. Without them, every command counts as one without keys. */
   boolean hasSlots();
 
-  /** The id of this node's replication group or shard; empty until that is founded. */
+  /** The id of this node's replication group or shard; empty until that is bootstrapped. */
   String groupId();
 
   /** The active feature version: nothing that needs a later one may be written. */

@@ -23,7 +23,7 @@ class FilesRuleTest {
   private final Users users = new LocalEngine().engine.users();
   private final ConfigLines syntax = new ConfigLines(users);
   private final GroupState state =
-      ClusterLayout.withoutSlots(MEMBER, List.of(MEMBER), null).unfounded(1).copy();
+      ClusterLayout.withoutSlots(MEMBER, List.of(MEMBER), null).beforeBootstrap(1).copy();
 
   @ParameterizedTest(name = "{0}")
   @CsvSource(

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class ClusterLayoutTest {
   @Test
-  void foundingShardsShareTheSlots() {
+  void theFirstShardsShareTheSlots() {
     ClusterLayout layout = layout("", "a:7000,b:7000", "c:7000,here:7000@9");
     assertThat(layout.members()).hasToString("[c:7000@17000, here:7000@9]");
     assertThat(layout.slots()).hasToString("8192-16383");

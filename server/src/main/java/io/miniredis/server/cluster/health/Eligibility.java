@@ -1,8 +1,12 @@
-package io.miniredis.server.cluster.gossip;
+package io.miniredis.server.cluster.health;
 
+import io.miniredis.server.cluster.bootstrap.GroupBootstrap;
 import io.miniredis.server.cluster.control.Futures;
+import io.miniredis.server.cluster.gossip.ClusterView;
+import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.group.Failover;
 import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.state.FeatureNegotiation;
 import io.miniredis.server.cluster.topology.Topology;
 import java.util.concurrent.CompletableFuture;
 
@@ -14,7 +18,7 @@ public final class Eligibility {
   private final StartupCheck startupCheck;
   private final AlarmHandover alarmHandover;
   private final Failover failover;
-  private final Founding founding;
+  private final GroupBootstrap bootstrap;
   private final FeatureNegotiation features;
 
   public Eligibility(
@@ -24,7 +28,7 @@ public final class Eligibility {
       StartupCheck startupCheck,
       AlarmHandover alarmHandover,
       Failover failover,
-      Founding founding,
+      GroupBootstrap bootstrap,
       FeatureNegotiation features) {
     this.view = view;
     this.member = member;
@@ -32,7 +36,7 @@ public final class Eligibility {
     this.startupCheck = startupCheck;
     this.alarmHandover = alarmHandover;
     this.failover = failover;
-    this.founding = founding;
+    this.bootstrap = bootstrap;
     this.features = features;
   }
 
@@ -56,7 +60,7 @@ public final class Eligibility {
 
   /** See {@link GroupListener#mayServe}. */
   public boolean mayServe() {
-    return startupCheck.allowsLeading() && founding.isReady() && alarmsAllowLeading();
+    return startupCheck.allowsLeading() && bootstrap.isReady() && alarmsAllowLeading();
   }
 
   /** See {@link GroupListener#prepareToServe}. */
@@ -69,8 +73,8 @@ public final class Eligibility {
       return alarmHandover.passOn().thenApply(done -> false);
     }
     // the data to import may need a later feature version
-    return (founding.hasData() ? features.raise() : Futures.done())
-        .thenCompose(done -> founding.prepare());
+    return (bootstrap.hasData() ? features.raise() : Futures.done())
+        .thenCompose(done -> bootstrap.prepare());
   }
 
   /** The member that has the data to import must lead first. It hands over afterwards. */
@@ -79,6 +83,6 @@ public final class Eligibility {
   }
 
   private boolean hasDataToImport() {
-    return view.topology().own().id().isEmpty() && founding.hasData();
+    return view.topology().own().id().isEmpty() && bootstrap.hasData();
   }
 }

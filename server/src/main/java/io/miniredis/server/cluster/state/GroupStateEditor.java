@@ -1,9 +1,15 @@
-package io.miniredis.server.cluster.gossip;
+package io.miniredis.server.cluster.state;
 
 import static java.util.Objects.requireNonNull;
 
+import io.miniredis.server.cluster.bootstrap.BootstrapMember;
+import io.miniredis.server.cluster.bootstrap.BootstrapPlan;
+import io.miniredis.server.cluster.bootstrap.GroupBootstrap;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
+import io.miniredis.server.cluster.gossip.GossipState;
+import io.miniredis.server.cluster.gossip.GroupStateCopy;
+import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReplicatedKeyspace;
 import io.miniredis.server.cluster.rpc.WireWriter;
@@ -37,7 +43,7 @@ public final class GroupStateEditor {
   private final GossipState gossip;
   private final Heartbeats heartbeats;
   private final ReplicatedKeyspace keyspace;
-  private final Founding founding;
+  private final GroupBootstrap bootstrap;
   private final MemoryLimits memoryLimits;
   private final Clock clock;
   private final ControlLoop loop;
@@ -49,7 +55,7 @@ public final class GroupStateEditor {
       GossipState gossip,
       Heartbeats heartbeats,
       ReplicatedKeyspace keyspace,
-      Founding founding,
+      GroupBootstrap bootstrap,
       MemoryLimits memoryLimits,
       Clock clock,
       ControlLoop loop) {
@@ -59,7 +65,7 @@ public final class GroupStateEditor {
     this.gossip = gossip;
     this.heartbeats = heartbeats;
     this.keyspace = keyspace;
-    this.founding = founding;
+    this.bootstrap = bootstrap;
     this.memoryLimits = memoryLimits;
     this.clock = clock;
     this.loop = loop;
@@ -87,20 +93,20 @@ public final class GroupStateEditor {
   }
 
   /** Gives a new group its users and settings. */
-  public interface Bootstrap {
+  public interface FirstConfig {
     /**
-     * @param founders the files of each member; empty if they are all alike
+     * @param firstMembers the files of each member; empty if they are all alike
      */
     void configure(
-        GroupState state, List<Map<String, String>> founders, @Nullable PendingRestore restore);
+        GroupState state, List<Map<String, String>> firstMembers, @Nullable PendingRestore restore);
   }
 
-  /** Records that this node is about to lead. The first leader founds the group. */
-  public void recordLeader(Bootstrap bootstrap) throws IOException {
-    if (copy.get().isFounded()) {
+  /** Records that this node is about to lead. The first leader bootstraps the group. */
+  public void recordLeader(FirstConfig firstConfig) throws IOException {
+    if (copy.get().isBootstrapped()) {
       recordMembers();
     } else {
-      found(bootstrap);
+      recordFirstLeader(firstConfig);
     }
   }
 
@@ -120,32 +126,34 @@ public final class GroupStateEditor {
     update(state -> state.group = state.group.withMembers(layout.self(), member.members()));
   }
 
-  private int foundingVersion() {
+  private int firstFeatureVersion() {
     return layout.seeds().size() == 1
         ? requireNonNull(heartbeats.report(layout.self())).features().allowed()
         : FeatureVersion.oldest();
   }
 
-  private void found(Bootstrap bootstrap) throws IOException {
+  private void recordFirstLeader(FirstConfig firstConfig) throws IOException {
     String id = ClusterIds.next(clock, loop::newId);
     if (!layout.slots().isEmpty()) { // otherwise it takes the version of the cluster that it joins
-      gossip.learn(ClusterMetadata.ofFeatureVersion(foundingVersion()));
+      gossip.learn(ClusterMetadata.ofFeatureVersion(firstFeatureVersion()));
     }
-    FoundingPlan plan = founding.importData(id);
+    BootstrapPlan plan = bootstrap.importData(id);
     update(
         state -> {
           state.group =
               new GroupInfo(
                   id, 1, 0, SlotSet.EMPTY, layout.self(), member.members(), ConfigVersion.NONE);
-          if (layout.cofounders().isEmpty()) {
+          if (layout.otherShards().isEmpty()) {
             state.addSlots(layout.slots(), layout.epoch());
           } else {
-            LOG.info("This shard claims its slots once it has contacted {}", layout.cofounders());
+            LOG.info("This shard claims its slots once it has contacted {}", layout.otherShards());
           }
           state.garbage = keyspace.isEmpty() ? SlotSet.EMPTY : SlotSet.ALL.minus(layout.slots());
           state.initialData = plan.fingerprints();
-          bootstrap.configure(
-              state, plan.founders().stream().map(Founder::files).toList(), founding.restore());
+          firstConfig.configure(
+              state,
+              plan.members().stream().map(BootstrapMember::files).toList(),
+              bootstrap.restore());
         });
   }
 }

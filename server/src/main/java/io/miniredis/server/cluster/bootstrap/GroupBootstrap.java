@@ -1,9 +1,11 @@
-package io.miniredis.server.cluster.gossip;
+package io.miniredis.server.cluster.bootstrap;
 
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
+import io.miniredis.server.cluster.gossip.GossipState;
+import io.miniredis.server.cluster.gossip.GroupStateCopy;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReplicatedKeyspace;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
@@ -34,16 +36,16 @@ import org.slf4j.LoggerFactory;
  * Gives a new group the data that lies in the directories of its members, whichever of them wins
  * the first election.
  *
- * <p>The leader of a group that is not founded serves nothing. It first asks every member for its
- * files. If they conflict, all members exit. If only others have the data, it passes the leadership
- * to one of them, which asks again. So nothing needs to be remembered, and a crash at any step only
- * repeats it.
+ * <p>The leader of a group that is not bootstrapped serves nothing. It first asks every member for
+ * its files. If they conflict, all members exit. If only others have the data, it passes the
+ * leadership to one of them, which asks again. So nothing needs to be remembered, and a crash at
+ * any step only repeats it.
  *
- * <p>The group records the fingerprints of its founders' files. A member that later starts beside
- * other data exits, since the group would ignore that.
+ * <p>The group records the fingerprints of the files of its first members. A member that later
+ * starts beside other data exits, since the group would ignore that.
  */
-public final class Founding {
-  private static final Logger LOG = LoggerFactory.getLogger(Founding.class);
+public final class GroupBootstrap {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupBootstrap.class);
   private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long RETRY_MILLIS = 200;
 
@@ -55,17 +57,17 @@ public final class Founding {
   private final ControlLoop loop;
   private final ReplicatedKeyspace keyspace;
 
-  private final Founder self;
+  private final BootstrapMember self;
 
-  private volatile @Nullable FoundingPlan plan;
+  private volatile @Nullable BootstrapPlan plan;
   private volatile boolean otherShardsHaveFile;
   private long warnedNanos;
 
   /**
    * @param users those of the configuration, before the node has learned others
-   * @param files see {@link Founder}
+   * @param files see {@link BootstrapMember}
    */
-  public Founding(
+  public GroupBootstrap(
       ClusterLayout layout,
       GroupMember member,
       GroupStateCopy copy,
@@ -90,19 +92,20 @@ public final class Founding {
     rpc.handle(
         ClusterRpc.Request.REFUSE_BOOTSTRAP,
         (in, out) -> {
-          if (!copy.get().isFounded()) {
+          if (!copy.get().isBootstrapped()) {
             member.failed(in.text());
           }
         });
   }
 
-  private static Founder describe(ClusterLayout layout, Users users, Map<String, String> files) {
+  private static BootstrapMember describe(
+      ClusterLayout layout, Users users, Map<String, String> files) {
     InitialData data = layout.initialData();
     if (data == null) {
-      return new Founder(layout.self(), "", "", List.of(), "", Map.of(), files);
+      return new BootstrapMember(layout.self(), "", "", List.of(), "", Map.of(), files);
     }
     DataFile source = data.source();
-    return new Founder(
+    return new BootstrapMember(
         layout.self(),
         source == null ? "" : source.path().toString(),
         source == null ? "" : source.fingerprint(),
@@ -119,7 +122,7 @@ public final class Founding {
   /** The line for a node that has data, but joins a cluster without slots. */
   public static String withoutSlots(DataFile file) {
     return file.path()
-        + ": a shard that starts without slots cannot load this data. To found a cluster with it,"
+        + ": a shard that starts without slots cannot load this data. To bootstrap a cluster with it,"
         + " set cluster-nodes and no cluster-join. Otherwise move it away, and add its keys with"
         + " redis-cli --cluster import";
   }
@@ -153,7 +156,7 @@ public final class Founding {
   /** The id of the group whose data this node has; empty if it has none. */
   private String groupOfLog(ClusterMetadata known) {
     InitialData data = layout.initialData();
-    if (copy.get().isFounded() || data == null || !data.hasRaftLog()) {
+    if (copy.get().isBootstrapped() || data == null || !data.hasRaftLog()) {
       return copy.get().group.id();
     }
     return known.groups().values().stream() // a restarted node applies nothing without a leader
@@ -165,15 +168,15 @@ public final class Founding {
 
   /** Whether an elected leader may serve. All shards are locked. */
   public boolean isReady() {
-    boolean isAlone = member.members().size() == 1 && layout.cofounders().isEmpty();
-    return copy.get().isFounded()
+    boolean isAlone = member.members().size() == 1 && layout.otherShards().isEmpty();
+    return copy.get().isBootstrapped()
         || layout.initialData() == null
         || plan != null
         || (isAlone && agreeAlone());
   }
 
   private boolean agreeAlone() {
-    FoundingPlan own = new FoundingPlan(List.of(self));
+    BootstrapPlan own = new BootstrapPlan(List.of(self));
     String conflict = own.conflict();
     if (conflict != null) {
       member.failed(conflict);
@@ -205,7 +208,7 @@ public final class Founding {
 
   private boolean prepareImport(InitialData data) {
     try {
-      if (!copy.get().isFounded()) {
+      if (!copy.get().isBootstrapped()) {
         member.prepareImport(data, this::checkKeys);
       }
       return true;
@@ -220,13 +223,13 @@ public final class Founding {
   }
 
   private CompletableFuture<Boolean> agree() {
-    if (copy.get().isFounded() || plan != null) {
+    if (copy.get().isBootstrapped() || plan != null) {
       return CompletableFuture.completedFuture(true);
     }
     return Futures.recoverWith(
         () ->
             Futures.all(member.members().stream().map(this::ask).toList())
-                .thenCompose(founders -> follow(new FoundingPlan(founders))),
+                .thenCompose(members -> follow(new BootstrapPlan(members))),
         this::retryLater);
   }
 
@@ -238,27 +241,27 @@ public final class Founding {
     return loop.delay(RETRY_MILLIS).thenApply(later -> false);
   }
 
-  private CompletableFuture<Founder> ask(NodeAddress node) {
+  private CompletableFuture<BootstrapMember> ask(NodeAddress node) {
     if (node.equals(self.address())) {
       return CompletableFuture.completedFuture(self);
     }
     return Futures.recover(
         () ->
             rpc.call(node, ClusterRpc.Request.DESCRIBE_BOOTSTRAP, out -> {})
-                .thenApply(in -> Founder.read(node, in)),
+                .thenApply(in -> BootstrapMember.read(node, in)),
         e -> {
           throw CommandError.of("no response from " + node.endpoint() + " (" + e.line() + ")");
         });
   }
 
-  private CompletableFuture<Boolean> follow(FoundingPlan next) {
+  private CompletableFuture<Boolean> follow(BootstrapPlan next) {
     String conflict = next.conflict();
     if (conflict != null) {
       return refuse(conflict).thenApply(done -> false);
     }
     if (self.hasData()) {
       return Futures.all(
-              layout.cofounders().stream().map(shard -> hasFile(shard.iterator())).toList())
+              layout.otherShards().stream().map(shard -> hasFile(shard.iterator())).toList())
           .thenApply(shards -> adopt(next, !shards.contains(false)));
     }
     if (next.holders().isEmpty()) {
@@ -269,7 +272,7 @@ public final class Founding {
     return member.passLeadership(holder).thenApply(done -> false);
   }
 
-  private boolean adopt(FoundingPlan next, boolean allShardsHaveFile) {
+  private boolean adopt(BootstrapPlan next, boolean allShardsHaveFile) {
     otherShardsHaveFile = allShardsHaveFile;
     plan = next;
     return true;
@@ -306,12 +309,12 @@ public final class Founding {
    * @param group the id of the new group
    * @return the members that have agreed to it; none if they have no files
    */
-  FoundingPlan importData(String group) throws IOException {
-    FoundingPlan agreed = plan;
+  public BootstrapPlan importData(String group) throws IOException {
+    BootstrapPlan agreed = plan;
     InitialData data = layout.initialData();
     plan = null;
     if (agreed == null || data == null) {
-      return new FoundingPlan(List.of());
+      return new BootstrapPlan(List.of());
     }
     if (self.hasData()) {
       try {
@@ -329,8 +332,8 @@ public final class Founding {
     return agreed;
   }
 
-  /** The backup that this member would found its group with, or null. */
-  @Nullable PendingRestore restore() {
+  /** The backup that this member would bootstrap its group with, or null. */
+  public @Nullable PendingRestore restore() {
     InitialData data = layout.initialData();
     return data == null ? null : data.restore();
   }
@@ -347,33 +350,8 @@ public final class Founding {
       LOG.info("This shard takes the slots of its backup: {}", layout.slots());
     } else if (!otherShardsHaveFile) {
       keyspace.requireSlots(layout.slots()::contains);
-    } else if (!layout.cofounders().isEmpty()) {
+    } else if (!layout.otherShards().isEmpty()) {
       LOG.info("Every shard has this file; this one keeps the slots {}", layout.slots());
-    }
-  }
-
-  /**
-   * Checks that a founded group knows the files of a member.
-   *
-   * @throws IOException for a file that it has neither begun with nor written
-   */
-  static void requireKnown(InitialData data, GroupState state) throws IOException {
-
-    for (DataFile file : data.files()) {
-      if (file.group().equals(state.group.id())) {
-        LOG.info(
-            "{} is a backup, and is not loaded: the Raft log has the data. To restore it, start all"
-                + " members without their directory raft",
-            file.path());
-      } else if (state.initialData.contains(file.fingerprint())) {
-        LOG.info("{} is no longer needed: the Raft log has the data", file.path());
-      } else {
-        throw new IOException(
-            file.path()
-                + " has other data than the Raft log, which began without it. To keep the data of"
-                + " the log, move this file away. To load it instead, stop all members, and move"
-                + " the directory raft away on each");
-      }
     }
   }
 }

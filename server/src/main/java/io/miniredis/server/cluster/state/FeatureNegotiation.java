@@ -1,6 +1,10 @@
-package io.miniredis.server.cluster.gossip;
+package io.miniredis.server.cluster.state;
 
 import io.miniredis.server.cluster.control.Futures;
+import io.miniredis.server.cluster.gossip.ClusterView;
+import io.miniredis.server.cluster.gossip.FeatureSupport;
+import io.miniredis.server.cluster.gossip.Heartbeats;
+import io.miniredis.server.cluster.gossip.MemberReport;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterMetadata;

@@ -1,5 +1,8 @@
-package io.miniredis.server.cluster.gossip;
+package io.miniredis.server.cluster.state;
 
+import io.miniredis.server.cluster.gossip.ClusterView;
+import io.miniredis.server.cluster.gossip.Heartbeats;
+import io.miniredis.server.cluster.gossip.MemberReport;
 import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -64,7 +67,7 @@ public final class MemoryLimits {
   }
 
   /** Refuses a new member that would have to stay out. For the leader. */
-  CompletableFuture<Void> requireRoomOn(NodeAddress node) {
+  public CompletableFuture<Void> requireRoomOn(NodeAddress node) {
     return heartbeats
         .askForReport(node)
         .thenAccept(report -> requireRoom(node, report.memoryLimit().data()));

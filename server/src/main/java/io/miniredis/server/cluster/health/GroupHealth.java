@@ -1,5 +1,7 @@
-package io.miniredis.server.cluster.gossip;
+package io.miniredis.server.cluster.health;
 
+import io.miniredis.server.cluster.gossip.Heartbeats;
+import io.miniredis.server.cluster.gossip.MemberReport;
 import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.DiskAlarm;
 import io.miniredis.server.cluster.group.GroupMember;

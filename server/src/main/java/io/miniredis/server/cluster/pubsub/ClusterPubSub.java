@@ -1,9 +1,10 @@
-package io.miniredis.server.cluster.gossip;
+package io.miniredis.server.cluster.pubsub;
 
 import io.miniredis.backport.Lists;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
+import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;

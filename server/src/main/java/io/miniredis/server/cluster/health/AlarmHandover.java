@@ -1,7 +1,8 @@
-package io.miniredis.server.cluster.gossip;
+package io.miniredis.server.cluster.health;
 
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
+import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.group.Alarms;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.spi.NodeAddress;

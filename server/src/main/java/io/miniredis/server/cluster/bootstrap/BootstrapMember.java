@@ -1,4 +1,4 @@
-package io.miniredis.server.cluster.gossip;
+package io.miniredis.server.cluster.bootstrap;
 
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a member brings to the {@link Founding} of its group.
+ * What a member brings to the {@link GroupBootstrap} of its group.
  *
  * @param file the path of the data that it would import; empty if it has none
  * @param fingerprint of that file, or empty
@@ -16,7 +16,7 @@ import java.util.Map;
  * @param users those of its configuration, as lines of ACL LIST by name
  * @param files what its configuration says about users and shared settings
  */
-record Founder(
+public record BootstrapMember(
     NodeAddress address,
     String file,
     String fingerprint,
@@ -34,8 +34,8 @@ record Founder(
     out.texts(users).texts(files);
   }
 
-  static Founder read(NodeAddress address, WireReader in) {
-    return new Founder(
+  static BootstrapMember read(NodeAddress address, WireReader in) {
+    return new BootstrapMember(
         address, in.text(), in.text(), in.list(in::text), in.text(), in.texts(), in.texts());
   }
 }

@@ -1,8 +1,11 @@
-package io.miniredis.server.cluster.gossip;
+package io.miniredis.server.cluster.membership;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.gossip.ClusterView;
+import io.miniredis.server.cluster.gossip.Heartbeats;
+import io.miniredis.server.cluster.gossip.MemberReport;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.rpc.WireReader;
@@ -46,7 +49,7 @@ public final class MemberList {
   /**
    * A member as this node sees it. Null stands for what is not known.
    *
-   * @param groupId empty before the founding
+   * @param groupId empty before the bootstrap
    * @param state one word, or the names of its alarms with commas between them
    * @param lag the bytes of committed changes that its leader has and it lacks
    * @param silentMillis the time since it has last answered this node

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A new group begins with the data of its members. Member 0 always wins the first election. */
 @Tag("slow")
-class FoundingTest {
+class GroupBootstrapTest {
   private static final List<NodeAddress> MEMBERS =
       IntStream.range(0, 3).mapToObj(i -> new NodeAddress("node" + i, 7000)).toList();
 
@@ -41,7 +41,7 @@ class FoundingTest {
 
   @AfterEach
   void close() {
-    servers.forEach(FoundingTest::stop);
+    servers.forEach(GroupBootstrapTest::stop);
     network.deleteLogs();
   }
 
@@ -111,7 +111,7 @@ class FoundingTest {
             line ->
                 assertThat(line)
                     .contains(
-                        "the founding members have different data",
+                        "the first members have different data",
                         files(1).resolve("dump.rdb") + " on node1:7000",
                         files(2).resolve("dump.rdb") + " on node2:7000"));
   }
@@ -168,7 +168,7 @@ class FoundingTest {
   }
 
   @Test
-  void aMemberOfAFoundedGroupExitsBesideOtherData() throws IOException {
+  void aMemberOfABootstrappedGroupExitsBesideOtherData() throws IOException {
     startAll();
     awaitCurrent(2);
     save(9, "k", "v");
@@ -201,7 +201,7 @@ class FoundingTest {
 
     TestClient client = servers.get(1).client();
     Await.until("the second shard serves the key", () -> client.send("GET", "a").equals("v"));
-    Await.until("the first shard is founded too", nodes.get(0)::leads);
+    Await.until("the first shard is bootstrapped too", nodes.get(0)::leads);
   }
 
   @Test
@@ -287,7 +287,7 @@ class FoundingTest {
   private void startShard(int member) throws IOException {
     TestServer server = new TestServer("databases 1").start();
     List<List<NodeAddress>> shards = List.of(MEMBERS.subList(0, 1), MEMBERS.subList(1, 2));
-    ClusterLayout own = ClusterLayout.founding(MEMBERS.get(member), shards, null);
+    ClusterLayout own = ClusterLayout.amongShards(MEMBERS.get(member), shards, null);
     join(
         server,
         new ClusterLayout(

@@ -1,5 +1,6 @@
-package io.miniredis.server.cluster.gossip;
+package io.miniredis.server.cluster.membership;
 
+import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -80,7 +81,7 @@ public final class Exclusion {
   private @Nullable GroupInfo groupWithoutSelf() {
     GroupState state = view.state();
     GroupInfo group =
-        state.isFounded()
+        state.isBootstrapped()
             ? view.metadata().groups().get(state.group.id())
             : view.metadata().groups().values().stream()
                 .filter(each -> !Collections.disjoint(each.members(), member.members()))

@@ -1,8 +1,12 @@
-package io.miniredis.server.cluster.gossip;
+package io.miniredis.server.cluster.health;
 
+import io.miniredis.server.cluster.gossip.ClockSkew;
+import io.miniredis.server.cluster.gossip.ClusterView;
+import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.state.GroupStateEditor;
 
 /**
  * Keeps a member that has just started from serving until it has compared its clock with the
@@ -42,7 +46,7 @@ public final class StartupCheck {
 
   /** Whether this member may serve as the leader. */
   public boolean allowsLeading() {
-    return !member.alarms().arePending() && (asked || view.state().isFounded());
+    return !member.alarms().arePending() && (asked || view.state().isBootstrapped());
   }
 
   public void tick() {

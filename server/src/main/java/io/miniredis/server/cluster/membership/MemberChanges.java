@@ -1,13 +1,16 @@
-package io.miniredis.server.cluster.gossip;
+package io.miniredis.server.cluster.membership;
 
 import static java.util.stream.Collectors.joining;
 
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
-import io.miniredis.server.cluster.gossip.MemberList.Row;
+import io.miniredis.server.cluster.gossip.ClusterView;
+import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.group.GroupMember;
+import io.miniredis.server.cluster.membership.MemberList.Row;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.state.MemoryLimits;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.engine.spec.CommandError;

@@ -1,4 +1,4 @@
-package io.miniredis.server.cluster.gossip;
+package io.miniredis.server.cluster.config;
 
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
