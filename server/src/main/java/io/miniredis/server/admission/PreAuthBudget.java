@@ -69,9 +69,9 @@ public final class PreAuthBudget {
   private long nextLog;
   private long unlogged;
 
-  /** Creates the budget of a server with so many bytes of working memory. */
-  public PreAuthBudget(long workingBytes) {
-    this(Math.max(MIN_BYTES, Math.min(MAX_BYTES, workingBytes / 4)), null);
+  /** Creates the budget of a server from its share of the working memory. */
+  public PreAuthBudget(long shareBytes) {
+    this(Math.max(MIN_BYTES, Math.min(MAX_BYTES, shareBytes)), null);
   }
 
   /**

@@ -219,8 +219,7 @@ public final class ClusterNode {
     formerLeader = new FormerLeader(engine.sessionRegistry());
     ReplicaAcknowledgements.respond(member, rpc, loop);
     readIndex = new ReadIndex(self, member, rpc, loop, this::readIndexPassed);
-    messages =
-        new UncommittedMessages(member, engine.pubsub(), messageThread, memory.workingRoom() / 2);
+    messages = new UncommittedMessages(member, engine.pubsub(), messageThread, memory);
 
     view = new ClusterView(self, member, state, gossip);
     clocks = new ClockSkew(member, config, clock, engine.monotonicMillis());

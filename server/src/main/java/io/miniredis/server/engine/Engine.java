@@ -53,6 +53,7 @@ import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.engine.memory.KeyEviction;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.memory.MemoryLimiter;
+import io.miniredis.server.engine.memory.MemoryShare;
 import io.miniredis.server.engine.memory.ReplyMemory;
 import io.miniredis.server.engine.memory.SnapshotLimiter;
 import io.miniredis.server.engine.spec.Arguments;
@@ -222,7 +223,7 @@ public final class Engine {
             blockedClient -> serverCron().serveAgain(blockedClient),
             id -> unblockedStats.ran(id, 0));
     memory = new MemoryBudget(heapLimits, shards.array(), sessionRegistry, busy);
-    preAuthBudget = new PreAuthBudget(memory.workingRoom());
+    preAuthBudget = new PreAuthBudget(memory.share(MemoryShare.UNAUTHENTICATED));
     monitorClients = new MonitorClients(clock, conditions, memory::room);
     memory.include(clientSideCaching::heapBytes);
     memory.include(users::heapBytes);

@@ -11,6 +11,7 @@ import io.miniredis.server.engine.keyspace.CachedSettings;
 import io.miniredis.server.engine.memory.InputBufferLimiter;
 import io.miniredis.server.engine.memory.InputQueue;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.Watermark;
 import io.miniredis.server.engine.stats.ServerStats;
 import io.miniredis.server.value.HeapSize;
 import io.netty.buffer.ByteBuf;
@@ -193,7 +194,9 @@ final class ConnectionInput {
    * their buffers later, and a burst of others would fill the heap first.
    */
   private boolean isOneTooMany() {
-    return size() > ALWAYS_KEPT && ticket == null && memoryBudget.beyondTolerance() > 0;
+    return size() > ALWAYS_KEPT
+        && ticket == null
+        && memoryBudget.overdraft(Watermark.EVICT_CLIENTS) > 0;
   }
 
   /** The place of the large command that is being read; null if there is none. */

@@ -2,6 +2,7 @@ package io.miniredis.server.net;
 
 import io.miniredis.protocol.CommandDecoder;
 import io.miniredis.server.engine.CommandDispatcher;
+import io.miniredis.server.engine.memory.MemoryShare;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -21,7 +22,7 @@ final class EventLoopContext {
   private static final int MAX_READ = 64 * 1024; // the largest read of Netty
   private static final int READ_BUFFER = MAX_READ + 16 * 1024; // and an incomplete command
   private static final int MIN_UNFLUSHED_MESSAGES = 2048;
-  private static final int ROOM_PER_UNFLUSHED_MESSAGE = 2048; // about 16 times its objects
+  private static final int UNFLUSHED_MESSAGE_BYTES = 128; // its objects in Netty
   private static final long MAX_UNFLUSHED_BYTES = ConnectionOutput.MAX_UNREAD / 32;
 
   final CommandDispatcher dispatcher;
@@ -43,7 +44,6 @@ final class EventLoopContext {
   private final Runnable endTurn = () -> active().state().timer().endTurn(flush);
   private boolean flushScheduled;
   private boolean flushFollowsReads;
-  private final long maxUnflushedMessages;
   private long unflushedMessages;
   private long unflushedBytes; // in direct memory
   private byte @Nullable [] sharedFrame;
@@ -58,10 +58,6 @@ final class EventLoopContext {
     this.loop = loop;
     this.closeQueue = new CloseQueue(loop);
     this.goOn = goOn;
-    this.maxUnflushedMessages =
-        Math.max(
-            MIN_UNFLUSHED_MESSAGES,
-            dispatcher.state().memory().budget().workingRoom() / ROOM_PER_UNFLUSHED_MESSAGE);
     dispatcher.state().longScriptScheduler().serveOthersWith(this::serveOtherClients);
   }
 
@@ -222,9 +218,15 @@ final class EventLoopContext {
    * thousands of subscribers, so it flushes them before their objects fill the heap.
    */
   void countMessage() {
-    if (++unflushedMessages > maxUnflushedMessages || unflushedBytes > MAX_UNFLUSHED_BYTES) {
+    if ((++unflushedMessages > MIN_UNFLUSHED_MESSAGES && messagesExceedShare())
+        || unflushedBytes > MAX_UNFLUSHED_BYTES) {
       flushEarly();
     }
+  }
+
+  private boolean messagesExceedShare() {
+    return unflushedMessages * UNFLUSHED_MESSAGE_BYTES
+        > dispatcher.state().memory().budget().sharePerLoop(MemoryShare.UNFLUSHED_MESSAGES);
   }
 
   /** Counts the replies of a batch. Those of one turn may exceed the direct memory. */

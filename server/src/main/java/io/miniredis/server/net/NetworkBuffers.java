@@ -15,8 +15,15 @@ import java.util.function.LongSupplier;
  * size. So one crowd of slow readers would take the direct memory of a small container for good.
  */
 final class NetworkBuffers extends AbstractByteBufAllocator {
+  // In 16ths of the direct memory:
+  private static final int POOL_AND_UNREAD = 14; // the rest is for reads and for the JDK
+  private static final int MIN_UNREAD = 4; // the limit, however much the pool keeps
+  private static final int MAX_UNREAD = 12; // and however little
+  private static final int SMALL_POOL = 2; // up to here, the pool serves every buffer
+  private static final int BACKLOG = 1; // more unread output than this stays out of a larger pool
+
   private final ByteBufAllocator pool;
-  private final long maxBytes;
+  private final long sixteenth;
   private final LongSupplier unreadBytes;
 
   /**
@@ -26,13 +33,16 @@ final class NetworkBuffers extends AbstractByteBufAllocator {
   NetworkBuffers(ByteBufAllocator pool, long maxBytes, LongSupplier unreadBytes) {
     super(true);
     this.pool = pool;
-    this.maxBytes = maxBytes;
+    this.sixteenth = maxBytes / 16;
     this.unreadBytes = unreadBytes;
   }
 
   /** The limit for unread output: less than usual if the pool holds much of the direct memory. */
   long maxUnread() {
-    return MoreMath.clamp(maxBytes / 8 * 7 - pooledBytes(), maxBytes / 4, maxBytes / 4 * 3);
+    return MoreMath.clamp(
+        POOL_AND_UNREAD * sixteenth - pooledBytes(),
+        MIN_UNREAD * sixteenth,
+        MAX_UNREAD * sixteenth);
   }
 
   private long pooledBytes() {
@@ -43,7 +53,8 @@ final class NetworkBuffers extends AbstractByteBufAllocator {
 
   @Override
   protected ByteBuf newDirectBuffer(int capacity, int maxCapacity) {
-    boolean isBacklog = pooledBytes() > maxBytes / 8 && unreadBytes.getAsLong() > maxBytes / 16;
+    boolean isBacklog =
+        pooledBytes() > SMALL_POOL * sixteenth && unreadBytes.getAsLong() > BACKLOG * sixteenth;
     return (isBacklog ? UnpooledByteBufAllocator.DEFAULT : pool)
         .directBuffer(capacity, maxCapacity);
   }

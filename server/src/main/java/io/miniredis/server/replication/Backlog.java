@@ -4,6 +4,7 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryShare;
 import io.miniredis.server.engine.stats.ServerIdentity;
 import java.nio.ByteBuffer;
 import java.util.random.RandomGenerator;
@@ -162,10 +163,9 @@ final class Backlog {
   /** Drops the oldest chunks beyond the size. A full heap lowers the size. */
   void trim() {
     long size = config.number(Settings.REPL_BACKLOG_SIZE);
-    long assured = memory.workingRoom() / 8;
-    if (size > assured && heapBytes() > assured && memory.room() < memory.workingRoom() / 2) {
-      size = Math.max(assured, heapBytes() - (memory.workingRoom() / 2 - memory.room()));
-      size = Math.min(size, config.number(Settings.REPL_BACKLOG_SIZE));
+    long surplus = memory.surplus(MemoryShare.REPLICATION_BACKLOG, heapBytes());
+    if (surplus > 0) {
+      size = Math.min(size, heapBytes() - surplus);
     }
     Chunk chunk = first;
     for (Chunk next = chunk.next; next != null; next = chunk.next) {

@@ -41,7 +41,7 @@ class SnapshotPriorityTest {
       assertThat(client.send("SET " + i + VALUE)).isEqualTo("+OK");
     }
     budget.recount();
-    heldByOthers = budget.room() - budget.workingRoom();
+    heldByOthers = budget.room() - (budget.hardLimit() - budget.heapLimit());
   }
 
   @AfterEach

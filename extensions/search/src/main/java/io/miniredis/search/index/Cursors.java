@@ -5,6 +5,7 @@ import io.miniredis.search.config.SearchSettings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.Watermark;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.HashMap;
 import java.util.List;
@@ -112,7 +113,7 @@ public final class Cursors {
   private synchronized boolean takeTooMuchMemory() {
     MemoryBudget memory = engine.memory();
     return heapBytes > HEAP_SHARE * memory.heapLimit()
-        || (heapBytes > MemoryBudget.LARGE && memory.room() < memory.workingRoom() / 2);
+        || (heapBytes > MemoryBudget.LARGE && memory.roomAbove(Watermark.LOW) < 0);
   }
 
   /** Opens a cursor for its next page. */

@@ -4,6 +4,7 @@ import io.miniredis.search.schema.IndexDefinition;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.keyspace.Dataset;
 import io.miniredis.server.engine.memory.HeapLease;
+import io.miniredis.server.engine.memory.MemoryShare;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.value.bytes.Slice;
@@ -92,7 +93,7 @@ final class Indexer {
     long bufferBytes =
         Math.max(
             2 * InvertedIndex.FLUSH_BYTES,
-            Math.min(MAX_BUFFER_BYTES, engine.memory().workingRoom() / 8));
+            Math.min(MAX_BUFFER_BYTES, engine.memory().share(MemoryShare.INDEX_BUFFER)));
     Maintenance maintenance =
         new Maintenance(
             executor,
@@ -100,7 +101,7 @@ final class Indexer {
             this::fail,
             this::refused,
             bufferBytes,
-            engine.memory().workingRoom() / 2,
+            engine.memory().share(MemoryShare.DELETED_VECTORS),
             engine.config()::loggable);
     contents = new IndexContents(maintenance, lastId);
     builder = maintenance.task(this::buildInBackground);

@@ -17,6 +17,7 @@ import io.miniredis.server.engine.client.PausedCommands;
 import io.miniredis.server.engine.keyspace.ServerRole;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryShare;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.metrics.DurationHistogram;
 import io.miniredis.server.persistence.InitialData;
@@ -583,7 +584,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
               log,
               loop,
               term,
-              memory.workingRoom() / 4,
+              memory.share(MemoryShare.CHANGE_LOG),
               commitTimes,
               () -> Futures.start(() -> loop.exclusively(this::dropEndedLeadership)));
       leadership = next;

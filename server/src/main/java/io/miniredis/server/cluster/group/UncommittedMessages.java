@@ -3,6 +3,8 @@ package io.miniredis.server.cluster.group;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.cluster.control.Futures;
+import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryShare;
 import io.miniredis.server.pubsub.MessageGate;
 import io.miniredis.server.pubsub.Outbox;
 import io.miniredis.server.pubsub.PubSub;
@@ -34,7 +36,7 @@ public final class UncommittedMessages implements MessageGate {
 
   private final GroupMember member;
   private final PubSub pubsub;
-  private final long maxBytes;
+  private final MemoryBudget memory;
   private final long congestionBytes;
   private final Executor thread;
   private final Runnable release;
@@ -44,15 +46,17 @@ public final class UncommittedMessages implements MessageGate {
   private final AtomicLong dropped = new AtomicLong();
 
   /**
-   * @param maxBytes beyond it, messages are dropped. Publishers pause much earlier, but a script
-   *     cannot
+   * Publishers pause at the share. A script cannot, so a full heap drops its messages.
+   *
    * @param thread may wait for the locks of the shards
    */
-  public UncommittedMessages(GroupMember member, PubSub pubsub, Executor thread, long maxBytes) {
+  public UncommittedMessages(
+      GroupMember member, PubSub pubsub, Executor thread, MemoryBudget memory) {
     this.member = member;
     this.pubsub = pubsub;
-    this.maxBytes = maxBytes;
-    congestionBytes = Math.min(4 << 20, maxBytes / 4);
+    this.memory = memory;
+    memory.includeWorking(heapBytes::get);
+    congestionBytes = Math.min(4 << 20, memory.share(MemoryShare.UNCOMMITTED_MESSAGES));
     this.thread = thread;
     release = Futures.coalescing(thread, this::releaseBatch);
   }
@@ -70,7 +74,7 @@ public final class UncommittedMessages implements MessageGate {
       delivery.run();
       return;
     }
-    if (heapBytes.get() > maxBytes) {
+    if (memory.surplus(MemoryShare.UNCOMMITTED_MESSAGES, heapBytes.get()) > 0) {
       dropped.incrementAndGet();
     } else {
       if (heapBytes.addAndGet(bytes) > congestionBytes && congested.compareAndSet(false, true)) {
@@ -110,7 +114,10 @@ public final class UncommittedMessages implements MessageGate {
     }
     long lost = dropped.getAndSet(0);
     if (lost > 0) {
-      LOG.warn("Dropped {} messages, since more than {} bytes waited for a commit", lost, maxBytes);
+      LOG.warn(
+          "Dropped {} messages, since the heap was full while they waited for a commit; raise {}",
+          lost,
+          memory.setting());
     }
   }
 }

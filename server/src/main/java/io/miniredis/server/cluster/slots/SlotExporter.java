@@ -19,6 +19,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryShare;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.HeapReservation;
 import io.miniredis.server.value.Value;
@@ -261,7 +262,7 @@ public final class SlotExporter {
     private boolean areFew(Set<String> names) {
       return names.size() <= FEW_KEYS
           && names.stream().mapToLong(name -> keys.open(name).metadata().heapBytes(1)).sum()
-              <= memory.workingRoom() / 8;
+              <= memory.share(MemoryShare.SLOT_MIGRATION);
     }
 
     private void scanSome() {

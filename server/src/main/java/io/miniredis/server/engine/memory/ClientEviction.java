@@ -84,8 +84,8 @@ public final class ClientEviction {
     if (memory.unread() > outside) {
       evict(Limit.DIRECT_MEMORY, outside - memory.relayed());
     }
-    if (clients > memory.workingRoom() / 2) {
-      long beyond = memory.beyondTolerance();
+    if (areToBlame(clients)) {
+      long beyond = memory.overdraft(Watermark.EVICT_CLIENTS);
       if (beyond > 0) {
         evict(Limit.HEAP, clients - memory.unread() - beyond);
       }
@@ -103,10 +103,15 @@ public final class ClientEviction {
     if (bytes >= 2 << MIN_SIZE
         && bytes < MemoryBudget.LARGE
         && !session.closing()
-        && memory.clients() > memory.workingRoom() / 2
-        && memory.beyondTolerance() > memory.workingRoom() / 8) {
+        && areToBlame(memory.clients())
+        && memory.overdraft(Watermark.REFUSE_OUTPUT) > 0) {
       close(session, Limit.HEAP);
     }
+  }
+
+  /** Clients are spared as long as they fit the room that borrowers leave to them. */
+  private boolean areToBlame(long clientBytes) {
+    return clientBytes > memory.level(Watermark.LOW);
   }
 
   /**

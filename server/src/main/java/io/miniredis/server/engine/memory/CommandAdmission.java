@@ -186,7 +186,7 @@ public final class CommandAdmission {
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
   public void admitClientState(long bytes) {
-    if ((credit.isSpent() || bytes >= ADMITTED) && budget.spareRoom() < bytes) {
+    if ((credit.isSpent() || bytes >= ADMITTED) && budget.roomAbove(Watermark.MIN) < bytes) {
       throw retries.refusal(0, 0);
     }
   }
@@ -219,7 +219,10 @@ public final class CommandAdmission {
     long logged = spec.writes ? effectCopies(conditions) * bytes : 0;
     long stored = spec.grows ? bytes : 0;
     long missing =
-        args.bytes() + stored + logged - (bytes < ADMITTED ? budget.room() : budget.spareRoom());
+        args.bytes()
+            + stored
+            + logged
+            - (bytes < ADMITTED ? budget.room() : budget.roomAbove(Watermark.MIN));
     long beyondGrowth = spec.grows ? budget.stored() + stored - budget.limits().growth() : 0;
     if (beyondGrowth > 0 && !eviction.free(beyondGrowth)) {
       return false;
@@ -258,7 +261,7 @@ public final class CommandAdmission {
     }
     credit.requestRecount();
     return replied + unwritten < budget.limits().largestCopy()
-        && budget.spareRoom() >= unwritten + 3 * (stored + logged)
+        && budget.roomAbove(Watermark.MIN) >= unwritten + 3 * (stored + logged)
         && (stored == 0 || budget.stored() + stored < budget.limits().growth());
   }
 }

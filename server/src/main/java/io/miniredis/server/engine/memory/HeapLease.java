@@ -37,7 +37,7 @@ public final class HeapLease implements AutoCloseable {
    */
   public boolean tryReserveSpare(long more) {
     add(more);
-    if (budget.spareRoom() >= 0) {
+    if (budget.roomAbove(Watermark.MIN) >= 0) {
       return true;
     }
     add(-more);

@@ -26,7 +26,7 @@ public record HeapLimits(long data, long growth, long hard, String setting, long
 
   // In units of the working memory:
   private static final double DATA = 3; // in a small heap, and in an embedded server
-  private static final double GROWTH = 0.25;
+  private static final double GROWTH = (double) MemoryShare.DATA_GROWTH.parts / MemoryShare.WHOLE;
   private static final double COPY = 1.2;
 
   // The working memory of a large heap:
@@ -74,7 +74,7 @@ public record HeapLimits(long data, long growth, long hard, String setting, long
     return new HeapLimits(data, data + (long) ((hard - data) * GROWTH), hard, setting, process);
   }
 
-  /** The same limits in a container or machine of so many bytes, and raised by that setting. */
+  /** The same limits in a container or machine of the given size, which that setting raises. */
   public HeapLimits within(long process, String setting) {
     return of(data, hard, setting, process);
   }
@@ -90,7 +90,7 @@ public record HeapLimits(long data, long growth, long hard, String setting, long
             process);
   }
 
-  /** The limits of each of so many servers that share these. */
+  /** The limits of each server, if several share these. */
   public HeapLimits dividedBy(int servers) {
     return of(data / servers, hard / servers, setting, process);
   }

@@ -55,7 +55,7 @@ public final class InputBufferLimiter {
 
   /** Whether a client whose commands cannot run now may have a buffer for further ones. */
   public boolean admitsBacklog(long bytes) {
-    return !queue.hasWaiters() && budget.spareRoom() >= COPIES * bytes;
+    return !queue.hasWaiters() && budget.roomAbove(Watermark.MIN) >= COPIES * bytes;
   }
 
   /**
@@ -85,7 +85,7 @@ public final class InputBufferLimiter {
   }
 
   private Decision admitFirst(InputQueue.Ticket ticket, long bytes, long own, long now) {
-    boolean isSpare = budget.spareRoom() >= COPIES * bytes;
+    boolean isSpare = budget.roomAbove(Watermark.MIN) >= COPIES * bytes;
     boolean leavesHalf = budget.room() - bytes >= (budget.hardLimit() - budget.stored()) / 2;
     if (!(isSpare && leavesHalf) && ticket.followsWithin(isSpare ? SHORT_TURN : LONG_TURN, now)) {
       return Decision.WAIT;
@@ -98,7 +98,8 @@ public final class InputBufferLimiter {
     boolean couldBeStored = toRun <= budget.hardLimit();
     if (couldBeStored && ticket.waitedNanos >= ticket.nextReliefNanos) {
       ticket.nextReliefNanos = ticket.waitedNanos + RELIEF_INTERVAL;
-      eviction.freeSpare(Math.min(COPIES * bytes - budget.spareRoom(), budget.heldByOthers(own)));
+      eviction.freeSpare(
+          Math.min(COPIES * bytes - budget.roomAbove(Watermark.MIN), budget.heldByOthers(own)));
       if (budget.room() < toRun) {
         queue.checkProgress();
       }
@@ -120,8 +121,8 @@ public final class InputBufferLimiter {
   }
 
   /**
-   * Each waiting command keeps its first reads. Together they must leave half of the working room
-   * to the commands before them, and must not make {@link ClientEviction} close connections.
+   * Each waiting command keeps its first reads. Together they must leave {@link Watermark#LOW} to
+   * the commands before them, and must not overdraw the account.
    */
   private boolean hasRoomToWait(long own) {
     if (!queue.hasWaiters()) {
@@ -132,8 +133,7 @@ public final class InputBufferLimiter {
   }
 
   private long missingToWait(long own) {
-    long forWaiters = budget.hardLimit() - budget.stored() - budget.workingRoom() / 2;
-    return Math.max(
-        queue.waitingBytes() + own - forWaiters, -budget.room() - budget.workingRoom() / 8);
+    long forWaiters = budget.hardLimit() - budget.stored() - budget.level(Watermark.LOW);
+    return Math.max(queue.waitingBytes() + own - forWaiters, -budget.room());
   }
 }

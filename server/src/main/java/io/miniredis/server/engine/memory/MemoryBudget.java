@@ -22,19 +22,43 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The account of a server's heap, and its {@linkplain HeapLimits limits}. It has three parts:
+ * The account of a server's heap, and the owner of its memory policy. A JVM that runs out of heap
+ * fails at an arbitrary allocation, so the server counts what it holds, and refuses or delays work
+ * before that can happen. docs/internals/memory.md has the tables.
+ *
+ * <p><b>One account.</b> It has three parts:
  *
  * <ul>
  *   <li>{@link #stored}: keys, values, the tables around them, scripts, tracked keys, indexes;
  *   <li>{@link #clients}: sessions with their buffers. Both together are {@link #used}, which
  *       {@code maxmemory} limits;
- *   <li>working memory: reservations of running commands, effects for the log, copies for a
- *       snapshot. It counts for the hard limit alone.
+ *   <li>reservations of running commands, effects for the log, copies for a snapshot. They count
+ *       for the hard limit alone.
  * </ul>
  *
- * <p>The sums are read without a lock. While there is a {@code maxmemory}, a shard is counted
- * again, under its lock, after every command that had it locked, and in every tick. So with one
- * event loop the sum is exact at the beginning of every command.
+ * <p>The {@link #room} is what all of them leave below the hard limit. The <em>working memory</em>
+ * is the distance from the data limit to the hard limit: the room of a full server at rest.
+ *
+ * <p><b>Three kinds of holders.</b> Each has its own reason why it cannot exhaust the heap:
+ *
+ * <ol>
+ *   <li>What can be refused is <em>reserved</em> before it is allocated: large input, values,
+ *       replies and copies. Reservations come from the same room, so together they end at the hard
+ *       limit. {@link MemoryLimiter} follows a command through these steps.
+ *   <li>What cannot be refused, since its write has run, has a {@link MemoryShare}. The shares add
+ *       up to the working memory, so they fit even if the server is full and all owners need theirs
+ *       at once. Some owners borrow beyond their share, but only from the room.
+ *   <li>Small buffers of clients are counted after their allocation, since a reservation for each
+ *       would cost too much. Thousands of them can overdraw the account, and so can an owner that
+ *       claims its share while commands use it. The negative {@link Watermark}s bound that.
+ * </ol>
+ *
+ * <p>Only this class knows the size of the working memory. A new holder reserves, or gets a row in
+ * {@link MemoryShare} at the expense of the others.
+ *
+ * <p><b>Threads.</b> The sums are read without a lock. While there is a {@code maxmemory}, a shard
+ * is counted again, under its lock, after every command that had it locked, and in every tick. So
+ * with one event loop the sum is exact at the beginning of every command.
  */
 public final class MemoryBudget {
   private static final Logger LOG = LoggerFactory.getLogger(MemoryBudget.class);
@@ -139,17 +163,53 @@ public final class MemoryBudget {
     includeWorking(limiter::workingBytes);
   }
 
-  /** The room beyond a quarter of the working room, which is kept for ordinary commands. */
-  long spareRoom() {
-    return room() - workingRoom() / 4;
+  /** The bytes that the owner of a share may hold however full the heap is. */
+  public long share(MemoryShare share) {
+    return partsOfWorkingMemory(share.parts);
   }
 
-  /** The bytes by which the hard limit is exceeded more than it may be for a moment. */
-  public long beyondTolerance() {
-    return -room() - borrowed.workingBytes() - workingRoom() / 4;
+  /** The part of a share for each event loop. */
+  public long sharePerLoop(MemoryShare share) {
+    return share(share) / loops.size();
   }
 
-  /** Whether {@link #room} has so many bytes, if need be after a snapshot is given up. */
+  /**
+   * The bytes that the owner of a share must return, since it can no longer borrow them; 0 if none.
+   *
+   * @param held the bytes that it holds now, which the account includes
+   */
+  public long surplus(MemoryShare share, long held) {
+    long beyond = held - share(share);
+    if (beyond > 0 && share.borrowsDownTo != null) {
+      beyond = Math.min(beyond, -roomAbove(share.borrowsDownTo));
+    }
+    return Math.max(0, beyond);
+  }
+
+  /** The part of the {@link #room} above a watermark; negative below it. */
+  public long roomAbove(Watermark mark) {
+    return room() - level(mark);
+  }
+
+  /** The bytes of room at a watermark. */
+  long level(Watermark mark) {
+    return partsOfWorkingMemory(mark.parts);
+  }
+
+  private long partsOfWorkingMemory(int parts) {
+    HeapLimits now = limits;
+    return (now.hard() - now.data()) / MemoryShare.WHOLE * parts;
+  }
+
+  /**
+   * The bytes that clients must free to restore a watermark. Borrowed arrays do not count: their
+   * size is an upper bound.
+   */
+  public long overdraft(Watermark mark) {
+    return -roomAbove(mark) - borrowed.workingBytes();
+  }
+
+  /** Whether the {@link #room} suffices, if need be after a snapshot is aborted. */
   boolean makeRoom(long bytes) {
     long missing = bytes - room();
     return missing <= 0 || (snapshots != null && snapshots.yieldTo(missing) && room() >= bytes);
@@ -160,7 +220,7 @@ public final class MemoryBudget {
     return snapshots != null && snapshots.hasPriority();
   }
 
-  /** The working memory and buffers in use, beyond so many bytes of one client. */
+  /** The working memory and buffers in use, except for the given bytes of one client. */
   long heldByOthers(long own) {
     return taken.get() + passing() - own;
   }
@@ -203,11 +263,6 @@ public final class MemoryBudget {
   /** The bytes of the heap that data and working memory may take together. */
   public long hardLimit() {
     return limits.hard();
-  }
-
-  /** The working memory that a server has when its data has reached {@link #heapLimit}. */
-  public long workingRoom() {
-    return limits.hard() - limits.data();
   }
 
   /** The name of the setting that raises the limits of the heap. */
@@ -351,18 +406,13 @@ public final class MemoryBudget {
     relayed.addAndGet(bytes);
   }
 
-  /** The bytes of the heap that are reserved or in use, and are no data. */
-  long transientBytes() {
-    return taken.get() + passing();
-  }
-
   /** The bytes below {@link #hardLimit} that are neither used nor reserved; negative above it. */
   public long room() {
     return limits.hard() - stored() - taken.get() - passing();
   }
 
   /** The bytes of the heap that outlast a command but are no data: buffers, backlogs and copies. */
-  long passing() {
+  private long passing() {
     long bytes = buffered() - unread();
     for (int i = 0; i < workingParts.size(); i++) {
       bytes += workingParts.get(i).getAsLong();

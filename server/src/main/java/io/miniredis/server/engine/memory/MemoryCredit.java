@@ -89,7 +89,7 @@ public final class MemoryCredit {
   /** Adds up the budget, and takes this loop's share of the remaining memory. */
   void renew() {
     creditOf = budget.maxmemory;
-    long left = Math.min(-budget.excess(), budget.spareRoom());
+    long left = Math.min(-budget.excess(), budget.roomAbove(Watermark.MIN));
     credit = Math.min(Math.floorDiv(left, budget.loops()), MAX_CREDIT);
   }
 

@@ -47,8 +47,8 @@ public final class ReplyMemory implements ReplySizeLimit {
   }
 
   /**
-   * The reply of a command that has begun to change data may use half of the garbage collector's
-   * share too: that is better than losing an element that it has removed.
+   * The reply of a command that has begun to change data may overdraw the account: that is better
+   * than losing an element that it has removed.
    */
   @Override
   public long grow(long size, boolean mayRefuse) {
@@ -59,11 +59,11 @@ public final class ReplyMemory implements ReplySizeLimit {
     }
     long wanted = size + MemoryBudget.LARGE;
     long more = Math.max(0, wanted * copies - reserved);
-    long left = budget.room() - more;
     boolean fits =
         mayRefuse
             ? size <= maxSize && budget.makeRoom(more)
-            : left >= -budget.workingRoom() / 2 || size * copies <= 2 * MemoryBudget.LARGE;
+            : budget.roomAbove(Watermark.DROP_OUTPUT) >= more
+                || size * copies <= 2 * MemoryBudget.LARGE;
     if (!fits) {
       return size - 1;
     }
@@ -77,8 +77,8 @@ public final class ReplyMemory implements ReplySizeLimit {
    * ClientEviction} begins. One write can wake thousands of blocked readers.
    */
   private boolean isOverdrawn() {
-    long margin = budget.workingRoom() * 3 / 8;
-    return budget.room() < -margin && budget.transientBytes() > margin;
+    return budget.roomAbove(Watermark.REFUSE_OUTPUT) < 0
+        && budget.heldByOthers(0) > -budget.level(Watermark.REFUSE_OUTPUT);
   }
 
   @Override
@@ -87,9 +87,9 @@ public final class ReplyMemory implements ReplySizeLimit {
       return false;
     }
     // A small part of an array would keep all of it alive, so it is copied as long as it fits.
-    long spared = length >= array.length / 2 ? budget.workingRoom() / 2 : 0;
+    Watermark kept = length >= array.length / 2 ? Watermark.LOW : Watermark.HARD;
     boolean copyFits =
-        budget.room() - length - MemoryBudget.LARGE >= spared && size + length <= maxSize;
+        budget.roomAbove(kept) >= length + MemoryBudget.LARGE && size + length <= maxSize;
     boolean repeatsElements = size + length > budget.hardLimit();
     if (copyFits || repeatsElements) {
       return false;

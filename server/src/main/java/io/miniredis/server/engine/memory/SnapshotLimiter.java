@@ -16,8 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the copies of a snapshot below the hard limit. The measure is the {@linkplain
- * MemoryBudget#workingRoom working room}:
+ * Keeps the copies of a snapshot below the hard limit. The measure is the working memory:
  *
  * <ul>
  *   <li>A snapshot may always keep a sixteenth of it, so that a full server can save.
@@ -167,7 +166,7 @@ public final class SnapshotLimiter implements SnapshotMemory.Limit {
 
   /** Whether a write must wait because a copy of so many bytes would endanger the snapshot. */
   public boolean holdsChangeOf(long bytes) {
-    return prioritized && bytes > allowance() && budget.room() - bytes < budget.workingRoom() / 2;
+    return prioritized && bytes > allowance() && budget.roomAbove(Watermark.LOW) < bytes;
   }
 
   /**
@@ -176,7 +175,7 @@ public final class SnapshotLimiter implements SnapshotMemory.Limit {
    */
   public void relieve(CommandAdmission admission) {
     if (evictionDue.getAndSet(false)) {
-      admission.evictForSnapshot(budget.workingRoom() / 2 + 2 * allowance() - budget.room());
+      admission.evictForSnapshot(2 * allowance() - budget.roomAbove(Watermark.LOW));
       update();
     }
   }
@@ -204,25 +203,25 @@ public final class SnapshotLimiter implements SnapshotMemory.Limit {
 
   /** The bytes that a snapshot may keep however little room there is. */
   public long allowance() {
-    return budget.workingRoom() / 16;
+    return budget.share(MemoryShare.SNAPSHOT);
   }
 
   @Override
   public boolean allows(SnapshotMemory memory, long more) {
-    long quarter = budget.workingRoom() / 4;
     if (prioritized) { // only writes that cannot be held, such as a master's, get beyond this
-      return memory.bytes() + more <= 2 * quarter || leaves(memory, more, -quarter);
+      return memory.bytes() + more <= budget.level(Watermark.LOW)
+          || leaves(memory, more, Watermark.EVICT_CLIENTS);
     }
-    return leaves(memory, more, budget.isCache() ? -quarter : quarter);
+    return leaves(memory, more, budget.isCache() ? Watermark.EVICT_CLIENTS : Watermark.MIN);
   }
 
   @Override
   public boolean affords(SnapshotMemory memory, long more) {
-    return leaves(memory, more, budget.workingRoom() / 2);
+    return leaves(memory, more, Watermark.LOW);
   }
 
-  private boolean leaves(SnapshotMemory memory, long more, long room) {
-    return memory.bytes() + more <= allowance() || budget.room() - more >= room;
+  private boolean leaves(SnapshotMemory memory, long more, Watermark mark) {
+    return memory.bytes() + more <= allowance() || budget.roomAbove(mark) >= more;
   }
 
   @Override
@@ -242,7 +241,7 @@ public final class SnapshotLimiter implements SnapshotMemory.Limit {
     SnapshotMemory memory = running;
     long urgent = memory == null ? 0 : memory.urgentBytes();
     boolean lagged = lags;
-    lags = urgent > 0 || (bytes() > 2 * allowance() && budget.room() < budget.workingRoom() / 2);
+    lags = urgent > 0 || (bytes() > 2 * allowance() && budget.roomAbove(Watermark.LOW) < 0);
     if (lags && (!lagged || pauses > 0)) {
       endOfWait.set(PATIENCE_NANOS + urgent * NANOS_PER_URGENT_BYTE);
       evictionDue.set(urgent == 0);

@@ -8,6 +8,7 @@ import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryShare;
 import io.miniredis.server.engine.stats.SlowCommandRecorder;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.rdb.Crc64;
@@ -165,7 +166,8 @@ final class AofWriter implements ChangeLog.Follower {
     this.slowCommandRecorder = slowCommandRecorder;
     this.clock = clock;
     this.owner = owner;
-    maxPending = Math.min(MAX_PENDING_BYTES, memory.workingRoom() / 8);
+    maxPending =
+        Math.min(MAX_PENDING_BYTES, memory.share(MemoryShare.CHANGE_LOG) / 2); // see heapBytes
     this.debug = debug;
     this.file = file;
     appended = first;

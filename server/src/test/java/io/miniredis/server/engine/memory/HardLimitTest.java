@@ -238,7 +238,7 @@ class HardLimitTest {
   void anOverdrawnHeapKeepsNoHalfOfASmallCommand() {
     String command = TestClient.encode("SET", "key", "v".repeat(40_000));
     TestClient slow = server.client();
-    long others = memory.room() + memory.workingRoom() / 2;
+    long others = memory.roomAbove(Watermark.DROP_OUTPUT);
     memory.takeAnyway(others);
     slow.writeRaw(command.substring(0, 30_000));
     Await.until(

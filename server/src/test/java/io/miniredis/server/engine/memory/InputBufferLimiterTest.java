@@ -171,7 +171,7 @@ class InputBufferLimiterTest {
 
   @Test
   void commandsForWhichThereIsNoRoomToWaitAreRefusedAtOnce() {
-    leaveRoom(0);
+    leaveRoom(MB / 2);
     int waiting = 0;
 
     while (new Command().ask() == WAIT) {
@@ -180,6 +180,6 @@ class InputBufferLimiterTest {
     }
 
     assertThat(waiting).isGreaterThan(1);
-    assertThat(budget.room()).as("no client is evicted").isGreaterThan(-budget.workingRoom() / 4);
+    assertThat(budget.room()).as("no client is evicted").isGreaterThanOrEqualTo(-FIRST_READ);
   }
 }

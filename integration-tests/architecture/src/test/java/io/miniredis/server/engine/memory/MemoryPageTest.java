@@ -1,0 +1,26 @@
+package io.miniredis.server.engine.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** The page on the memory policy has the numbers of the code. */
+class MemoryPageTest {
+  @Test
+  void listsEveryShareAndWatermark() throws IOException {
+    String page = Files.readString(Path.of("../../docs/internals/memory.md")).replace("`", "");
+
+    for (MemoryShare share : MemoryShare.values()) {
+      String floor = Objects.toString(share.borrowsDownTo, "");
+      assertThat(page)
+          .containsPattern("\\| " + share + " \\| " + share.parts + " \\| " + floor + " ?\\|");
+    }
+    for (Watermark mark : Watermark.values()) {
+      assertThat(page).contains("| " + mark + " | " + mark.parts + " |");
+    }
+  }
+}

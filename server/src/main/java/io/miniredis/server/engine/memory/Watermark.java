@@ -1,0 +1,29 @@
+package io.miniredis.server.engine.memory;
+
+/**
+ * The levels of {@linkplain MemoryBudget#room free room} at which the server changes its behavior,
+ * in 32nds of the working memory. As the room shrinks, it passes them in this order. The negative
+ * ones lie beyond the hard limit, in the heap that is left to the garbage collector.
+ *
+ * <p>{@link MemoryBudget} explains the design, and docs/internals/memory.md repeats this table.
+ */
+public enum Watermark {
+  /** Below it, memory that is optional is returned, and large replies are no longer copied. */
+  LOW(16),
+  /** The rest is for commands: client state is refused, and large commands are read in turns. */
+  MIN(8),
+  /** The hard limit. Below it, reservations fail, and so do writes that may add data. */
+  HARD(0),
+  /** Below it, the largest clients are disconnected, and half-read commands are refused. */
+  EVICT_CLIENTS(-8),
+  /** Below it, even small replies are refused, and a client whose buffers grow is disconnected. */
+  REFUSE_OUTPUT(-12),
+  /** Below it, the reply or message of a write that has already run is dropped. */
+  DROP_OUTPUT(-16);
+
+  final int parts;
+
+  Watermark(int parts) {
+    this.parts = parts;
+  }
+}
