@@ -102,8 +102,8 @@ public final class CallMemory {
   }
 
   /**
-   * Admits a wait for so many keys, before any change. A client may always wait for a few keys, so
-   * that consumers can empty a full server.
+   * Admits a wait for keys, before any change. A client may always wait for a few keys, so that
+   * consumers can empty a full server.
    *
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
@@ -139,7 +139,7 @@ public final class CallMemory {
   }
 
   /**
-   * As {@link #mayDeliver(long)}, for a command that has yet to write so many bytes of its reply.
+   * As {@link #mayDeliver(long)}, for a command that has yet to write the given bytes of its reply.
    */
   public boolean mayDeliver(long unwritten, long stored) {
     return keys.isReplayed() || limiter.admission().mayDeliver(reply.size(), unwritten, stored);
@@ -150,7 +150,7 @@ public final class CallMemory {
     return limiter.budget().heapLimit();
   }
 
-  /** Whether so many more bytes fit the heap. Nothing is reserved. */
+  /** Whether the given bytes fit the heap. Nothing is reserved. */
   public boolean hasRoom(long bytes) {
     return limiter.budget().hasRoom(bytes);
   }

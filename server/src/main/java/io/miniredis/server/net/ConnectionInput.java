@@ -211,7 +211,7 @@ final class ConnectionInput {
     return ticket;
   }
 
-  /** Gives up the place of the current command in the {@link InputQueue}. */
+  /** Removes the current command from the {@link InputQueue}. */
   void closeTicket() {
     if (ticket != null) {
       ticket.close();
@@ -220,7 +220,7 @@ final class ConnectionInput {
   }
 
   /**
-   * Gives up the incomplete command that fills the buffer; {@link #skip} takes its rest. Returns
+   * Discards the incomplete command that fills the buffer; {@link #skip} takes its rest. Returns
    * false if there is no such command.
    */
   boolean beginSkip() throws ProtocolException {
@@ -238,7 +238,7 @@ final class ConnectionInput {
     return skipper != null;
   }
 
-  /** Skips the bytes of the command that was given up; returns whether it has ended. */
+  /** Skips the bytes of the command that was discarded; returns whether it has ended. */
   boolean skip(ByteBuf in) throws ProtocolException {
     CommandSkipper rest = Objects.requireNonNull(skipper);
     ByteBuffer bytes = in.nioBuffer();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes a very large value in a thread of its own, while the caller writes the bytes. A thread
  * that hangs in a write cannot be stopped, and would keep the value alive by its stack. This one
- * waits for a queue only, so it ends when the snapshot is given up.
+ * waits for a queue only, so it ends when the snapshot is aborted.
  */
 final class EncoderThread {
   private static final int CHUNKS_IN_FLIGHT = 4;

@@ -32,9 +32,9 @@ final class SaveStatus {
   private volatile boolean lastSaveFailed;
   private volatile long failedSaves; // in a row
   private volatile long failedRewrites;
-  private volatile int savesGivenUp; // in a row
+  private volatile int savesAborted; // in a row
   private volatile long saveRetryMillis;
-  private volatile boolean rewriteGivenUp;
+  private volatile boolean rewriteAborted;
   private volatile long lastSaveNanos = NEVER;
   private volatile long lastRewriteNanos = NEVER;
 
@@ -54,7 +54,7 @@ final class SaveStatus {
     lastSaveMillis = clock.millis();
     saves++;
     failedSaves = 0;
-    savesGivenUp = 0;
+    savesAborted = 0;
     lastSaveFailed = false;
   }
 
@@ -62,34 +62,34 @@ final class SaveStatus {
   void saveFailed() {
     lastSaveFailed = true;
     failedSaves++;
-    savesGivenUp = 0;
+    savesAborted = 0;
   }
 
   /**
    * Records a background snapshot that lacked memory. It is retried after five seconds, then ten
    * and so on up to a minute, since each attempt may let writes wait.
    */
-  void saveGivenUp() {
-    long pause = RETRY_MILLIS << Math.min(savesGivenUp, MAX_DOUBLINGS);
+  void saveAborted() {
+    long pause = RETRY_MILLIS << Math.min(savesAborted, MAX_DOUBLINGS);
     saveRetryMillis = clock.millis() + Math.min(pause, MINUTE);
-    savesGivenUp = Math.addExact(savesGivenUp, 1);
+    savesAborted = Math.addExact(savesAborted, 1);
     failedSaves++;
   }
 
-  /** Whether a snapshot that was given up is to be retried now. */
+  /** Whether a snapshot that was aborted is to be retried now. */
   boolean shouldRetrySaving() {
-    return savesGivenUp > 0 && clock.millis() >= saveRetryMillis;
+    return savesAborted > 0 && clock.millis() >= saveRetryMillis;
   }
 
   /** Records a rewrite that lacked memory. */
-  void rewriteGivenUp() {
+  void rewriteAborted() {
     rewriteFailed();
-    rewriteGivenUp = true;
+    rewriteAborted = true;
   }
 
-  /** Whether a rewrite that was given up is to be retried now. */
+  /** Whether a rewrite that was aborted is to be retried now. */
   boolean shouldRetryRewriting() {
-    return rewriteGivenUp && shouldRewriteAgain();
+    return rewriteAborted && shouldRewriteAgain();
   }
 
   void saveTook(long nanos) {
@@ -117,7 +117,7 @@ final class SaveStatus {
   /** Records an attempt to rewrite. */
   void rewriteStarted() {
     lastRewriteTryMillis = clock.millis();
-    rewriteGivenUp = false;
+    rewriteAborted = false;
   }
 
   /**
@@ -148,7 +148,7 @@ final class SaveStatus {
   /** Returns the save point that is reached, or null. */
   @Nullable SavePoint reached(List<SavePoint> points, long changes) {
     long now = clock.millis();
-    if (savesGivenUp > 0 || (lastSaveFailed && now - lastSaveTryMillis < RETRY_MILLIS)) {
+    if (savesAborted > 0 || (lastSaveFailed && now - lastSaveTryMillis < RETRY_MILLIS)) {
       return null;
     }
     for (SavePoint point : points) {
@@ -194,7 +194,7 @@ final class SaveStatus {
         running == PersistenceJobs.Kind.REWRITE,
         isRewriteScheduled,
         seconds(jobs.elapsedNanos()),
-        lastSaveFailed || savesGivenUp > 0,
+        lastSaveFailed || savesAborted > 0,
         seconds(lastSaveNanos),
         rewrites,
         failedRewrites,

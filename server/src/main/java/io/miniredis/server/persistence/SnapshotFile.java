@@ -260,7 +260,7 @@ final class SnapshotFile implements AppendOnlyFile.Base {
       stream(image::write, image.bytes());
     }
 
-    /** Writes data that keeps so many bytes of the keyspace alive while it is encoded. */
+    /** Writes data that keeps the given bytes of the keyspace alive while it is encoded. */
     private void stream(Consumer<RdbOutput> encoding, long bytes) throws IOException {
       if (bytes > engine.snapshotLimiter().allowance()) {
         new EncoderThread(encoding, compresses).writeTo(this::addAndForce, snapshot.memory());

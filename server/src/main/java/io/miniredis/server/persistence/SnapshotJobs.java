@@ -2,7 +2,7 @@ package io.miniredis.server.persistence;
 
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.Engine;
-import io.miniredis.server.engine.keyspace.SnapshotGivenUpException;
+import io.miniredis.server.engine.keyspace.SnapshotAbortedException;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
 import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The jobs that write all data: saves and rewrites. Each records its result, and logs it in the
- * words of Redis, which alarms look for. A cancelled job has not failed, and one that was given up
+ * words of Redis, which alarms look for. A cancelled job has not failed, and one that was aborted
  * for lack of memory is retried.
  */
 record SnapshotJobs(
@@ -27,17 +27,17 @@ record SnapshotJobs(
 
   private enum Result {
     SAVED,
-    GIVEN_UP,
+    ABORTED,
     FAILED
   }
 
   /**
-   * Writes a snapshot for a caller that waits. If it is given up, a second attempt holds all writes
+   * Writes a snapshot for a caller that waits. If it is aborted, a second attempt holds all writes
    * back, as SAVE does in Redis. Returns false if it failed, which is logged.
    */
   boolean save() {
     Result result = attempt();
-    if (result == Result.GIVEN_UP) {
+    if (result == Result.ABORTED) {
       result = engine.snapshotLimiter().withoutWrites(this::attempt);
     }
     return result == Result.SAVED;
@@ -48,8 +48,8 @@ record SnapshotJobs(
       new SnapshotSaver(engine, functions, locks, disk, status, jobs, versions)
           .save(locks.snapshot());
       return Result.SAVED;
-    } catch (SnapshotGivenUpException e) {
-      return Result.GIVEN_UP;
+    } catch (SnapshotAbortedException e) {
+      return Result.ABORTED;
     } catch (IOException e) {
       return Result.FAILED;
     } finally {
@@ -75,8 +75,8 @@ record SnapshotJobs(
     Result result = attempt();
     if (result == Result.SAVED) {
       LOG.info("Background saving terminated with success");
-    } else if (result == Result.GIVEN_UP) {
-      status.saveGivenUp();
+    } else if (result == Result.ABORTED) {
+      status.saveAborted();
     } else if (!jobs.isCancelled()) {
       LOG.warn("Background saving error");
       status.saveFailed();
@@ -103,8 +103,8 @@ record SnapshotJobs(
     } catch (IOException | RuntimeException | Error e) {
       if (jobs.isCancelled()) {
         LOG.info("Killing running AOF rewrite child thread: {}", e.getMessage());
-      } else if (e instanceof SnapshotGivenUpException) {
-        status.rewriteGivenUp();
+      } else if (e instanceof SnapshotAbortedException) {
+        status.rewriteAborted();
       } else {
         status.rewriteFailed();
         LOG.warn("Background AOF rewrite terminated with error: {}", FileErrors.describe(e));

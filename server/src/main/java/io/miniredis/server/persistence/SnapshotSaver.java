@@ -2,7 +2,7 @@ package io.miniredis.server.persistence;
 
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.Engine;
-import io.miniredis.server.engine.keyspace.SnapshotGivenUpException;
+import io.miniredis.server.engine.keyspace.SnapshotAbortedException;
 import io.miniredis.server.persistence.disk.DataFiles;
 import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
@@ -50,7 +50,7 @@ record SnapshotSaver(
         LOG.info("Saving to {} was cancelled", file);
       } else if (e instanceof SnapshotRefusedException) {
         LOG.warn("The data was not saved, and {} is unchanged: {}", file, e.getMessage());
-      } else if (!(e instanceof SnapshotGivenUpException)) { // which is logged already
+      } else if (!(e instanceof SnapshotAbortedException)) { // which is logged already
         LOG.error("Write error while saving DB to the disk, {}: {}", file, FileErrors.reason(e));
       }
       deleteQuietly(fresh);

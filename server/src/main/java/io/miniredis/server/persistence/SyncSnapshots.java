@@ -3,7 +3,7 @@ package io.miniredis.server.persistence;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.Engine;
-import io.miniredis.server.engine.keyspace.SnapshotGivenUpException;
+import io.miniredis.server.engine.keyspace.SnapshotAbortedException;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.rdb.Crc64;
 import io.miniredis.server.persistence.rdb.RdbOpcodes;
@@ -176,7 +176,7 @@ public final class SyncSnapshots {
     try {
       writeReserved(old.channel, () -> 0);
       jobs.cancelBy(() -> {}); // the job must not keep the snapshot in the heap
-    } catch (SnapshotGivenUpException e) {
+    } catch (SnapshotAbortedException e) {
       throw new DataException(
           NAME, "the old data cannot be kept during its load: " + FileErrors.describe(e));
     } catch (IOException e) {

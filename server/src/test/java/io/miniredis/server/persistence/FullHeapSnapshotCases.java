@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.engine.LocalEngine;
-import io.miniredis.server.engine.keyspace.SnapshotGivenUpException;
+import io.miniredis.server.engine.keyspace.SnapshotAbortedException;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.persistence.disk.DiscardingAppender;
@@ -99,7 +99,7 @@ abstract class FullHeapSnapshotCases {
     int parts = fill(shape);
     long unaccounted = unaccountedHeap();
 
-    assertIsGivenUp(
+    assertIsAborted(
         () -> {
           int changes = 0;
           while (send(shape, shape.change, changes++ % parts)) {
@@ -123,7 +123,7 @@ abstract class FullHeapSnapshotCases {
     fill(shape);
     long unaccounted = unaccountedHeap();
 
-    assertIsGivenUp(
+    assertIsAborted(
         () -> {
           client.send(shape.name.length() % 2 == 0 ? "DEL k" : "RENAME k moved");
           client.send("FLUSHDB");
@@ -143,7 +143,7 @@ abstract class FullHeapSnapshotCases {
     client.send(creation);
     budget.recount();
 
-    assertIsGivenUp(() -> assertThat(client.send(change)).doesNotStartWith("-"));
+    assertIsAborted(() -> assertThat(client.send(change)).doesNotStartWith("-"));
     write(() -> assertThat(client.send(change)).isEqualTo(LocalEngine.Client.HELD));
 
     assertThat(client.send(change)).isNotEqualTo(LocalEngine.Client.HELD);
@@ -155,8 +155,8 @@ abstract class FullHeapSnapshotCases {
             + Math.min(budget.heapLimit(), budget.limits().growth() - ballast) / 10_100);
   }
 
-  private void assertIsGivenUp(Runnable whileStuck) {
-    assertThatThrownBy(() -> write(whileStuck)).isInstanceOf(SnapshotGivenUpException.class);
+  private void assertIsAborted(Runnable whileStuck) {
+    assertThatThrownBy(() -> write(whileStuck)).isInstanceOf(SnapshotAbortedException.class);
     assertThat(TestLogs.takeWarnings())
         .filteredOn(line -> line.contains("snapshot was aborted"))
         .singleElement()

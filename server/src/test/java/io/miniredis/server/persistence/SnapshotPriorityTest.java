@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.engine.LocalEngine;
-import io.miniredis.server.engine.keyspace.SnapshotGivenUpException;
+import io.miniredis.server.engine.keyspace.SnapshotAbortedException;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.persistence.disk.DiscardingAppender;
@@ -51,7 +51,7 @@ class SnapshotPriorityTest {
 
   @Test
   void theNextSnapshotHoldsWritesForAsLongAsItsWriterMakesProgress() throws IOException {
-    giveUp(false);
+    abort(false);
 
     write(
         false,
@@ -67,9 +67,9 @@ class SnapshotPriorityTest {
 
   @Test
   void aStalledWriterLosesItsPriority() {
-    giveUp(false);
+    abort(false);
 
-    assertIsGivenUp(
+    assertIsAborted(
         false,
         () -> {
           overwriteUntilHeld();
@@ -82,7 +82,7 @@ class SnapshotPriorityTest {
   @ParameterizedTest
   @ValueSource(strings = {CHANGE_ALL, "SETRANGE large 0 y", "MULTI; SETRANGE large 0 y; EXEC"})
   void aWriteWhoseCopiesMayNotFitWaitsWhileOthersRun(String commands) throws IOException {
-    giveUp(false);
+    abort(false);
 
     write(
         false,
@@ -98,15 +98,15 @@ class SnapshotPriorityTest {
 
   @Test
   void priorityEndsWithASuccess() throws IOException {
-    giveUp(false);
+    abort(false);
     write(false, () -> {});
 
-    giveUp(false);
+    abort(false);
   }
 
   @Test
   void aRewriteKeepsItsClaimWhenASaveComesFirst() throws IOException {
-    giveUp(true);
+    abort(true);
     write(false, () -> {});
 
     write(true, () -> assertThat(client.send(CHANGE_ALL)).isEqualTo(HELD));
@@ -146,13 +146,13 @@ class SnapshotPriorityTest {
     local.engine.serverCron().tick();
   }
 
-  private void giveUp(boolean isBase) {
-    assertIsGivenUp(isBase, () -> assertThat(client.send(CHANGE_ALL)).isEqualTo(":1"));
+  private void abort(boolean isBase) {
+    assertIsAborted(isBase, () -> assertThat(client.send(CHANGE_ALL)).isEqualTo(":1"));
   }
 
-  private void assertIsGivenUp(boolean isBase, Runnable whileStuck) {
+  private void assertIsAborted(boolean isBase, Runnable whileStuck) {
     assertThatThrownBy(() -> write(isBase, whileStuck))
-        .isInstanceOf(SnapshotGivenUpException.class);
+        .isInstanceOf(SnapshotAbortedException.class);
     assertThat(TestLogs.takeWarnings()).anyMatch(line -> line.contains("snapshot was aborted"));
   }
 

@@ -377,8 +377,8 @@ final class FullServerFuzzer {
   }
 
   /**
-   * A rewrite may be given up. The next one, which the server may begin by itself, must succeed,
-   * and may hold writes for that.
+   * A rewrite may be aborted. The next one, which the server may begin by itself, must succeed, and
+   * may hold writes for that.
    */
   private void rewrite(TestClient client) {
     if (!tryRewrite(client)) {
@@ -402,7 +402,7 @@ final class FullServerFuzzer {
     } while (!info.contains("aof_rewrite_in_progress:0")
         || !info.contains("aof_rewrite_scheduled:0"));
     boolean succeeded = info.contains("aof_last_bgrewrite_status:ok");
-    count(succeeded ? "rewrites" : "rewrites given up");
+    count(succeeded ? "rewrites" : "rewrites aborted");
     if (!succeeded && !info.contains("aof_rewrites_consecutive_failures:1\r")) {
       throw new AssertionError("two rewrites in a row have failed");
     }

@@ -89,7 +89,7 @@ public final class KeptValue {
     return shared == null ? original.copy() : shared;
   }
 
-  /** The snapshot reads a view or copy of the value, which itself takes so many bytes. */
+  /** The snapshot reads a view or copy of the value, which itself takes the given bytes. */
   public void shared(long viewBytes) {
     update(() -> view = viewBytes);
   }
@@ -104,7 +104,7 @@ public final class KeptValue {
     referenced = referencedBytes;
   }
 
-  /** The snapshot reads the value itself, so a change gives it up. */
+  /** The snapshot reads the value itself, so a change aborts it. */
   public void frozen() {
     frozen = true;
   }
@@ -122,7 +122,7 @@ public final class KeptValue {
   void beforeChange() {
     if (frozen) {
       memory.limit().saveFirstNextTime(hash);
-      memory.limit().giveUp(memory, size);
+      memory.limit().abort(memory, size);
     }
   }
 
@@ -138,7 +138,7 @@ public final class KeptValue {
     }
   }
 
-  /** The value has changed, and its size by so many bytes. */
+  /** The value has changed, and has grown by the given bytes, or shrunk. */
   void changed(Shard shard, long growth) {
     shard.uncount(Math.max(0, -growth));
     update(

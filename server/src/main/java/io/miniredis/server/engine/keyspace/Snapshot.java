@@ -51,7 +51,7 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
     /** Whether it can be read without a lock: then the sink writes it as a whole. */
     boolean isShared();
 
-    /** Reads on until there are about so many bytes; returns whether it is complete. */
+    /** Reads until there are about the given bytes; returns whether it is complete. */
     boolean advance(long bytes);
 
     /** Takes the data read so far. */
@@ -158,7 +158,7 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
     memory.stop();
   }
 
-  /** Whether the snapshot was cancelled or given up. */
+  /** Whether the snapshot was cancelled or aborted. */
   public boolean isCancelled() {
     return memory.isStopped();
   }
@@ -167,7 +167,7 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
    * Writes all keys, database by database, and in between those that were saved early.
    *
    * @throws IOException from the sink, or because the snapshot was cancelled
-   * @throws SnapshotGivenUpException if its copies did not fit in the heap
+   * @throws SnapshotAbortedException if its copies did not fit in the heap
    */
   public void write(Sink<I> sink) throws IOException {
     try {

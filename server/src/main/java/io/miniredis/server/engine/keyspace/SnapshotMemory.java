@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotMemory {
   /** Decides how much a snapshot may keep. */
   public interface Limit {
-    /** Whether the snapshot may keep so many bytes more. */
+    /** Whether the snapshot may keep the given bytes in addition. */
     boolean allows(SnapshotMemory memory, long more);
 
-    /** Whether it may keep so many bytes more, and writes would not have to wait. */
+    /** Whether it may keep them without making writes wait. */
     boolean affords(SnapshotMemory memory, long more);
 
-    /** Gives the snapshot up, since {@link #allows} has refused so many bytes. */
-    void giveUp(SnapshotMemory memory, long refused);
+    /** Aborts the snapshot, since {@link #allows} has refused the given bytes. */
+    void abort(SnapshotMemory memory, long refused);
 
     /** Notes a key whose change has ended the snapshot, by its hash. */
     void saveFirstNextTime(long hash);
@@ -49,7 +49,7 @@ public final class SnapshotMemory {
 
   private volatile @Nullable KeptValue writing;
   private volatile boolean stopped;
-  private volatile boolean givenUp;
+  private volatile boolean aborted;
 
   public SnapshotMemory(Limit limit) {
     this.limit = limit;
@@ -91,15 +91,15 @@ public final class SnapshotMemory {
   }
 
   /**
-   * Counts memory before it is allocated, or frees it if the change is negative. Gives the snapshot
-   * up if there is no room.
+   * Counts memory before it is allocated, or frees it if the change is negative. Aborts the
+   * snapshot if there is no room.
    */
   public void add(long change) {
     if (stopped || change == 0) {
       return;
     }
     if (change >= STEP && !limit.allows(this, change)) {
-      limit.giveUp(this, change);
+      limit.abort(this, change);
       return;
     }
     long now = bytes.addAndGet(change);
@@ -111,7 +111,7 @@ public final class SnapshotMemory {
     }
   }
 
-  /** Whether there is ample room for so many bytes more. */
+  /** Whether the snapshot can keep the given bytes in addition, without making writes wait. */
   public boolean affords(long more) {
     return limit.affords(this, more);
   }
@@ -164,7 +164,7 @@ public final class SnapshotMemory {
   }
 
   /** Stops the snapshot for lack of memory. Returns false if it had stopped before. */
-  public boolean giveUp() {
+  public boolean abort() {
     return stop(true);
   }
 
@@ -178,7 +178,7 @@ public final class SnapshotMemory {
       if (stopped) {
         return false;
       }
-      givenUp = forMemory;
+      aborted = forMemory;
       stopped = true;
       for (Runnable drop : List.copyOf(holders)) {
         if (holders.remove(drop)) {
@@ -194,11 +194,11 @@ public final class SnapshotMemory {
     return stopped;
   }
 
-  /** Throws if the snapshot was given up or cancelled. */
+  /** Throws if the snapshot was aborted or cancelled. */
   public void checkRunning() throws IOException {
     if (stopped) {
-      throw givenUp
-          ? new SnapshotGivenUpException()
+      throw aborted
+          ? new SnapshotAbortedException()
           : new IOException("the snapshot was cancelled");
     }
   }

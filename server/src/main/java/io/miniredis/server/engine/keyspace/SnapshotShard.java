@@ -143,7 +143,7 @@ final class SnapshotShard {
   }
 
   /**
-   * Continues the iteration until there are about so many bytes, a large value, or no more keys.
+   * Continues the iteration until there are about the given bytes, a large value, or no more keys.
    */
   void advance(Snapshot.Images into, long bytes, int keys) {
     if (broken) {

@@ -83,7 +83,7 @@ public final class CommandAdmission {
   }
 
   /**
-   * Admits a master's command that may add so many bytes of data.
+   * Admits a master's command that may add the given bytes of data.
    *
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
@@ -152,7 +152,7 @@ public final class CommandAdmission {
   }
 
   /**
-   * Makes room for so many more bytes of effects, since a change that cannot be logged is lost.
+   * Makes room for further effects, since a change that cannot be logged is lost.
    *
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */

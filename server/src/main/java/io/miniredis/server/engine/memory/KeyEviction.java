@@ -79,7 +79,7 @@ public final class KeyEviction {
     return budget.isCache() && isAllowed();
   }
 
-  /** Evicts so many bytes for a large write, however long it takes. Returns whether it could. */
+  /** Evicts the given bytes for a large write, however long it takes. Returns whether it could. */
   boolean free(long bytes) {
     if (bytes > budget.stored() - budget.startup() || !isOn()) {
       return false;
@@ -102,7 +102,7 @@ public final class KeyEviction {
     return isOn() ? Math.max(0, budget.stored() - (limit - limit / 4)) : 0;
   }
 
-  /** Evicts up to so many bytes of the {@link #spare} ones. */
+  /** Evicts the given bytes, but no more than the {@link #spare} ones. */
   void freeSpare(long bytes) {
     long wanted = Math.min(bytes, spare());
     if (wanted > 0) {

@@ -65,7 +65,7 @@ public final class MemoryReservations {
     reservedForData += forData;
   }
 
-  /** Refuses the command unless so many bytes fit. */
+  /** Refuses the command unless the given bytes fit. */
   void require(long bytes, MemoryUse use) {
     long data = 0;
     if (use != MemoryUse.WORKING) {
@@ -91,7 +91,7 @@ public final class MemoryReservations {
     return reserved;
   }
 
-  /** Releases all but so many of the reserved bytes. */
+  /** Reduces the reservation to the given bytes. */
   public void releaseTo(long kept) {
     if (reserved > kept) {
       take(kept - reserved, Math.min(0, kept - reservedForData));

@@ -21,11 +21,11 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>A snapshot may always keep a sixteenth of it, so that a full server can save.
  *   <li>With less than half of it free, a cache evicts, and write commands wait for the writer.
- *   <li>With less than a quarter free, or after a wait of a second, the snapshot is given up. A
+ *   <li>With less than a quarter free, or after a wait of a second, the snapshot is aborted. A
  *       cache keeps it until a command lacks memory: its evictions only move bytes to the snapshot.
  * </ul>
  *
- * <p>The snapshot after one that was given up has <em>priority</em> for as long as its writer makes
+ * <p>The snapshot after one that was aborted has <em>priority</em> for as long as its writer makes
  * progress. Writes then wait without a limit, and no command takes its memory. A running command
  * cannot wait, so one whose copies might not fit {@linkplain #holdsChangeOf does not begin}.
  *
@@ -52,11 +52,11 @@ public final class SnapshotLimiter implements SnapshotMemory.Limit {
   private final ServerConditions conditions;
   private final PausedCommands paused;
   private final Set<Long> firstKeys = ConcurrentHashMap.newKeySet();
-  private final Set<Boolean> givenUpKinds = ConcurrentHashMap.newKeySet(); // by isBase
+  private final Set<Boolean> abortedKinds = ConcurrentHashMap.newKeySet(); // by isBase
   private volatile @Nullable SnapshotMemory running;
   private final AtomicBoolean evictionDue = new AtomicBoolean();
   private volatile boolean holdsWrites;
-  private volatile boolean lastWasGivenUp;
+  private volatile boolean lastWasAborted;
   private volatile boolean isBase; // the latest snapshot is that of an append-only file
   private volatile boolean prioritized; // the running snapshot
   private volatile boolean progressed; // since the last tick
@@ -80,7 +80,7 @@ public final class SnapshotLimiter implements SnapshotMemory.Limit {
   public synchronized SnapshotMemory begin() {
     SnapshotMemory memory = new SnapshotMemory(this);
     running = memory;
-    prioritized = lastWasGivenUp;
+    prioritized = lastWasAborted;
     endOfPriority.set(STALL_NANOS);
     publish();
     return memory;
@@ -111,8 +111,8 @@ public final class SnapshotLimiter implements SnapshotMemory.Limit {
   /** Notes that a snapshot is complete. */
   public void completed() {
     firstKeys.clear();
-    givenUpKinds.remove(isBase);
-    lastWasGivenUp = false;
+    abortedKinds.remove(isBase);
+    lastWasAborted = false;
     prioritized = false;
     update();
   }
@@ -125,17 +125,17 @@ public final class SnapshotLimiter implements SnapshotMemory.Limit {
   }
 
   /**
-   * Names the kind of the next snapshot. A rewrite that was given up keeps its claim to priority
+   * Names the kind of the next snapshot. A rewrite that was aborted keeps its claim to priority
    * although a save has succeeded meanwhile, and the reverse.
    */
   public void announce(boolean isBase) {
     this.isBase = isBase;
-    lastWasGivenUp = lastWasGivenUp || givenUpKinds.contains(isBase);
+    lastWasAborted = lastWasAborted || abortedKinds.contains(isBase);
   }
 
   /** Whether the next snapshot gets priority. It must begin {@link #withoutWrites}. */
   public boolean isRetry() {
-    return lastWasGivenUp;
+    return lastWasAborted;
   }
 
   /** Whether writes may have to wait until a snapshot is complete. */
@@ -232,7 +232,7 @@ public final class SnapshotLimiter implements SnapshotMemory.Limit {
   @Override
   public void changed(SnapshotMemory memory) {
     if (!allows(memory, 0)) {
-      giveUp(memory, 0);
+      abort(memory, 0);
     }
     update();
   }
@@ -272,7 +272,7 @@ public final class SnapshotLimiter implements SnapshotMemory.Limit {
       checkProgress();
       changed(memory);
       if (isOverdue()) {
-        giveUp(memory, 0);
+        abort(memory, 0);
       }
     }
   }
@@ -291,22 +291,22 @@ public final class SnapshotLimiter implements SnapshotMemory.Limit {
     return lags && !prioritized && endOfWait.hasPassed();
   }
 
-  /** Gives the snapshot up if a command would get so many missing bytes by that. */
+  /** Aborts the snapshot if a command would get so many missing bytes by that. */
   boolean yieldTo(long missing) {
     SnapshotMemory memory = running;
     if (memory == null || prioritized || memory.bytes() < Math.max(missing, allowance())) {
       return false;
     }
-    giveUp(memory, 0);
+    abort(memory, 0);
     return true;
   }
 
   @Override
-  public void giveUp(SnapshotMemory memory, long refused) {
+  public void abort(SnapshotMemory memory, long refused) {
     long bytes = memory.bytes() + refused;
-    if (memory.giveUp()) {
-      givenUpKinds.add(isBase);
-      lastWasGivenUp = true;
+    if (memory.abort()) {
+      abortedKinds.add(isBase);
+      lastWasAborted = true;
       LOG.warn(
           "The snapshot was aborted: it needs {} bytes for the old state of changed keys, and the"
               + " server's hard limit is {} bytes of heap. No data is lost; the next snapshot"

@@ -45,7 +45,7 @@ public final class DigestSnapshot implements AutoCloseable {
   /**
    * Reads all data, which takes long.
    *
-   * @throws IOException if the snapshot was cancelled, or given up for lack of memory
+   * @throws IOException if the snapshot was cancelled, or aborted for lack of memory
    */
   public DataDigest compute() throws IOException {
     snapshot.write(new Summation());

@@ -27,7 +27,7 @@ class ClientEvictionTest {
     return client;
   }
 
-  /** Returns a client that has sent so many bytes of an incomplete command. */
+  /** Returns a client that has sent the given bytes of an incomplete command. */
   private TestClient with(int bytes) {
     long before = server.engine().memory().clients();
     TestClient client = server.client();

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A snapshot that lacks memory is no failure of the disk: writes continue, and it is repeated. */
-class GivenUpSnapshotTest {
+class AbortedSnapshotTest {
   private static final int KEYS = 1100;
   private static final String VALUE = " " + "x".repeat(5000);
 
@@ -36,7 +36,7 @@ class GivenUpSnapshotTest {
     startSlow();
     assertThat(client.send(command)).startsWith("+");
 
-    overwriteUntilGivenUp();
+    overwriteUntilAborted();
     awaitInfo(status + ":err");
     assertThat(client.send("DEL 1")).isEqualTo(":1");
 
@@ -53,7 +53,7 @@ class GivenUpSnapshotTest {
     startSlow();
     CompletableFuture<Boolean> saved = CompletableFuture.supplyAsync(persistence::saveInTurn);
 
-    overwriteUntilGivenUp();
+    overwriteUntilAborted();
     Await.until("writes wait", local.engine.snapshotLimiter()::holdsWrites);
     assertThat(client.send("DEL 1")).isEqualTo(LocalEngine.Client.HELD);
 
@@ -73,7 +73,7 @@ class GivenUpSnapshotTest {
   }
 
   /** A wait may end by itself: the append-only file's buffer takes room until it is written. */
-  private void overwriteUntilGivenUp() {
+  private void overwriteUntilAborted() {
     awaitInfo("current_save_keys_total:" + KEYS);
     SnapshotMemory snapshot = local.engine.snapshotLimiter().current();
     for (int i = 0; !snapshot.isStopped(); i++) {
