@@ -27,6 +27,8 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
@@ -228,14 +230,30 @@ class ArchitectureTest {
     String cluster = SERVER + ".cluster";
     mayUseIn(cluster, "spi");
     mayUseIn(cluster, "local", "spi");
-    mayUseIn(cluster, "rpc", "spi");
-    mayUseIn(cluster, "group", "rpc", "spi");
+    mayUseIn(cluster, "control");
+    mayUseIn(cluster, "rpc", "control", "spi");
+    mayUseIn(cluster, "group", "rpc", "control", "spi");
     mayUseIn(cluster, "topology", "rpc", "spi");
-    mayUseIn(cluster, "gossip", "topology", "group", "rpc", "spi");
-    mayUseIn(cluster, "sentinel", "gossip", "topology", "group", "rpc", "spi");
-    mayUseIn(cluster, "config", "gossip", "topology", "group", "rpc", "spi");
-    mayUseIn(cluster, "slots", "config", "gossip", "topology", "group", "rpc", "spi");
-    mayUseIn(cluster, "gather", "gossip", "topology", "group", "rpc", "spi");
+    List<String> base = List.of("topology", "group", "rpc", "control", "spi");
+    Map.of(
+            "gossip", "",
+            "bootstrap", "gossip",
+            "pubsub", "gossip",
+            "sentinel", "gossip",
+            "gather", "gossip",
+            "state", "bootstrap gossip",
+            "health", "state bootstrap gossip",
+            "membership", "state gossip",
+            "config", "state gossip",
+            "slots", "config membership state gossip")
+        .forEach(
+            (name, others) ->
+                mayUseIn(
+                    cluster,
+                    name,
+                    Stream.concat(
+                            base.stream(), Stream.of(others.split(" ")).filter(it -> !it.isEmpty()))
+                        .toArray(String[]::new)));
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -59,5 +60,23 @@ class MemberListTest {
     try (TestClient client = new TestClient(nodes.port(0))) {
       return ((List<?>) client.call("CLUSTER", "MEMBERS")).stream().map(Object::toString).toList();
     }
+  }
+
+  @Test
+  void aLongScriptDelaysNoHeartbeat() {
+    nodes.start(1, 2, "busy-reply-threshold 1");
+    ClusterNode leader = nodes.node(0);
+    nodes.client(0).write("EVAL", "while true do end", "0");
+    nodes.awaitReply(0, "PING", "BUSY");
+    CompletableFuture<Void> needsLocks = leader.loop().submit(() -> leader.member.commit(() -> {}));
+
+    leader.refresh();
+    nodes.node(1).refresh();
+
+    assertThat(nodes.node(1).topology().hasFailed(leader.self())).isFalse();
+    assertThat(nodes.send(1, "CLUSTER MEMBERS")).contains("role=leader state=ok");
+    assertThat(needsLocks).isNotDone();
+    nodes.send(0, "SCRIPT KILL");
+    needsLocks.join();
   }
 }
