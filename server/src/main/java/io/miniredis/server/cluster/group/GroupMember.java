@@ -50,9 +50,12 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private static final CommandError NOT_LEADER = CommandError.of("ERR This node is not the master");
   private static final CommandError DEPOSED =
       CommandError.of("CLUSTERDOWN The master has changed; the outcome is unknown");
+  private static final CommandError TIMEOUT =
+      CommandError.of("ERR Timeout waiting for other nodes");
   private static final byte[] NOTHING = {};
   private static final long ELECTION_MILLIS = 10_000;
   private static final long HANDOVER_MILLIS = 3000;
+  private static final long LOG_TIMEOUT_MILLIS = 60_000;
 
   private final NodeAddress self;
   private final GroupLog log;
@@ -277,8 +280,15 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
         .thenCompose(done -> requireCommit(expected.commit()));
   }
 
+  /** A leader whose followers answer, but store nothing, commits nothing and is never deposed. */
+  private <T> CompletableFuture<T> fromLog(CompletableFuture<T> request) {
+    CompletableFuture<T> result = loop.adopt(request);
+    return loop.when(result::isDone, LOG_TIMEOUT_MILLIS)
+        .thenCompose(isDone -> isDone ? result : CompletableFuture.failedFuture(TIMEOUT));
+  }
+
   private CompletableFuture<Void> requireCommit(CompletableFuture<Boolean> barrier) {
-    return loop.adopt(barrier)
+    return fromLog(barrier)
         .thenAccept(
             isCommitted -> {
               if (!isCommitted) {
@@ -326,7 +336,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
    * Makes another member the leader, instead of serving. For {@link GroupListener#prepareToServe}.
    */
   public CompletableFuture<Void> passLeadership(NodeAddress successor) {
-    return loop.adopt(log.transferLeadership(successor))
+    return fromLog(log.transferLeadership(successor))
         .thenCompose(
             begun -> Futures.withoutResult(loop.when(() -> leader != null, HANDOVER_MILLIS)));
   }
@@ -345,7 +355,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
         .thenCompose(
             done -> {
               Leadership own = serving;
-              return own == null ? Futures.done() : Futures.withoutResult(loop.adopt(own.commit()));
+              return own == null ? Futures.done() : Futures.withoutResult(fromLog(own.commit()));
             });
   }
 
