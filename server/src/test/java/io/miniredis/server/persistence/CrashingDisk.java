@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** A {@link SimulatedDisk} for the server, whose operations a test can watch and make fail. */
-class CrashingDisk implements Disk {
+public class CrashingDisk implements Disk {
   private final SimulatedDisk files;
   private final AtomicReference<Runnable> hook = new AtomicReference<>(() -> {});
   private final AtomicReference<Runnable> reading = new AtomicReference<>(() -> {});
@@ -26,7 +26,7 @@ class CrashingDisk implements Disk {
   private final AtomicInteger completedOperations = new AtomicInteger();
   private volatile boolean broken;
 
-  CrashingDisk() {
+  public CrashingDisk() {
     this(new SimulatedDisk(SimulatedDisk.WriteBack.ANY_ORDER));
   }
 

@@ -25,9 +25,20 @@ public final class TestLogs implements SLF4JServiceProvider {
   private static final ConcurrentLinkedQueue<String> ALL = new ConcurrentLinkedQueue<>();
   private static final String JRAFT = "com.alipay.sofa.jraft.";
   private static volatile boolean keepsAll;
+  private static volatile @Nullable Listener listener;
 
   private final IMarkerFactory markers = new BasicMarkerFactory();
   private final MDCAdapter context = new NOPMDCAdapter();
+
+  /** Takes the place of the queues. */
+  public interface Listener {
+    void logged(Level level, String line, @Nullable Throwable cause);
+  }
+
+  /** Passes all messages to a listener instead of keeping them; null ends that. */
+  public static void divertTo(@Nullable Listener next) {
+    listener = next;
+  }
 
   /** Returns and removes the warnings since the last call or the beginning of the test. */
   public static List<String> takeWarnings() {
@@ -102,6 +113,11 @@ public final class TestLogs implements SLF4JServiceProvider {
               + ": "
               + MessageFormatter.basicArrayFormat(message, arguments)
               + (cause == null ? "" : " (" + cause + ")");
+      Listener diverted = listener;
+      if (diverted != null) {
+        diverted.logged(level, line, cause);
+        return;
+      }
       if (keepsAll) {
         ALL.add(line);
       }

@@ -164,6 +164,11 @@ public final class SimulatedScheduler implements AutoCloseable {
       held.clear();
     }
 
+    /** Whether the running task is one of this host. */
+    public boolean isCurrent() {
+      return current != null && current.host == this;
+    }
+
     public boolean isPaused() {
       return paused && !crashed;
     }

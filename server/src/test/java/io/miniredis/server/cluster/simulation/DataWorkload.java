@@ -1,0 +1,318 @@
+package io.miniredis.server.cluster.simulation;
+
+import static io.miniredis.server.cluster.simulation.SimulatedClient.CLOSED;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
+
+import io.miniredis.server.value.bytes.HashSlot;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Clients that write, read, publish and take jobs on any node, and check what they are told. */
+final class DataWorkload {
+  private static final Pattern REFUSAL =
+      Pattern.compile("-(MOVED|READONLY|MASTERDOWN|CLUSTERDOWN|LOADING|TRYAGAIN|UNBLOCKED) .*");
+  private static final int MAX_REDIRECTIONS = 2;
+  private static final String LARGE = "x".repeat(300_000); // more than one entry of the log
+
+  /** A key. In a replication group it has a database; in a cluster, a slot that may move. */
+  record Key(String name, int slot, int database, KeyHistory history) {}
+
+  final List<Key> keys = new ArrayList<>();
+  private final Simulation simulation;
+  private final Key queue; // its name is the hash tag of two lists
+  private final Set<String> pushed = new LinkedHashSet<>();
+  private final Set<String> delivered = new LinkedHashSet<>();
+  private final Map<String, Key> written = new LinkedHashMap<>();
+  private final Set<String> published = new LinkedHashSet<>();
+  private final List<SimulatedClient> subscribers = new ArrayList<>();
+  private final Map<String, Key> created = new LinkedHashMap<>();
+  private final Map<String, Key> deleted = new LinkedHashMap<>();
+  private int lastToken = 1000;
+  private boolean hasLease;
+
+  /** Whether a connection that ends without a reply means that its write was not applied. */
+  boolean losesNoReply;
+
+  DataWorkload(Simulation simulation) {
+    this.simulation = simulation;
+    for (String name :
+        simulation.shape.hasSlots() ? List.of("a", "b", "c", "f") : List.of("a", "b")) {
+      int database = simulation.shape.hasSlots() ? 0 : keys.size();
+      keys.add(new Key(name, slot(name), database, new KeyHistory(simulation, name)));
+    }
+    queue = keys.getFirst();
+  }
+
+  static int slot(String key) {
+    return HashSlot.of(key.getBytes(ISO_8859_1), 0, key.length());
+  }
+
+  /** Begins one random operation. */
+  void step() {
+    Key key = simulation.anyOf(keys);
+    int choice = simulation.random.nextInt(100);
+    if (choice < 10) {
+      createOrDelete(key);
+    } else if (choice < 38) {
+      append(key);
+    } else if (choice < 55) {
+      read(key, target(key), /* onReplica= */ false, () -> {});
+    } else if (choice < 75) {
+      read(key, simulation.anyOf(simulation.members(owner(key))), /* onReplica= */ true, () -> {});
+    } else if (choice < 83) {
+      appendAndPublish(key);
+    } else if (choice < 89) {
+      pushJob();
+    } else if (choice < 95) {
+      takeJob();
+    } else if (choice < 98) {
+      send(
+          key, "SET {" + key.name + "}brief 1 PX " + (1 + simulation.random.nextInt(500)), r -> {});
+    } else {
+      subscribe();
+      send(queue, "SET {a}lease 1 NX EX 3600", this::leased);
+    }
+  }
+
+  /** No clock that is wrong may expire this key. */
+  private void leased(String reply) {
+    simulation.require(!(hasLease && reply.equals("+OK")), () -> "a key has expired too soon");
+    hasLease |= reply.equals("+OK");
+  }
+
+  private String nextToken() {
+    return "t" + ++lastToken;
+  }
+
+  void append(Key key) {
+    String token = nextToken();
+    int before = key.history.length();
+    send(key, "APPEND " + key.name + " " + token, reply -> appended(key, token, before, reply));
+  }
+
+  private void appended(Key key, String token, int before, String reply) {
+    if (reply.startsWith(":")) {
+      simulation.count("writes");
+      key.history.appended(token, before, Integer.parseInt(reply.substring(1)));
+    } else if (!reply.equals(CLOSED) || losesNoReply) {
+      key.history.refused(token);
+    }
+  }
+
+  /** Keys beside one with a history. A copy that was left somewhere must not bring them back. */
+  private void createOrDelete(Key key) {
+    if (created.size() < 5) {
+      String name = "{" + key.name + "}" + nextToken();
+      send(
+          key,
+          "SET " + name + " 1",
+          reply -> {
+            if (reply.equals("+OK")) {
+              created.put(name, key);
+            }
+          });
+    } else {
+      String name = simulation.anyOf(List.copyOf(created.keySet()));
+      Key neighbor = requireNonNull(created.remove(name));
+      send(
+          neighbor,
+          "DEL " + name,
+          reply -> {
+            simulation.require(
+                !reply.equals(":0"), () -> "lost write: the key " + name + " is gone");
+            if (reply.equals(":1")) {
+              deleted.put(name, neighbor);
+            }
+          });
+    }
+  }
+
+  /** A subscriber must not hear of a write that is lost later. */
+  private void appendAndPublish(Key key) {
+    String token = nextToken();
+    int before = key.history.length();
+    written.put(token, key);
+    List<String> commands = new ArrayList<>(List.of(prelude(key, /* onReplica= */ false), "MULTI"));
+    commands.addAll(List.of("APPEND " + key.name + " " + token, "PUBLISH news " + token));
+    if (simulation.oneIn(40)) {
+      commands.addAll(
+          List.of("SET {" + key.name + "}large " + LARGE, "DEL {" + key.name + "}large"));
+    }
+    commands.add("EXEC");
+    target(key)
+        .send(
+            commands,
+            replies -> {
+              String reply = replies.getLast();
+              String first = reply.startsWith("[") ? reply.substring(1, reply.indexOf(' ')) : reply;
+              appended(key, token, before, first);
+            });
+  }
+
+  private void subscribe() {
+    subscribers.removeIf(client -> !client.isOpen());
+    if (subscribers.size() < 3) {
+      SimulatedClient client = simulation.anyOf(simulation.members()).connect();
+      client.onPush = message -> published.add(words(message).getLast());
+      client.send(List.of("SUBSCRIBE news"), replies -> {});
+      subscribers.add(client);
+    }
+  }
+
+  private void read(Key key, SimulatedNode node, boolean onReplica, Runnable onValue) {
+    int before = key.history.length();
+    send(
+        node,
+        List.of(prelude(key, onReplica), "GET " + key.name),
+        MAX_REDIRECTIONS,
+        reply -> {
+          if (!reply.equals(CLOSED) && !reply.startsWith("-")) {
+            simulation.count("reads");
+            key.history.read(reply.equals("nil") ? "" : reply, before);
+            onValue.run();
+          }
+        });
+  }
+
+  private void pushJob() {
+    String token = nextToken();
+    send(
+        queue,
+        "RPUSH {a}jobs " + token,
+        reply -> {
+          if (reply.startsWith(":")) {
+            pushed.add(token);
+          }
+        });
+  }
+
+  private void takeJob() {
+    send(
+        queue,
+        "BLMOVE {a}jobs {a}taken LEFT RIGHT 2",
+        reply ->
+            simulation.require(
+                !reply.startsWith("t") || delivered.add(reply),
+                () -> "the job " + reply + " was delivered twice"));
+  }
+
+  // ---- routing
+
+  /** Mostly a node that claims the key, which may be a deposed leader. */
+  private SimulatedNode target(Key key) {
+    List<SimulatedNode> claimants =
+        simulation.nodes.stream().filter(node -> node.serves(key.slot)).toList();
+    return simulation.anyOf(
+        claimants.isEmpty() || simulation.oneIn(5) ? simulation.nodes : claimants);
+  }
+
+  /** The group that has a key; any while none serves it. */
+  SimulatedGroup owner(Key key) {
+    return simulation.nodes.stream()
+        .filter(node -> node.serves(key.slot))
+        .map(node -> node.group)
+        .findFirst()
+        .orElseGet(() -> simulation.anyOf(simulation.groups));
+  }
+
+  private String prelude(Key key, boolean onReplica) {
+    if (simulation.shape.hasSlots()) {
+      return onReplica ? "READONLY" : "READWRITE";
+    }
+    return "SELECT " + key.database;
+  }
+
+  private void send(Key key, String command, Consumer<String> onReply) {
+    List<String> commands = List.of(prelude(key, /* onReplica= */ false), command);
+    send(target(key), commands, MAX_REDIRECTIONS, onReply);
+  }
+
+  private void send(
+      SimulatedNode node, List<String> commands, int redirections, Consumer<String> onReply) {
+    node.send(
+        commands,
+        replies -> {
+          String reply = replies.getLast();
+          if (reply.startsWith("-MOVED") && redirections > 0) {
+            int port = Integer.parseInt(reply.substring(reply.lastIndexOf(':') + 1));
+            send(simulation.node(port), commands, redirections - 1, onReply);
+          } else {
+            simulation.require(
+                !reply.startsWith("-") || REFUSAL.matcher(reply).matches(),
+                () -> node + " has answered " + commands + " with " + reply);
+            onReply.accept(reply);
+          }
+        });
+  }
+
+  // ---- after the recovery
+
+  /** Reads every key through every member, and looks for all jobs and published writes. */
+  void verify() {
+    List<Key> answered = new ArrayList<>();
+    for (Key key : keys) {
+      simulation.members().forEach(node -> read(key, node, true, () -> answered.add(key)));
+    }
+    simulation.runUntil(
+        "every member serves or redirects a read of every key",
+        () -> answered.size() == keys.size() * simulation.members().size());
+    for (String token : published) {
+      Key key = written.get(token);
+      simulation.require(
+          key != null && key.history.has(token), () -> token + " was published, and then lost");
+    }
+    for (Key key : keys) {
+      verifyNeighbors(key);
+    }
+    SimulatedNode leader = simulation.leader(owner(queue));
+    List<String> taken = words(leader.call("LRANGE {a}taken 0 -1"));
+    List<String> all =
+        Stream.concat(taken.stream(), words(leader.call("LRANGE {a}jobs 0 -1")).stream()).toList();
+    simulation.require(
+        all.containsAll(pushed) && Set.copyOf(all).size() == all.size(),
+        () -> "the queue has " + all + " after the jobs " + pushed);
+    simulation.require(
+        taken.containsAll(delivered), () -> delivered + " were delivered, but " + taken + " taken");
+    leased(leader.call("SET {a}lease 1 NX EX 3600"));
+  }
+
+  private void verifyNeighbors(Key key) {
+    for (SimulatedGroup group : simulation.groups) {
+      String list =
+          simulation.shape.hasSlots() ? "CLUSTER GETKEYSINSLOT " + key.slot + " 1000" : "KEYS *";
+      String names = simulation.leader(group).call(prelude(key, /* onReplica= */ false), list);
+      boolean isRight =
+          group.equals(owner(key))
+              ? created.entrySet().stream()
+                      .allMatch(it -> !it.getValue().equals(key) || names.contains(it.getKey()))
+                  && deleted.keySet().stream().noneMatch(names::contains)
+              : names.equals("[]");
+      simulation.require(
+          isRight,
+          () ->
+              simulation.leader(group)
+                  + " has "
+                  + names
+                  + " beside "
+                  + key.name
+                  + "; created "
+                  + created.keySet()
+                  + ", deleted "
+                  + deleted.keySet());
+    }
+  }
+
+  private static List<String> words(String array) {
+    return array.equals("[]")
+        ? List.of()
+        : List.of(array.substring(1, array.length() - 1).split(" "));
+  }
+}

@@ -1,0 +1,202 @@
+package io.miniredis.server.cluster.simulation;
+
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.topology.SlotSet;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/** Injects faults, each of which ends after a random time. They may overlap. */
+final class Faults {
+  enum Kind {
+    CRASH,
+    CRASH_ALL,
+    WIPE,
+    PAUSE,
+    ISOLATE,
+    PARTITION,
+    ONE_WAY,
+    BAD_NETWORK,
+    ELECTION,
+    SLOW_APPLY,
+    STALLED_DISK,
+    REFUSED_ENTRY,
+    CLOCK_DRIFT,
+    CLOCK_JUMP,
+    CORRUPTION
+  }
+
+  private static final int MAX_SKEW_MILLIS = 1000;
+
+  private final Simulation simulation;
+  private final List<Runnable> remedies = new ArrayList<>();
+  private final List<SimulatedGroup> corrupted = new ArrayList<>();
+  private boolean hasWrongClock;
+
+  Faults(Simulation simulation) {
+    this.simulation = simulation;
+  }
+
+  /** Injects a fault at a node, or around it, for a random time. */
+  void inject(Kind kind, SimulatedNode node) {
+    // shorter than a heartbeat, about an election, or longer than the timeouts of commands
+    inject(kind, node, simulation.random.nextInt(simulation.anyOf(List.of(100, 2500, 2500, 8000))));
+  }
+
+  void inject(Kind kind, SimulatedNode node, int millis) {
+    String name = kind.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    simulation.trace.add("FAULT:", name, "at", node.address);
+    simulation.count("fault: " + name);
+    Runnable remedy = begin(kind, node);
+    Runnable once =
+        () -> {
+          if (remedies.remove(remedy)) {
+            simulation.trace.add("END:", name, "at", node.address);
+            remedy.run();
+            simulation.interesting();
+          }
+        };
+    remedies.add(remedy);
+    simulation.after(millis, once);
+  }
+
+  /** Ends all faults. Corrupted data stays. */
+  void end() {
+    simulation.trace.add("END: all faults");
+    while (!remedies.isEmpty()) {
+      remedies.removeFirst().run();
+    }
+  }
+
+  private Runnable begin(Kind kind, SimulatedNode node) {
+    List<NodeAddress> one = List.of(node.address);
+    SimulatedNetwork network = simulation.network;
+    return switch (kind) {
+      case CRASH -> crash(List.of(node));
+      case CRASH_ALL ->
+          crash(simulation.oneIn(2) ? simulation.nodes : simulation.members(node.group));
+      case WIPE -> wipe(node);
+      case PAUSE -> {
+        node.pause();
+        yield node::resume;
+      }
+      case ISOLATE -> simulation.isolate(node);
+      case PARTITION -> partition(node);
+      case ONE_WAY ->
+          simulation.oneIn(2)
+              ? network.cut(one, simulation.allBut(one))
+              : network.cut(simulation.allBut(one), one);
+      case BAD_NETWORK -> {
+        network.degrade(simulation.random.nextInt(20), simulation.anyOf(List.of(50, 500, 3000)));
+        yield () -> network.degrade(0, 0);
+      }
+      case ELECTION -> {
+        forceElection(node.group);
+        yield () -> {};
+      }
+      case SLOW_APPLY -> inLog(node, (log, on) -> log.applier.lag(on ? 200 : 0));
+      case STALLED_DISK -> {
+        simulation.expectError("Alarm disk-stalled");
+        yield inLog(node, SimulatedLog::stallDisk);
+      }
+      case REFUSED_ENTRY -> inLog(node, SimulatedLog::refuseProposal);
+      case CLOCK_DRIFT -> skewClock(node, 400);
+      case CLOCK_JUMP -> skewClock(node, simulation.oneIn(3) ? 5000 : 7_200_000);
+      case CORRUPTION -> {
+        corrupt(simulation.anyOf(simulation.followers(node.group)));
+        yield () -> {};
+      }
+    };
+  }
+
+  private Runnable crash(List<SimulatedNode> nodes) {
+    List<SimulatedNode> running = nodes.stream().filter(SimulatedNode::isRunning).toList();
+    running.forEach(SimulatedNode::crash);
+    if (simulation.oneIn(2)) { // the followers have seen the connection close
+      forceElection(nodes.getFirst().group);
+    }
+    return () -> running.forEach(SimulatedNode::start);
+  }
+
+  /** The first start needs all members, so a disk is lost only later. */
+  private Runnable wipe(SimulatedNode node) {
+    Runnable restart = crash(List.of(node));
+    if (node.group.members().contains(node.address) && simulation.now() > 5000) {
+      node.storage.wipe(node.group.members());
+    }
+    return restart;
+  }
+
+  /** Two random sides, or just one broken link. */
+  private Runnable partition(SimulatedNode node) {
+    List<NodeAddress> others = new ArrayList<>(simulation.allBut(List.of(node.address)));
+    if (simulation.oneIn(3)) {
+      NodeAddress other = simulation.anyOf(simulation.members()).address;
+      return simulation.network.partition(List.of(node.address), List.of(other));
+    }
+    Collections.shuffle(others, simulation.random);
+    List<NodeAddress> side = others.subList(0, others.size() / 2 + 1);
+    if (simulation.shape.hasSlots() && simulation.oneIn(2)) {
+      side = node.group.members();
+    }
+    return simulation.network.partition(side, simulation.allBut(side));
+  }
+
+  private void forceElection(SimulatedGroup group) {
+    SimulatedNode candidate = simulation.anyOf(simulation.followers(group));
+    if (candidate.isRunning()) {
+      candidate.server().log().forceElection();
+    }
+  }
+
+  private static Runnable inLog(SimulatedNode node, BiConsumer<SimulatedLog, Boolean> fault) {
+    if (!node.isRunning()) {
+      return () -> {};
+    }
+    SimulatedLog log = node.server().log();
+    fault.accept(log, true);
+    return () -> fault.accept(log, false);
+  }
+
+  /** Only one clock is wrong at a time: that of a majority is right by definition. */
+  private Runnable skewClock(SimulatedNode node, long millis) {
+    if (hasWrongClock) {
+      return () -> {};
+    }
+    hasWrongClock = true;
+    if (millis > MAX_SKEW_MILLIS) {
+      simulation.expectError("Alarm clock-skew");
+    }
+    node.skewClock(simulation.oneIn(3) ? -millis : millis);
+    return () -> {
+      node.skewClock(0);
+      hasWrongClock = false;
+    };
+  }
+
+  private void corrupt(SimulatedNode follower) {
+    if (!corrupted.contains(follower.group)) {
+      corrupted.add(follower.group);
+      simulation.expectError("Alarm diverged");
+      simulation.expectError("Consistency check failed");
+      follower.connect().begin("DEBUG SET-LOCAL " + victim(follower.group) + " corrupt");
+    }
+  }
+
+  boolean hasCorrupted(SimulatedGroup group) {
+    return corrupted.contains(group);
+  }
+
+  /** The key that a corruption changes. No operator moves its slot. */
+  String victim(SimulatedGroup group) {
+    SlotSet share = SlotSet.share(simulation.groups.indexOf(group), simulation.groups.size());
+    return Stream.iterate(0, i -> i + 1)
+        .map(i -> "victim" + i)
+        .filter(key -> share.contains(DataWorkload.slot(key)))
+        .findFirst()
+        .orElseThrow();
+  }
+}

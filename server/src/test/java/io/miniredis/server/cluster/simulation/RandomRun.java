@@ -1,0 +1,183 @@
+package io.miniredis.server.cluster.simulation;
+
+import static java.util.Objects.requireNonNull;
+
+import io.miniredis.server.cluster.group.Alarm;
+import io.miniredis.server.cluster.group.Alarms;
+import io.miniredis.server.cluster.simulation.Simulation.Shape;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One seed: clients, an operator and faults at once, then the recovery and the final checks. */
+final class RandomRun {
+  private static final int FAULTS_MILLIS = 45_000;
+  private static final int MIN_MILLIS = 60_000;
+
+  record Result(long millis, long traceHash, Map<String, Long> counts) {}
+
+  private final Simulation simulation;
+  private final DataWorkload data;
+  private final ConfigWorkload config;
+  private final Operator operator;
+  private final Faults faults;
+  private final List<Faults.Kind> kinds = new ArrayList<>(List.of(Faults.Kind.values()));
+
+  private RandomRun(Simulation simulation) {
+    this.simulation = simulation;
+    data = new DataWorkload(simulation);
+    config = new ConfigWorkload(simulation);
+    operator = new Operator(simulation, data);
+    faults = new Faults(simulation);
+    // Swarm testing: a few kinds of faults, often, reach states that all of them together do not.
+    Collections.shuffle(kinds, simulation.random);
+    kinds.subList(3 + simulation.random.nextInt(kinds.size() - 3), kinds.size()).clear();
+  }
+
+  /**
+   * @param reader gets the lines of the trace
+   * @throws AssertionError if a check fails
+   */
+  static Result of(long seed, @Nullable Consumer<String> reader) {
+    try (Simulation simulation = new Simulation(seed, shape(seed), reader)) {
+      simulation.trace.note(simulation.shape);
+      RandomRun run = new RandomRun(simulation);
+      run.disturb();
+      new Recovery(simulation, run.faults, run.data, run.config).verify();
+      simulation.runFor(Math.max(0, MIN_MILLIS - simulation.now()));
+      return new Result(simulation.now(), simulation.trace.hash(), simulation.counts);
+    }
+  }
+
+  /** Any ten consecutive seeds have all shapes. */
+  static Shape shape(long seed) {
+    Random random =
+        new Random(new SplittableRandom(seed).nextLong()); // Random begins alike for adjacent seeds
+    String[] settings = {
+      "cluster-snapshot-log-size " + (random.nextInt(4) == 0 ? "64mb" : 1 + random.nextInt(8000)),
+      "cluster-digest-interval " + (5 + random.nextInt(20)),
+      "cluster-node-timeout " + (random.nextBoolean() ? 15_000 : 3000),
+      "cluster-disk-timeout 1000"
+    };
+    return switch (Math.floorMod(seed, 10)) {
+      case 0 -> Shape.cluster(3, 3, settings);
+      case 2, 5, 8 -> Shape.cluster(2, 3, settings);
+      case 4 -> Shape.group(5, settings);
+      default -> Shape.group(3, settings);
+    };
+  }
+
+  private void disturb() {
+    simulation.onInteresting(
+        () -> {
+          burst();
+          if (simulation.oneIn(6)) {
+            strike(simulation.anyOf(simulation.groups));
+          }
+        });
+    repeat(250, data::step);
+    repeat(1500, this::administer);
+    repeat(3000, () -> strike(simulation.anyOf(simulation.groups)));
+    repeat(1000, () -> config.intrude(simulation.anyOf(simulation.nodes)));
+    repeat(100, this::checkInvariants);
+    simulation.runFor(FAULTS_MILLIS);
+    simulation.onInteresting(() -> {});
+  }
+
+  private void repeat(int meanMillis, Runnable step) {
+    soon(
+        2 * meanMillis,
+        () -> {
+          step.run();
+          repeat(meanMillis, step);
+        });
+  }
+
+  private void soon(int maxMillis, Runnable step) {
+    simulation.after(
+        simulation.random.nextInt(maxMillis),
+        () -> {
+          if (simulation.now() < FAULTS_MILLIS) {
+            step.run();
+          }
+        });
+  }
+
+  /** A race lasts milliseconds, so commands crowd around the moments that may have one. */
+  private void burst() {
+    int millis = simulation.anyOf(List.of(10, 30, 100));
+    for (int i = 0; i < 10; i++) {
+      soon(millis, data::step);
+    }
+    soon(millis, this::checkInvariants);
+    if (simulation.oneIn(4)) {
+      soon(30, config::step);
+    }
+    if (simulation.oneIn(6)) {
+      soon(30, () -> operator.step(simulation.anyOf(simulation.groups)));
+    }
+    soon(30, () -> config.intrude(simulation.anyOf(simulation.nodes)));
+  }
+
+  private void administer() {
+    SimulatedGroup group = simulation.anyOf(simulation.groups);
+    if (simulation.oneIn(3)) {
+      config.step();
+    } else {
+      operator.step(group);
+    }
+    burst();
+    if (simulation.oneIn(3)) {
+      soon(60, () -> strike(simulation.oneIn(2) ? group : simulation.anyOf(simulation.groups)));
+    }
+  }
+
+  private void strike(SimulatedGroup group) {
+    burst();
+    soon(
+        20,
+        () ->
+            faults.inject(
+                simulation.anyOf(kinds),
+                group.lastElected() != null && simulation.oneIn(2)
+                    ? simulation.leader(group)
+                    : simulation.anyOf(simulation.members(group))));
+  }
+
+  private void checkInvariants() {
+    simulation.nodes.stream().filter(SimulatedNode::isRunning).forEach(this::checkAlarms);
+    if (simulation.shape.hasSlots()) {
+      checkSlots();
+    }
+  }
+
+  private void checkAlarms(SimulatedNode node) {
+    Alarms alarms = node.server().cluster().alarms();
+    simulation.require(
+        alarms.isActive(Alarm.DIVERGED) || !node.server().log().isMarkedDiverged(),
+        () -> node + " has forgotten that its data has diverged");
+    if (!alarms.isEmpty() && !(node.leads() && alarms.allowLeading())) {
+      simulation.require(
+          requireNonNull(node.server().engine().cluster()).refusalOfDataset() != null,
+          () -> node + " serves reads despite the " + alarms.describe());
+    }
+  }
+
+  /** A deposed leader may still claim a slot, but it can commit nothing. */
+  private void checkSlots() {
+    for (DataWorkload.Key key : data.keys) {
+      List<SimulatedNode> owners =
+          simulation.groups.stream()
+              .filter(group -> group.lastElected() != null)
+              .map(simulation::leader)
+              .filter(leader -> leader.serves(key.slot()))
+              .toList();
+      simulation.require(owners.size() < 2, () -> owners + " all serve the slot " + key.slot());
+    }
+  }
+}

@@ -1,0 +1,173 @@
+package io.miniredis.server.cluster.simulation;
+
+import io.miniredis.server.cluster.simulation.Faults.Kind;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The end of a {@link RandomRun}: the nodes must recover, do their work again, and agree. */
+final class Recovery {
+  private static final String OK = "+OK";
+  private static final int SETTLE_MILLIS = 6000; // late messages and their timeouts are over then
+  private static final int FAILOVER_MILLIS = 6000;
+
+  private final Simulation simulation;
+  private final Faults faults;
+  private final DataWorkload data;
+  private final ConfigWorkload config;
+
+  Recovery(Simulation simulation, Faults faults, DataWorkload data, ConfigWorkload config) {
+    this.simulation = simulation;
+    this.faults = faults;
+    this.data = data;
+    this.config = config;
+  }
+
+  void verify() {
+    faults.end();
+    simulation.runFor(SETTLE_MILLIS);
+    simulation.awaitNo(this::hangingCommand);
+    simulation.awaitReady();
+    simulation.awaitNo(this::openMigration);
+    simulation.groups.forEach(group -> simulation.awaitNo(() -> difference(group)));
+    awaitHealthy();
+    data.verify();
+    requireAgreement();
+
+    failOverUnderLoad(simulation.anyOf(simulation.groups));
+    replaceUnfitLeader(simulation.anyOf(simulation.groups));
+    config.replacePassword();
+    config.verify();
+    restartAll();
+    data.verify();
+    requireAgreement();
+    simulation.throwFailure();
+  }
+
+  private void awaitHealthy() {
+    simulation.awaitReady();
+    simulation.awaitNo(
+        () ->
+            simulation.members().stream()
+                .filter(this::seesUnhealthyMembers)
+                .map(node -> node + " reports unhealthy members")
+                .findFirst()
+                .orElse(null));
+  }
+
+  private boolean seesUnhealthyMembers(SimulatedNode node) {
+    Long healthy = node.server().cluster().statistics().get("cluster_members_healthy");
+    return !Long.valueOf(node.group.members().size()).equals(healthy);
+  }
+
+  private @Nullable String hangingCommand() {
+    for (SimulatedNode node : simulation.nodes) {
+      for (SimulatedClient client : node.clients) {
+        if (client.unanswered() != null) {
+          return node + " has not answered " + client.unanswered();
+        }
+      }
+    }
+    return null;
+  }
+
+  private @Nullable String openMigration() {
+    for (SimulatedNode node : simulation.members()) {
+      Map<String, Long> fields = node.server().cluster().statistics();
+      for (String field : List.of("tasks", "trim_running")) {
+        if (!Long.valueOf(0).equals(fields.get("cluster_slot_migration_active_" + field))) {
+          return node + " has an open migration: " + field;
+        }
+      }
+    }
+    return null;
+  }
+
+  /** A follower is repaired. If a corrupted member has come to lead, the operator must decide. */
+  private @Nullable String difference(SimulatedGroup group) {
+    String reply = simulation.anyOf(simulation.members(group)).call("CLUSTER VERIFY");
+    if (reply.contains("nothing is overwritten") && faults.hasCorrupted(group)) {
+      simulation.leader(group).call("SET " + faults.victim(group) + " overwritten");
+    }
+    return reply.equals(OK) ? null : "CLUSTER VERIFY answers " + reply;
+  }
+
+  private void requireAgreement() {
+    requireAgreement(simulation.members(), "ACL LIST");
+    if (simulation.shape.hasSlots()) {
+      requireAgreement(simulation.members(), "CLUSTER SLOTS");
+    }
+    for (SimulatedGroup group : simulation.groups) {
+      List<SimulatedNode> members = simulation.members(group);
+      requireAgreement(members, "DEBUG DIGEST");
+      requireAgreement(members, "CONFIG GET tracking-table-max-keys");
+      for (SimulatedNode node : members) {
+        List<?> known = node.server().cluster().topology().own().members();
+        simulation.require(
+            known.size() == members.size() && known.containsAll(group.members()),
+            () -> node + " takes " + known + " for the members, instead of " + members);
+      }
+    }
+    for (SimulatedNode node : simulation.nodes) {
+      if (node.isRunning() && !simulation.members().contains(node)) {
+        String reply = node.call("DBSIZE");
+        simulation.require(reply.startsWith("-"), () -> node + " is no member, but serves data");
+      }
+    }
+  }
+
+  /** Without a fault, a failover succeeds, and no write is applied without a reply. */
+  private void failOverUnderLoad(SimulatedGroup group) {
+    data.losesNoReply = true;
+    for (int i = 0; i < 20; i++) {
+      simulation.after(
+          simulation.random.nextInt(40), () -> data.append(simulation.anyOf(data.keys)));
+    }
+    SimulatedNode successor = simulation.anyOf(simulation.followers(group));
+    String reply = successor.call("CLUSTER FAILOVER");
+    simulation.require(
+        reply.equals(OK) && successor.leads(),
+        () -> successor + " does not lead after CLUSTER FAILOVER, which has answered " + reply);
+    simulation.runFor(100);
+    simulation.awaitNo(this::hangingCommand);
+    data.losesNoReply = false;
+    awaitHealthy();
+  }
+
+  /** One fault of the leader stops a group only briefly. */
+  private void replaceUnfitLeader(SimulatedGroup group) {
+    SimulatedNode unfit = simulation.leader(group);
+    Kind kind =
+        simulation.anyOf(List.of(Kind.CRASH, Kind.ISOLATE, Kind.STALLED_DISK, Kind.CLOCK_JUMP));
+    long start = simulation.now();
+    faults.inject(kind, unfit, FAILOVER_MILLIS);
+    simulation.runUntil(
+        "another member leads",
+        () -> !simulation.leader(group).equals(unfit) && simulation.leader(group).leads());
+    simulation.require(
+        simulation.now() - start < FAILOVER_MILLIS,
+        () -> unfit + " has led for too long after " + kind);
+    faults.end();
+    simulation.runFor(kind == Kind.ISOLATE ? SETTLE_MILLIS : 0);
+    awaitHealthy();
+  }
+
+  /** The files have everything. The passwords apply even before there is a leader. */
+  private void restartAll() {
+    List<SimulatedNode> running =
+        simulation.nodes.stream().filter(SimulatedNode::isRunning).toList();
+    running.forEach(SimulatedNode::crash);
+    running.forEach(SimulatedNode::start);
+    config.verify();
+    awaitHealthy();
+  }
+
+  private void requireAgreement(List<SimulatedNode> nodes, String command) {
+    Map<String, List<SimulatedNode>> replies =
+        nodes.stream().collect(Collectors.groupingBy(node -> node.call(command)));
+    simulation.require(
+        replies.size() == 1 && !replies.keySet().iterator().next().startsWith("-"),
+        () -> "the members answer " + command + " with " + replies);
+  }
+}

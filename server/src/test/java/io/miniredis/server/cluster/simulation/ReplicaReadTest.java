@@ -1,0 +1,156 @@
+package io.miniredis.server.cluster.simulation;
+
+import static io.miniredis.server.cluster.simulation.SimulatedClient.CLOSED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Reads on a follower that applies the committed entries only when the scenario lets it. */
+class ReplicaReadTest {
+  private static final String OK = "+OK";
+
+  private static void holdEntries(SimulatedNode follower, boolean holds) {
+    follower.server().log().applier.hold(holds);
+  }
+
+  /** Gives a follower time for a stale reply, lets it catch up, and returns the reply. */
+  private static String afterCatchingUp(
+      Simulation simulation, SimulatedNode node, List<String> replies) {
+    simulation.runFor(500);
+
+    holdEntries(node, false);
+    simulation.runUntil("the command is answered", () -> !replies.isEmpty());
+    return replies.getLast();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "SET k new; GET k; new",
+        "SET other 1; DBSIZE; :1",
+        "SET other 1; KEYS o*; [other]",
+        "SET k new; EVAL_RO return(redis.call('get','k')) 0; new",
+        "XADD s 1-1 f v; XREAD STREAMS s 0; [[s [[1-1 [f v]]]]]",
+        "ACL SETUSER default -get; GET k; -NOPERM User default has no permissions to run the 'get' command"
+      })
+  void aReadWaitsForEveryAnsweredWrite(String write, String read, String reply) {
+    Scenario.play(
+        simulation -> {
+          SimulatedNode follower = simulation.follower();
+          holdEntries(follower, true);
+          assertThat(simulation.leader().call(write)).doesNotStartWith("-");
+
+          List<String> replies = follower.connect().begin(read);
+
+          assertThat(follower.call("ROLE", "INFO replication", "PING")).isEqualTo("+PONG");
+          assertThat(afterCatchingUp(simulation, follower, replies)).isEqualTo(reply);
+        });
+  }
+
+  @Test
+  void aPipelineSharesARoundButALaterReadDoesNot() {
+    Scenario.play(
+        simulation -> {
+          SimulatedNode follower = simulation.follower();
+          SimulatedClient reader = follower.connect();
+          simulation.leader().call("SET k old");
+          long before = follower.server().cluster().rpc().sent();
+
+          assertThat(reader.call(Collections.nCopies(200, "GET k").toArray(String[]::new)))
+              .isEqualTo("old");
+          assertThat(follower.server().cluster().rpc().sent() - before)
+              .isLessThan(10); // heartbeats count too
+
+          holdEntries(follower, true);
+          simulation.leader().call("SET k new");
+          assertThat(afterCatchingUp(simulation, follower, reader.begin("GET k"))).isEqualTo("new");
+        });
+  }
+
+  @Test
+  void aDeposedLeaderReleasesNoRead() {
+    Scenario.play(
+        Simulation.Shape.group(5),
+        simulation -> {
+          SimulatedNode leader = simulation.leader();
+          SimulatedNode follower = simulation.follower();
+          SimulatedNode successor = simulation.followers(leader.group).getLast();
+          leader.call("SET k old");
+          var minority = List.of(leader.address, follower.address);
+          simulation.runFor(200);
+          simulation.network.partition(minority, simulation.allBut(minority));
+          successor.server().log().forceElection();
+          simulation.runUntil("the majority has a leader", successor::leads);
+          assertThat(successor.call("SET k new")).isEqualTo(OK);
+          assertThat(leader.leads()).isTrue();
+
+          List<String> onLeader = leader.connect().begin("GET k");
+
+          assertThat(follower.call("GET k")).startsWith("-MASTERDOWN");
+          assertThat(onLeader).containsExactly(CLOSED);
+        });
+  }
+
+  @Test
+  void staleReadsWaitForNobody() {
+    Scenario.play(
+        simulation -> {
+          SimulatedNode follower = simulation.follower();
+          simulation.leader().call("SET k old");
+          assertThat(follower.call("GET k")).isEqualTo("old");
+          simulation.isolate(follower);
+          simulation.leader().call("SET k new");
+
+          assertThat(follower.call("CONFIG SET cluster-stale-reads yes", "GET k")).isEqualTo("old");
+
+          simulation.runUntil("it has no leader", () -> !follower.server().cluster().hasLeader());
+          assertThat(follower.call("GET k")).isEqualTo("old");
+        });
+  }
+
+  @Test
+  void aReplicaIsLinkedOnlyWhenItHasTheData() {
+    Scenario.play(
+        simulation -> {
+          SimulatedNode follower = restartEmpty(simulation);
+          simulation.runUntil("it has a leader", follower.server().cluster()::hasLeader);
+          holdEntries(follower, true);
+          simulation.runFor(2000);
+          assertThat(follower.call("INFO replication")).contains("master_link_status:down");
+
+          holdEntries(follower, false);
+          simulation.awaitReady();
+          assertThat(follower.call("INFO replication")).contains("master_link_status:up");
+        });
+  }
+
+  @Test
+  void aClientThatCameBeforeThePasswordWasKnownGetsNothing() {
+    Scenario.play(
+        simulation -> {
+          SimulatedNode follower = restartEmpty(simulation);
+          holdEntries(follower, true);
+          List<String> intruder = follower.connect().begin("SUBSCRIBE secrets");
+          List<String> change =
+              simulation.leader().connect().begin("ACL SETUSER default resetpass >secret");
+          simulation.runFor(1000); // it hears that its log has newer users
+
+          assertThat(afterCatchingUp(simulation, follower, intruder)).isEqualTo(CLOSED);
+          assertThat(follower.call("PING")).startsWith("-NOAUTH");
+          simulation.runUntil("the change is confirmed", () -> change.contains(OK));
+        });
+  }
+
+  private static SimulatedNode restartEmpty(Simulation simulation) {
+    SimulatedNode follower = simulation.follower();
+    follower.crash();
+    follower.storage.wipe(follower.group.members());
+    follower.start();
+    return follower;
+  }
+}

@@ -1,0 +1,245 @@
+package io.miniredis.server.cluster.simulation;
+
+import static java.util.Objects.requireNonNull;
+
+import io.miniredis.server.cluster.simulation.SimulatedGroup.Entry;
+import io.miniredis.server.cluster.simulation.SimulatedLog.Snapshot;
+import io.miniredis.server.cluster.simulation.SimulatedLog.Storage;
+import io.miniredis.server.cluster.spi.CommittedEntry;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.spi.StateMachine;
+import io.miniredis.server.engine.clock.Scheduler;
+import io.miniredis.server.persistence.disk.ByteBufferChannel;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The thread on which a {@link SimulatedLog} calls its state machine. Events keep their order, but
+ * may be late: the log has then moved on, and may have lost the leadership that it still announces.
+ */
+final class SimulatedApplier {
+  interface Event {
+    void run(StateMachine machine) throws IOException;
+  }
+
+  private final Simulation simulation;
+  private final SimulatedGroup group;
+  private final NodeAddress self;
+  private final Storage storage;
+  private final Scheduler.Loop loop;
+  private final Scheduler.Loop writer;
+  private final Deque<Event> events = new ArrayDeque<>();
+  private @Nullable StateMachine machine;
+  private boolean isScheduled;
+  private boolean isWaiting;
+  private boolean isHeld;
+  private boolean isSaving;
+  private int maxDelayMillis;
+
+  SimulatedApplier(
+      Simulation simulation,
+      SimulatedGroup group,
+      NodeAddress self,
+      Storage storage,
+      Scheduler scheduler) {
+    this.simulation = simulation;
+    this.group = group;
+    this.self = self;
+    this.storage = storage;
+    loop = scheduler.newLoop("applier");
+    writer = scheduler.newLoop("snapshot-writer");
+  }
+
+  /** Restores the member's own snapshot, and returns the index of its last entry. */
+  int start(StateMachine started, List<NodeAddress> initialMembers) throws IOException {
+    machine = started;
+    if (!initialMembers.isEmpty()) {
+      started.membersChanged(initialMembers);
+    }
+    Snapshot snapshot = storage.snapshot;
+    if (snapshot == null) {
+      return 0;
+    }
+    restore(started, snapshot);
+    return snapshot.last.index;
+  }
+
+  void close() {
+    loop.close();
+    writer.close();
+  }
+
+  /** Delays each event by up to this time. */
+  void lag(int millis) {
+    maxDelayMillis = millis;
+  }
+
+  /** Delivers no events, or ends that. The log goes on storing entries. */
+  void hold(boolean holds) {
+    isHeld = holds;
+    scheduleNext();
+  }
+
+  boolean mayLead() {
+    return requireNonNull(machine).mayLead();
+  }
+
+  void deliver(String description, Event event) {
+    enqueue(
+        target -> {
+          simulation.trace.add(self, description);
+          event.run(target);
+        });
+  }
+
+  void apply(Entry entry) {
+    enqueue(
+        target -> {
+          if (entry.data == null) {
+            simulation.trace.add(
+                self, "applies", entry.index, "with members:", entry.members.size());
+            target.membersChanged(entry.members);
+          } else {
+            simulation.trace.add(self, "applies", entry.index, "with bytes:", entry.data.length);
+            target.apply(new Committed(entry));
+          }
+        });
+  }
+
+  /** Installs the leader's snapshot. As in Raft, that waits until an own one is saved. */
+  void install(Snapshot snapshot) {
+    enqueue(
+        new Event() {
+          @Override
+          public void run(StateMachine target) throws IOException {
+            if (isSaving) {
+              events.addFirst(this);
+              isWaiting = true;
+              loop.schedule(SimulatedApplier.this::resume, 10);
+            } else {
+              simulation.trace.add(self, "installs the snapshot", snapshot.last.index);
+              simulation.count("snapshots installed");
+              storage.snapshot = snapshot;
+              restore(target, snapshot);
+            }
+          }
+        });
+  }
+
+  private static void restore(StateMachine target, Snapshot snapshot) throws IOException {
+    target.restore(open(snapshot));
+    target.membersChanged(snapshot.last.members);
+  }
+
+  private static SeekableByteChannel open(Snapshot snapshot) {
+    return new ByteBufferChannel(ByteBuffer.wrap(snapshot.bytes));
+  }
+
+  private void enqueue(Event event) {
+    events.add(event);
+    scheduleNext();
+  }
+
+  private void resume() {
+    isWaiting = false;
+    scheduleNext();
+  }
+
+  private void scheduleNext() {
+    if (!isScheduled && !isWaiting && !isHeld && !events.isEmpty()) {
+      isScheduled = true;
+      int most = simulation.random.nextInt(16) == 0 ? maxDelayMillis + 5 : maxDelayMillis;
+      loop.schedule(this::runNext, simulation.random.nextInt(most + 1));
+    }
+  }
+
+  private void runNext() {
+    if (isHeld) {
+      isScheduled = false;
+      return;
+    }
+    try {
+      events.remove().run(requireNonNull(machine));
+      isScheduled = false;
+      scheduleNext();
+    } catch (IOException | RuntimeException e) {
+      simulation.fail("the state machine of " + self.port() + " has thrown " + e, e);
+    }
+  }
+
+  private final class Committed implements CommittedEntry {
+    private final Entry entry;
+
+    Committed(Entry entry) {
+      this.entry = entry;
+    }
+
+    @Override
+    public ByteBuffer data() {
+      return ByteBuffer.wrap(requireNonNull(entry.data));
+    }
+
+    @Override
+    public <T> void continueAfter(CompletableFuture<T> download, Continuation<T> rest) {
+      isWaiting = true;
+      var unused =
+          download.thenAcceptAsync(
+              value -> {
+                events.addFirst(target -> rest.accept(value));
+                resume();
+              },
+              loop);
+    }
+
+    @Override
+    public void saveSnapshot(SnapshotSource source) {
+      if (isSaving) {
+        source.close();
+        source.ended(false);
+      } else {
+        isSaving = true;
+        int most = simulation.random.nextInt(8) == 0 ? 1500 : 20;
+        writer.schedule(() -> write(source), simulation.random.nextInt(most));
+      }
+    }
+
+    private void write(SnapshotSource source) {
+      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+      boolean isStored = simulation.random.nextInt(20) > 0; // a disk may be full
+      try (source) {
+        source.writeTo(Channels.newChannel(bytes));
+      } catch (IOException e) { // a reload of the data aborts it
+        isStored = false;
+      }
+      simulation.trace.add(self, isStored ? "saves the snapshot" : "fails to save", entry.index);
+      if (isStored) {
+        storage.snapshot = new Snapshot(entry, bytes.toByteArray());
+      }
+      isSaving = false;
+      source.ended(isStored);
+    }
+
+    @Override
+    public void readHistory(History reader) throws IOException {
+      simulation.count("reloads");
+      Snapshot snapshot = storage.snapshot;
+      if (snapshot != null) {
+        reader.snapshot(open(snapshot));
+      }
+      for (int i = snapshot == null ? 1 : snapshot.last.index + 1; i < entry.index; i++) {
+        byte[] data = group.entry(i).data;
+        if (data != null) {
+          reader.entry(ByteBuffer.wrap(data));
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package io.miniredis.server.cluster.simulation;
+
+import static java.util.Objects.requireNonNull;
+
+import io.miniredis.server.cluster.spi.NodeAddress;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is true of one Raft group, though no member may know it: its committed log and its leader.
+ */
+final class SimulatedGroup {
+  /** An entry, and the log that ends with it. A member's log is a pointer to its last entry. */
+  static final class Entry {
+    private final @Nullable Entry previous;
+    final int index;
+    final long term;
+    final List<NodeAddress> members;
+
+    /** Null in an entry that states the members, as the first one of each term does. */
+    final byte @Nullable [] data;
+
+    Entry(@Nullable Entry previous, long term, List<NodeAddress> members, byte @Nullable [] data) {
+      this.previous = previous;
+      this.index = previous == null ? 0 : previous.index + 1;
+      this.term = term;
+      this.members = members;
+      this.data = data;
+    }
+
+    /** The entry of this log at an index up to its own. */
+    Entry at(int wanted) {
+      Entry entry = this;
+      while (entry.index > wanted) {
+        entry = requireNonNull(entry.previous);
+      }
+      return entry;
+    }
+
+    boolean contains(Entry other) {
+      return index >= other.index && at(other.index).equals(other);
+    }
+
+    boolean isNewerThan(Entry other) {
+      return term != other.term ? term > other.term : index > other.index;
+    }
+  }
+
+  /** The logs of the nodes that run. */
+  final Map<NodeAddress, SimulatedLog> running = new LinkedHashMap<>();
+
+  private final List<Entry> committed = new ArrayList<>();
+  private long lastTerm;
+  private @Nullable NodeAddress lastElected;
+
+  SimulatedGroup(List<NodeAddress> founders) {
+    committed.add(new Entry(null, 0, founders, null));
+  }
+
+  Entry entry(int index) {
+    return committed.get(index);
+  }
+
+  int commitIndex() {
+    return committed.size() - 1;
+  }
+
+  /** The committed members. */
+  List<NodeAddress> members() {
+    return committed.getLast().members;
+  }
+
+  /** The winner of the last election, which may have crashed or stepped down since. */
+  @Nullable NodeAddress lastElected() {
+    return lastElected;
+  }
+
+  long nextTerm() {
+    return ++lastTerm;
+  }
+
+  void elected(NodeAddress leader) {
+    lastElected = leader;
+  }
+
+  /** Commits the log up to an entry, and checks the simulated Raft itself. */
+  void commit(Entry last) {
+    while (committed.size() <= last.index) {
+      Entry next = last.at(committed.size());
+      if (!next.contains(committed.getLast())) {
+        throw new AssertionError("the simulated log has lost a committed entry");
+      }
+      committed.add(next);
+    }
+    if (!entry(last.index).equals(last)) {
+      throw new AssertionError("the simulated log has committed two entries at one index");
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package io.miniredis.server.cluster.simulation;
+
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.engine.clock.Scheduler;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * The links between nodes. Each message has a delay of its own, so messages overtake each other.
+ */
+final class SimulatedNetwork {
+  private record Cut(List<NodeAddress> from, List<NodeAddress> to) {}
+
+  /** The buses that take requests. */
+  final Map<NodeAddress, SimulatedBus> buses = new HashMap<>();
+
+  /** The nodes whose processes are paused. Their messages wait. */
+  final Set<NodeAddress> paused = new HashSet<>();
+
+  private final Random random;
+  private final List<Cut> cuts = new ArrayList<>();
+  private int lossPercent;
+  private int maxDelayMillis;
+
+  SimulatedNetwork(Random random) {
+    this.random = random;
+  }
+
+  /** Drops all messages in one direction, until the result runs. */
+  Runnable cut(List<NodeAddress> from, List<NodeAddress> to) {
+    Cut cut = new Cut(from, to);
+    cuts.add(cut);
+    return () -> cuts.remove(cut);
+  }
+
+  /** Drops all messages between two sides, until the result runs. */
+  Runnable partition(List<NodeAddress> some, List<NodeAddress> others) {
+    List<Runnable> heals = List.of(cut(some, others), cut(others, some));
+    return () -> heals.forEach(Runnable::run);
+  }
+
+  /** Loses a share of all messages, and delays a quarter of them by up to a time. */
+  void degrade(int percent, int millis) {
+    lossPercent = percent;
+    maxDelayMillis = millis;
+  }
+
+  /** Runs a message on a loop of its receiver later, unless it is lost. */
+  void send(NodeAddress from, NodeAddress to, Scheduler.Loop receiver, Runnable message) {
+    if (passes(from, to)) {
+      boolean isLate = maxDelayMillis > 0 && random.nextInt(4) == 0;
+      int most = isLate ? maxDelayMillis : random.nextInt(32) == 0 ? 30 : 3;
+      receiver.schedule(message, 1 + random.nextInt(most));
+    }
+  }
+
+  /** Whether a request would be answered at once. */
+  boolean talk(NodeAddress from, NodeAddress to) {
+    return !paused.contains(to) && passes(from, to) && passes(to, from);
+  }
+
+  private boolean passes(NodeAddress from, NodeAddress to) {
+    for (Cut cut : cuts) {
+      if (cut.from.contains(from) && cut.to.contains(to)) {
+        return false;
+      }
+    }
+    return lossPercent == 0 || random.nextInt(100) >= lossPercent;
+  }
+}

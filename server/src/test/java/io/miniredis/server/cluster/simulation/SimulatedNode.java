@@ -1,0 +1,241 @@
+package io.miniredis.server.cluster.simulation;
+
+import static java.util.Objects.requireNonNull;
+
+import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.spi.ClusterProvider;
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.topology.ClusterLayout;
+import io.miniredis.server.command.Commands;
+import io.miniredis.server.command.shared.ServerParts;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.ConfigDirective;
+import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.ServerControl;
+import io.miniredis.server.engine.client.ClusterRouting.Access;
+import io.miniredis.server.engine.clock.CorrectedClock;
+import io.miniredis.server.engine.clock.Environment;
+import io.miniredis.server.engine.clock.SimulatedScheduler;
+import io.miniredis.server.engine.memory.HeapLimits;
+import io.miniredis.server.net.SimulatedTransport;
+import io.miniredis.server.persistence.CrashingDisk;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A machine with a disk and a clock, on which a real server may run. */
+final class SimulatedNode {
+
+  private static final HeapLimits HEAP = HeapLimits.ofEmbedded(64 << 20);
+
+  /** One run of the server, from its start to its crash. */
+  record Server(
+      SimulatedScheduler.Host host,
+      Engine engine,
+      ClusterNode cluster,
+      SimulatedLog log,
+      SimulatedBus bus,
+      SimulatedTransport transport) {}
+
+  final SimulatedGroup group;
+  final NodeAddress address;
+  final SimulatedLog.Storage storage;
+
+  /** The open connections. */
+  final List<SimulatedClient> clients = new ArrayList<>();
+
+  private final Simulation simulation;
+  private final Deque<SimulatedClient> pool = new ArrayDeque<>();
+  private @Nullable Server server;
+  private long skewMillis;
+
+  SimulatedNode(Simulation simulation, SimulatedGroup group, NodeAddress address) {
+    this.simulation = simulation;
+    this.group = group;
+    this.address = address;
+    storage = new SimulatedLog.Storage(group, address);
+  }
+
+  boolean isRunning() {
+    return server != null;
+  }
+
+  /** Whether the current task is one of its server. */
+  boolean runsNow() {
+    return server != null && server.host.isCurrent();
+  }
+
+  Server server() {
+    return requireNonNull(server, "the node does not run");
+  }
+
+  /** Starts the server as {@code EmbeddedServer} does, unless it runs. */
+  void start() {
+    if (server != null) {
+      return;
+    }
+    simulation.trace.add(address, "starts");
+    SimulatedScheduler.Host host = simulation.scheduler.newHost();
+    host.adjustClock(skewMillis);
+    Config config = config();
+    Environment environment = host.environment().withClock(new CorrectedClock(host.clock()));
+    int databases = simulation.shape.hasSlots() ? 1 : 2;
+    Engine engine = new Engine(config, environment, 1, databases, HEAP, new Control());
+    ServerParts parts = ServerParts.around(engine, new CrashingDisk());
+    Commands.define(parts);
+    SimulatedTransport transport = new SimulatedTransport(engine);
+    SimulatedLog log = new SimulatedLog(simulation, group, address, storage, host);
+    SimulatedBus bus = new SimulatedBus(simulation, address, host);
+    try {
+      parts.persistence().useGroupLog(/* hasDirectory= */ true);
+      ClusterLayout layout =
+          ClusterLayout.of(
+              config, address.host(), List.of(address.port()), parts.persistence().initialData());
+      ClusterNode cluster =
+          parts.join(layout, (settings, self, members) -> new ClusterProvider.Services(log, bus));
+      server = new Server(host, engine, cluster, log, bus, transport);
+    } catch (IOException e) {
+      throw new AssertionError(address + " cannot start", e);
+    }
+  }
+
+  private Config config() {
+    List<String> lines = new ArrayList<>();
+    lines.add("port " + address.port());
+    lines.add("cluster-announce-ip " + address.host());
+    lines.add("cluster-nodes " + simulation.clusterNodes(this));
+    lines.add(simulation.shape.hasSlots() ? "cluster-enabled yes" : "databases 2");
+    lines.add("enable-debug-command yes");
+    lines.addAll(simulation.shape.settings());
+    Config config = new Config();
+    for (String line : lines) {
+      List<String> words = List.of(line.split(" "));
+      config.load(
+          List.of(new ConfigDirective("test", words.getFirst(), words.subList(1, words.size()))));
+    }
+    return config;
+  }
+
+  /** Kills the server, if it runs. */
+  void crash() {
+    if (server != null) {
+      simulation.trace.add(address, "crashes");
+      server.log.close();
+      server.bus.close();
+      server.host.crash();
+      server = null;
+      simulation.network.paused.remove(address);
+      List.copyOf(clients).forEach(SimulatedClient::closed);
+    }
+  }
+
+  /** Stops the process, as SIGSTOP does, if it runs. */
+  void pause() {
+    if (server != null && simulation.network.paused.add(address)) {
+      simulation.trace.add(address, "pauses");
+      server.host.pause();
+    }
+  }
+
+  void resume() {
+    if (simulation.network.paused.remove(address)) {
+      simulation.trace.add(address, "resumes");
+      server().host.resume();
+    }
+  }
+
+  /** Sets the time of day of the machine, as a difference from the true one. */
+  void skewClock(long millis) {
+    simulation.trace.add(address, "has a clock that is off by", millis);
+    if (server != null) {
+      server.host.adjustClock(millis - skewMillis);
+    }
+    skewMillis = millis;
+  }
+
+  /** Whether it runs, and takes itself for the leader. */
+  boolean leads() {
+    return server != null && server.cluster.leads();
+  }
+
+  /** Whether it takes itself for the one that may write to a slot. */
+  boolean serves(int slot) {
+    return server != null
+        && server.cluster.leads()
+        && requireNonNull(server.engine.cluster()).refusal(slot, Access.WRITE, false) == null;
+  }
+
+  /** Why it is not a healthy member; null if it is one. */
+  @Nullable String unreadiness() {
+    ClusterNode node = server().cluster;
+    String alarm = node.alarms().describe();
+    if (alarm != null) {
+      return this + " has the " + alarm;
+    } else if (!node.hasLeader()) {
+      return this + " has no leader";
+    } else if (!node.isCaughtUp()) {
+      return this + " has not caught up";
+    }
+    return node.isUp() ? null : this + " sees the cluster as down";
+  }
+
+  SimulatedClient connect() {
+    return new SimulatedClient(simulation, this);
+  }
+
+  /** Sends a pipeline on a pooled connection. A lost reply is {@link SimulatedClient#CLOSED}. */
+  void send(List<String> commands, Consumer<List<String>> onReplies) {
+    pool.removeIf(client -> !client.isOpen());
+    SimulatedClient client = pool.isEmpty() ? connect() : pool.pop();
+    client.send(
+        commands,
+        replies -> {
+          pool.push(client);
+          onReplies.accept(replies);
+        });
+  }
+
+  void send(String command, Consumer<String> onReply) {
+    send(List.of(command), replies -> onReply.accept(replies.getFirst()));
+  }
+
+  /** Runs the simulation until a new client has the replies to commands, and returns the last. */
+  String call(String... commands) {
+    SimulatedClient client = connect();
+    String reply = client.call(commands);
+    client.disconnect();
+    return reply;
+  }
+
+  @Override
+  public String toString() {
+    return Integer.toString(address.port());
+  }
+
+  private final class Control implements ServerControl {
+    @Override
+    public int port() {
+      return address.port();
+    }
+
+    @Override
+    public String transport() {
+      return "simulated";
+    }
+
+    @Override
+    public boolean shutDown(Collection<String> options) {
+      return false;
+    }
+
+    @Override
+    public void fail() {
+      simulation.fail(address.port() + " has exited");
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package io.miniredis.server.cluster.simulation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The timeout reports control code that blocks: nothing else runs while it waits. */
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class SimulationTest {
+  private static final int MAX_SEEDS = 100;
+  private static final int MIN_SEEDS = 10;
+  private static final int SECONDS = 22;
+
+  @Test
+  void everySeedHolds() {
+    long first = Long.getLong("seed", 1);
+    Seeds seeds = new Seeds();
+    for (int i = 0; i < MIN_SEEDS || (i < MAX_SEEDS && seeds.seconds() < SECONDS); i++) {
+      seeds.run(first + i);
+    }
+    System.out.println(seeds);
+
+    assertThat(seeds.counts)
+        .as("what the runs have reached")
+        .containsKeys("writes", "reads", "changes of users", "reloads", "snapshots installed")
+        .containsKeys("operator: FAILOVER", "operator: MEET", "operator: FORGET")
+        .containsKeys("operator: VERIFY", "operator: MIGRATION");
+  }
+
+  @Test
+  void aSeedRepeatsItsTraceAlsoInAnotherJvm() throws IOException, InterruptedException {
+    long seed = 2; // a cluster
+    Process other =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Seeds.class.getName(),
+                "1",
+                Long.toString(seed))
+            .redirectErrorStream(true)
+            .start();
+    List<String> lines = new ArrayList<>();
+
+    long hash = RandomRun.of(seed, lines::add).traceHash();
+
+    assertThat(lines).hasSizeGreaterThan(1000);
+    assertThat(RandomRun.of(seed, null).traceHash()).isEqualTo(hash);
+    assertThat(new String(other.getInputStream().readAllBytes(), UTF_8).lines())
+        .last()
+        .isEqualTo("trace hash " + hash);
+    assertThat(other.waitFor()).isZero();
+  }
+}
