@@ -19,6 +19,7 @@ import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.set.SetValue;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -242,9 +243,10 @@ final class DeclaredKeys {
   }
 
   /**
-   * Copies the record for a running snapshot, and removes expired elements before a propagated
-   * command uses them: a replay, in which nothing expires, would still find them. Unless the
-   * command uses all elements, only those that are arguments are removed, as there may be millions.
+   * Copies the record for a running snapshot, and removes expired members of a set before a
+   * propagated command uses them: a replay, in which nothing expires, would still find them. Unless
+   * the command uses all members, only those that are arguments are removed, as there may be
+   * millions. Hash commands expire fields themselves, with the events of Redis.
    */
   private int beforeWrite(int arg, int address) {
     keyChanges.written(args.buffer(), args.offset(arg), args.length(arg)); // new keys too
@@ -253,8 +255,8 @@ final class DeclaredKeys {
       return address;
     }
     DatabaseShard keys = keyspace(arg);
-    Value value = keys.records.objectValue(address);
-    if (value == null || value.nextExpiry() > now) {
+    if (!(keys.records.objectValue(address) instanceof SetValue value)
+        || value.nextExpiry() > now) {
       return address;
     }
     ElementExpiry expiry = spec.gathers ? allExpired() : namedExpired(1, args.argc(), 1);

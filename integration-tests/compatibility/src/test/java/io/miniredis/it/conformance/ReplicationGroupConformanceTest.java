@@ -34,8 +34,6 @@ class ReplicationGroupConformanceTest {
   private static final String BYPASSES_THE_LOG = "DEBUG POPULATE would bypass the log";
   private static final String CONFIG_IN_MULTI =
       "a transaction cannot change users or shared settings";
-  private static final String EXPIRES_FIRST =
-      "for the log, the field expires before the write, which always publishes hexpired and del";
   private static final String OWN_ENCODING =
       "replicas may encode the same counts in other bytes, which changes their digest";
 
@@ -69,11 +67,6 @@ class ReplicationGroupConformanceTest {
               "transactions/exec: a transaction that may run at its beginning runs to its end",
               CONFIG_IN_MULTI),
           Map.entry("transactions/multi: configuration", CONFIG_IN_MULTI),
-          Map.entry(
-              "hash/lazy-expiry: HSETEX h FNX FIELDS 1 f 1 finds the field expired", EXPIRES_FIRST),
-          Map.entry("hash/lazy-expiry: HSETNX h f 1 finds the field expired", EXPIRES_FIRST),
-          Map.entry("hash/lazy-expiry: HINCRBY h f 1 finds the field expired", EXPIRES_FIRST),
-          Map.entry("hash/lazy-expiry: HINCRBYFLOAT h f 1 finds the field expired", EXPIRES_FIRST),
           Map.entry("transactions/multi: a password set within", CONFIG_IN_MULTI),
           Map.entry("transactions/watch: DEBUG POPULATE", BYPASSES_THE_LOG));
 

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The events are those of Redis: the last field of a hash has its {@code hexpired} only with
  * commands that have the keyword FIELDS. The older ones publish just {@code del} for it.
+ *
+ * <p>In a replay nothing expires. So a write that leaves an expired field in place, or overwrites
+ * it without this lookup, must be propagated in a form that does not depend on that expiry.
  */
 final class FieldLookup {
   private FieldLookup() {}

@@ -37,14 +37,17 @@ final class HSetEx implements Command {
   @Override
   public void execute(Call call) {
     ElementOptions options = ElementOptions.ofWrite(call, ExpiringElement.FIELD, 2);
-    if (!options.isMet(FieldLookup.find(call, options), 2)) {
+    HashValue found = FieldLookup.find(call, options);
+    if (!options.isMet(found, 2)) {
       call.reply().integer(0);
       return;
     }
+    boolean emptied = found != null && found.isEmpty(); // a replay has deleted the key
     HashValue hash = call.findOrCreate(1, HashValue.TYPE);
     ElementsArgument fields = options.names();
     long expiry = options.expiry();
     long now = call.now();
+    boolean metExpired = emptied || hash.nextExpiry() <= now;
     Subkeys subkeys = call.subkeys();
     hash.announce((fields.end() - fields.first()) / 2);
     for (int i = fields.first(); i < fields.end(); i += 2) {
@@ -70,15 +73,24 @@ final class HSetEx implements Command {
       }
       call.changed(1, ExpiringElement.FIELD.removed, subkeys);
     }
-    if (call.propagation().isPropagated()
-        && expiry != ElementOptions.KEEP) { // KEEPTTL is propagated as it is
-      propagate(call, options);
+    if (call.propagation().isPropagated()) {
+      propagate(call, options, metExpired);
+    }
+    if (emptied) {
+      StatePropagation.ofExpiry(call, 1);
+      StatePropagation.ofProtection(call, 1);
     }
     call.reply().integer(1);
   }
 
-  private static void propagate(Call call, ElementOptions options) {
+  private static void propagate(Call call, ElementOptions options, boolean metExpired) {
     ElementsArgument fields = options.names();
+    if (options.expiry() == ElementOptions.KEEP) { // verbatim, unless it would keep a past expiry
+      for (int i = fields.first(); metExpired && i < fields.end(); i += 2) {
+        StatePropagation.ofField(call, 1, i);
+      }
+      return;
+    }
     if (!options.expires() || options.expiry() > call.now()) {
       Effects effect = call.propagation().effect("HSET").add(call.arg(1));
       for (int i = fields.first(); i < fields.end(); i++) {

@@ -57,6 +57,10 @@ public final class ElementPersist {
     }
     if (changed) {
       call.changed(1, element.persists, subkeys);
+      if (element == ExpiringElement.FIELD) {
+        StatePropagation.ofFieldExpiries(
+            call, 1, first, call.argc(), 1, ExpiringCollection.NO_EXPIRY);
+      }
     }
   }
 }

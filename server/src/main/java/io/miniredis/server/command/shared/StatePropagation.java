@@ -176,9 +176,10 @@ public final class StatePropagation {
     effect.end();
   }
 
+  /** The expiry that a replay sees: an expired element exists until its removal is propagated. */
   private static long expiry(Call call, int key, int element) {
     return call.peek(key) instanceof ExpiringCollection<?> elements
-        ? elements.expiry(call.arg(element), call.now())
+        ? elements.expiry(call.arg(element), Call.REPLAY_TIME)
         : ExpiringCollection.NO_ELEMENT;
   }
 }

@@ -127,14 +127,13 @@ public final class HashValue extends ExpiringCollection<HashEncoding> {
   /** Sets a field and removes its expiry. Returns whether the field is new. */
   public boolean set(Slice field, Slice value, long now) {
     makeFit(field, value);
-    if (!removeIfExpired(field, now)) {
-      expire(field, NO_EXPIRY);
-    }
+    boolean absent = nextExpiry() <= now && !contains(field, now);
+    expire(field, NO_EXPIRY); // an expired field keeps its place, as it does in a replay
     boolean created = form.put(field, value);
     if (created) {
       makeFit();
     }
-    return created;
+    return created || absent;
   }
 
   /** Adds a new field without an expiry. */
