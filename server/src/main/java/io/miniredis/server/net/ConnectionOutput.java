@@ -15,13 +15,16 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.PendingWriteQueue;
+import io.netty.channel.nio.AbstractNioChannel.NioUnsafe;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.channel.unix.UnixChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.internal.PlatformDependent;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.nio.channels.SelectableChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -143,20 +146,33 @@ final class ConnectionOutput {
   }
 
   /**
-   * Closes the connection after all writes. Where the transport allows it, the last reply and the
-   * FIN share a segment: a pool that has read the reply to QUIT cannot find the connection open.
+   * Closes the connection after all writes. A pool that has read the reply to QUIT should not find
+   * the connection open, so a native transport sends the last reply and the FIN in one segment.
+   *
+   * <p>NIO needs two system calls. The client that the first one wakes preempts a thread that has
+   * used up its share of the core, which delays the FIN by milliseconds. So the loop yields first.
    */
   void writeEnd() {
     ChannelPromise written = channel.newPromise();
-    if (channel instanceof UnixChannel
-        && channel instanceof SocketChannel socket
-        && channel.isActive()
-        && !secure) {
+    boolean plain = channel.isActive() && !secure;
+    if (plain && channel instanceof UnixChannel && channel instanceof SocketChannel socket) {
       channel.config().setOption(Cork.TCP_CORK, 1);
       // With unread input, a close alone would reset the connection, and discard the reply.
       written.addListener(done -> socket.shutdownOutput());
+    } else if (plain && unflushed && channel.unsafe() instanceof NioUnsafe nio) {
+      written.addListener(done -> shutDownOutput(nio.ch()));
+      loop.context().yieldOncePerTurn();
     }
     send(Unpooled.EMPTY_BUFFER, written.addListener(ChannelFutureListener.CLOSE));
+  }
+
+  /** Sends the FIN at once. Netty would first create an exception with a stack trace. */
+  private static void shutDownOutput(SelectableChannel socket) {
+    try {
+      ((java.nio.channels.SocketChannel) socket).shutdownOutput();
+    } catch (IOException e) {
+      // the connection has ended already
+    }
   }
 
   /** Loaded only with a native transport. */

@@ -44,6 +44,7 @@ final class EventLoopContext {
   private final Runnable endTurn = () -> active().state().timer().endTurn(flush);
   private boolean flushScheduled;
   private boolean flushFollowsReads;
+  private boolean yielded; // since the last flush
   private long unflushedMessages;
   private long unflushedBytes; // in direct memory
   private byte @Nullable [] sharedFrame;
@@ -246,6 +247,14 @@ final class EventLoopContext {
     closeKilled();
   }
 
+  /** Lets other threads have the core. A busy machine would otherwise delay each of many closes. */
+  void yieldOncePerTurn() {
+    if (!yielded) {
+      yielded = true;
+      Thread.yield();
+    }
+  }
+
   /** Notes a connection that a later task will close. For any thread. */
   void killed(Connection connection) {
     killed.add(connection);
@@ -271,6 +280,7 @@ final class EventLoopContext {
   }
 
   private void flush() {
+    yielded = false;
     try {
       for (Runnable answer = answers.poll(); answer != null; answer = answers.poll()) {
         answer.run();
