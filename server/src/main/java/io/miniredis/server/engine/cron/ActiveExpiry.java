@@ -128,7 +128,8 @@ public final class ActiveExpiry {
       return false;
     }
     try {
-      for (int d = 0; d < shard.used(); d++) {
+      // A pause may have begun during the last step, or while this thread waited for the lock.
+      for (int d = 0; d < shard.used() && expires(); d++) {
         DatabaseShard k = shard.databaseIfAny(d);
         more |= k != null && k.nextExpiry() <= now && k.expireDue(now, EXPIRED_PER_STEP);
       }

@@ -154,6 +154,27 @@ class ChangeLogTest extends ChangeLogTestBase {
         .containsExactlyInAnyOrder("DEL a", "HDEL h f");
   }
 
+  /** A failover pauses the writes, and relies on a log that has stopped. */
+  @Test
+  void aPauseStopsActiveExpiryBetweenTwoSteps() throws Exception {
+    String fields = IntStream.range(0, 100).mapToObj(i -> "f" + i + " v").collect(joining(" "));
+    logged("HSETEX h PX 10 FIELDS 100 " + fields);
+    local.clock.advance(Duration.ofMillis(10));
+    local.engine.follow(
+        new ChangeLog.Follower() {
+          @Override
+          public void append(byte[] bytes, int offset, int length) {
+            local.engine.pausedCommands().begin(Long.MAX_VALUE, /* writesOnly= */ true);
+          }
+
+          @Override
+          public void missed() {}
+        });
+    local.engine.serverCron().runSlice();
+    assertThat(commands()).filteredOn("EXEC"::equals).hasSize(2); // HSETEX and one step
+    client.send("CLIENT UNPAUSE");
+  }
+
   @Test
   void randomChoicesAreLoggedExplicitly() throws Exception {
     logged("SADD s a b c d");
