@@ -278,9 +278,6 @@ public final class ClusterNode {
             clock);
     MemberChanges changes =
         new MemberChanges(view, member, memberList, heartbeats, memoryLimits, rpc, loop);
-    membership =
-        new ClusterMembership(
-            view, exclusion, member, changes, heartbeats, features, rpc, loop, services.log());
     pubsub =
         new ClusterPubSub(
             view, rpc, loop, messageThread, engine.pubsub(), engine.sessionRegistry());
@@ -376,6 +373,18 @@ public final class ClusterNode {
             engine.users(),
             engine.access(),
             config);
+    membership =
+        new ClusterMembership(
+            view,
+            exclusion,
+            member,
+            changes,
+            heartbeats,
+            features,
+            rpc,
+            loop,
+            services.log(),
+            router::requireCurrent);
     role = new MemberRole(view, member, readIndex, heartbeats, router, users);
     SlotTrimmer trimmer = new SlotTrimmer(member, editor, migrations, keys, keyspace);
     importer =

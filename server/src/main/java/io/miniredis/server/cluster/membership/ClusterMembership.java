@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,7 +71,11 @@ public final class ClusterMembership {
   private final FeatureNegotiation features;
   private final ClusterRpc rpc;
   private final ControlLoop loop;
+  private final Supplier<CompletableFuture<Void>> requireCurrent;
 
+  /**
+   * @param requireCurrent completes when this node has all entries so far, or fails
+   */
   public ClusterMembership(
       ClusterView view,
       Exclusion exclusion,
@@ -80,8 +85,9 @@ public final class ClusterMembership {
       FeatureNegotiation features,
       ClusterRpc rpc,
       ControlLoop loop,
-      GroupLog log) {
-
+      GroupLog log,
+      Supplier<CompletableFuture<Void>> requireCurrent) {
+    this.requireCurrent = requireCurrent;
     this.view = view;
     this.exclusion = exclusion;
     this.member = member;
@@ -229,8 +235,8 @@ public final class ClusterMembership {
               + " was not added, since that bus port belongs to the member "
               + other.address.endpoint());
     }
-    if (group.members().contains(other.address)) {
-      return Futures.done();
+    if (group.members().contains(other.address)) { // only the leader knows whether it still is
+      return group.id().isEmpty() ? Futures.done() : changes.request(group, other.address, true);
     }
     GroupInfo owner = view.topology().groupOfNode(other.address.id());
     if (owner != null) {
@@ -288,16 +294,27 @@ public final class ClusterMembership {
    * @param name an id, or an address
    */
   public CompletableFuture<Void> forget(String name) {
+    return forget(name, /* isCurrent= */ false);
+  }
+
+  /** A node that seems to be removed may have been added again, so the leader has the last word. */
+  private CompletableFuture<Void> forget(String name, boolean isCurrent) {
     String id = idOf(name);
     if (id.equals(view.self().id()) && exclusion.reason() != null && isForgotten(id)) {
-      return Futures.done();
+      GroupInfo former = exclusion.groupWithoutSelf();
+      return former == null ? Futures.done() : changes.request(former, view.self(), false);
     }
     requireMember(); // a removed node does not learn at once that another was added again
     Topology topology = view.topology();
     GroupInfo group = topology.groupOfNode(id);
     if (group == null) {
       if (isForgotten(id)) {
-        return Futures.done();
+        return isCurrent
+            ? Futures.done()
+            : member
+                .sync()
+                .thenCompose(confirmed -> requireCurrent.get())
+                .thenCompose(current -> forget(name, /* isCurrent= */ true));
       }
       throw CommandError.of(
           "ERR Unknown node "

@@ -78,7 +78,7 @@ public final class Exclusion {
   }
 
   /** The group to which this node has belonged or wants to belong, if it is not a member. */
-  private @Nullable GroupInfo groupWithoutSelf() {
+  @Nullable GroupInfo groupWithoutSelf() {
     GroupState state = view.state();
     GroupInfo group =
         state.isBootstrapped()

@@ -1,0 +1,74 @@
+package io.miniredis.server.cluster.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** MEET and FORGET on a node that has missed the last change of the members. */
+class MembershipTest {
+  private static final String OK = "+OK";
+  private static final Simulation.Shape FIVE = Simulation.Shape.group(5);
+
+  private static String meet(SimulatedNode node) {
+    return "CLUSTER MEET " + node.address.host() + " " + node.address.port();
+  }
+
+  private static String forget(SimulatedNode node) {
+    return "CLUSTER FORGET " + node.address.endpoint();
+  }
+
+  /** Removes a follower, and waits until all nodes know that. */
+  private static SimulatedNode removeFollower(Simulation simulation) {
+    SimulatedNode removed = simulation.follower();
+    simulation.expectError("Alarm removed");
+    assertThat(simulation.leader().call(forget(removed))).isEqualTo(OK);
+    simulation.runFor(2000);
+    return removed;
+  }
+
+  @Test
+  void meetDoesNotTakeARemovedNodeForAMember() {
+    Scenario.play(
+        FIVE,
+        simulation -> {
+          SimulatedNode removed = simulation.follower();
+          SimulatedNode stale = simulation.followers(removed.group).getLast();
+          var minority = List.of(removed.address, stale.address);
+          simulation.network.partition(minority, simulation.allBut(minority));
+          assertThat(simulation.leader().call(forget(removed))).isEqualTo(OK);
+
+          assertThat(stale.call(meet(removed))).startsWith("-CLUSTERDOWN");
+        });
+  }
+
+  @Test
+  void forgetDoesNotTakeANodeThatWasAddedAgainForRemoved() {
+    Scenario.play(
+        FIVE,
+        simulation -> {
+          SimulatedNode node = removeFollower(simulation);
+          SimulatedNode stale = simulation.follower();
+          assertThat(stale.call(forget(node))).isEqualTo(OK);
+          simulation.isolate(stale);
+          assertThat(simulation.leader().call(meet(node))).isEqualTo(OK);
+
+          assertThat(stale.call(forget(node))).startsWith("-MASTERDOWN");
+        });
+  }
+
+  @Test
+  void aNodeThatWasAddedAgainDoesNotTakeItselfForRemoved() {
+    Scenario.play(
+        FIVE,
+        simulation -> {
+          SimulatedNode node = removeFollower(simulation);
+          assertThat(node.call(forget(node))).isEqualTo(OK);
+          simulation.leader().connect().begin(meet(node));
+          simulation.runUntil("it is a member", () -> node.group.members().contains(node.address));
+          simulation.isolate(node);
+
+          assertThat(node.call(forget(node))).startsWith("-CLUSTERDOWN");
+        });
+  }
+}
