@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.testkit.Await;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -322,24 +321,5 @@ class JobLifeTest {
               new ConsumerInfo("busy", 1, false, Optional.of(Duration.ZERO)),
               new ConsumerInfo("idle", 0, true, Optional.empty()));
     }
-  }
-
-  /** The files are from the build before the history: a snapshot, and commands after it. */
-  @Test
-  void olderFilesStillLoad() throws Exception {
-    Path copy = Files.createDirectory(folder.resolve("appendonlydir"));
-    try (var files = Files.list(Path.of("src/test/resources/before-history"))) {
-      for (Path file : files.toList()) {
-        Files.copy(file, copy.resolve(file.getFileName()));
-      }
-    }
-    restart();
-    assertThat(job("1").state()).isEqualTo(JobState.LEASED);
-    assertThat(job("2").error()).contains("no");
-    assertThat(queue.result("3", LONG).orElseThrow()).asString().isEqualTo("sent");
-    assertThat(queue.admin().repeats()).extracting(RepeatInfo::name).containsExactly("nightly");
-    assertThat(queues.queue("closed", Codec.string()).admin().info().shutDown()).isTrue();
-    assertThat(takeAll()).containsExactly("f");
-    assertThat(queue.admin().finished(0, 9)).extracting(JobInfo::id).containsExactly("6");
   }
 }

@@ -10,14 +10,12 @@ import io.miniredis.server.persistence.aof.AppendOnlyFile;
 import io.miniredis.server.persistence.disk.ByteBufferChannel;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
-import io.miniredis.server.persistence.rdb.Crc64;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -121,12 +119,6 @@ class DamagedTailTest {
     return file.substring(0, from) + "\0".repeat(to - from) + file.substring(to);
   }
 
-  /** A batch as earlier versions wrote it. */
-  private static String withoutHeader(String commands) {
-    long sum = Crc64.of(commands.getBytes(ISO_8859_1), 0, commands.length());
-    return commands + "#C" + HexFormat.of().toHexDigits(sum) + "\r\n";
-  }
-
   private static String repaired(String file) throws IOException {
     var channel = new ByteBufferChannel(ByteBuffer.wrap(file.getBytes(ISO_8859_1)));
     long end = AofFileCheck.read(channel, false, name -> true, Long.MAX_VALUE).end();
@@ -211,23 +203,12 @@ class DamagedTailTest {
   @Test
   void withoutFsyncMarksOnlyZerosUpToTheEndAreCutOff() throws IOException {
     run();
-    String set = TestClient.encode("SET", "a", PAGE);
-    for (String first : new String[] {set, withoutHeader(set)}) {
-      String file = first + (first.equals(set) ? OF_REDIS : withoutHeader(OF_REDIS));
+    String file = TestClient.encode("SET", "a", PAGE) + OF_REDIS;
       assertThat(load(file + ZEROS)).isEqualTo("ar");
       assertThat(load(withHole(file, file.length() - 300, 300))).isEqualTo("a");
       assertRefused(withHole(file, 4, 100), "Bad file format");
       assertThat(load(file)).isEqualTo("ar");
       assertThat(load(run("SET b 1"))).as("continued").isEqualTo("abr");
-    }
-  }
-
-  @Test
-  void aRepairDropsTheWholeBatchOfAnEarlierVersion() throws IOException {
-    String first = withoutHeader(TestClient.encode("SET", "a", "1"));
-    String file = first + withoutHeader(OF_REDIS);
-    assertThat(repaired(file.replace("xx\r", "xy\r"))).isEqualTo(first);
-    assertThat(repaired(file.replace("$600", "$500"))).isEqualTo(first);
   }
 
   @Test

@@ -50,9 +50,7 @@ public final class MemberFile implements RaftMetaStorage {
       throws IOException {
     byte[] bytes = Checksums.read(file);
     byte[] contents = Checksums.verify(bytes);
-    if (contents == null && new String(bytes, UTF_8).startsWith("format 1\n")) {
-      throw otherVersion(file);
-    }
+
     if (contents == null) {
       throw Checksums.damaged(file, Checksums.RESYNCHRONIZE);
     }
@@ -64,7 +62,7 @@ public final class MemberFile implements RaftMetaStorage {
       }
       MemberFile member = new MemberFile(disk, file, identity(fields), failed);
       member.term = Long.parseLong(field(fields, "term"));
-      member.savedIndex = Long.parseLong(fields.getProperty("synced-index", "0"));
+      member.savedIndex = Long.parseLong(field(fields, "synced-index"));
       member.syncedIndex = member.savedIndex;
       if (!member.vote.parse(field(fields, "vote"))) {
         throw new IllegalArgumentException("invalid vote");

@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import io.miniredis.cluster.bus.BusService;
+import io.miniredis.cluster.storage.Checksums;
 import io.miniredis.cluster.storage.MemberFile;
 import io.miniredis.cluster.storage.MemberIdentity;
 import io.miniredis.cluster.storage.RaftLogStorage;
@@ -354,7 +355,7 @@ class RaftGroupLogTest {
     Files.write(
         a.files.resolve("log/0000000000000000001.log"), new byte[8], StandardOpenOption.WRITE);
     assertStartFails(a, "The Raft log is damaged");
-    Files.writeString(a.files.resolve("member"), "format 1\nterm 3\n");
+    Files.write(a.files.resolve("member"), Checksums.sign("format 99\n".getBytes(UTF_8)));
     assertStartFails(a, "member was written by another version");
     Files.writeString(a.files.resolve("member"), "format 2");
     assertStartFails(a, "member is damaged");

@@ -12,16 +12,13 @@ final class FieldParser {
 
   private final OptionReader args;
   private final boolean onJson;
-  private final boolean lenient;
+  private final boolean allowsNullBytes;
   private final Set<FieldOption> options = EnumSet.noneOf(FieldOption.class);
   private double weight = 1;
   private String separator;
 
-  /**
-   * @param lenient allows options in any order, and null bytes in names
-   */
-  FieldParser(OptionReader args, boolean onJson, boolean lenient) {
-    this.lenient = lenient;
+  FieldParser(OptionReader args, boolean onJson, boolean allowsNullBytes) {
+    this.allowsNullBytes = allowsNullBytes;
     this.args = args;
     this.onJson = onJson;
     separator = onJson ? "" : ",";
@@ -33,7 +30,7 @@ final class FieldParser {
     if (name.isEmpty()) {
       throw SearchError.PARSE_ARGS.of("Field name cannot be empty");
     }
-    if (!lenient && (name.indexOf(0) >= 0 || path.indexOf(0) >= 0)) {
+    if (!allowsNullBytes && (name.indexOf(0) >= 0 || path.indexOf(0) >= 0)) {
       throw SearchError.PARSE_ARGS.of(
           "Field " + (name.indexOf(0) >= 0 ? "name" : "path") + " cannot contain null bytes");
     }
@@ -69,8 +66,7 @@ final class FieldParser {
                 case TAG -> tagOption() || termOption();
                 case GEOSHAPE -> flag(FieldOption.FLAT) || args.accept("SPHERICAL");
                 case NUMERIC, GEO, VECTOR -> false;
-              }
-              || (lenient && type != FieldType.VECTOR && storageOption());
+              };
     }
     more = type != FieldType.VECTOR;
     while (more) {

@@ -54,8 +54,8 @@ public final class IndexDefinition {
   /**
    * Parses the arguments of FT.CREATE after the index's name.
    *
-   * @param stored whether they come from a file or a log. An earlier version may have accepted
-   *     them, so the checks that were added since then do not apply.
+   * @param stored whether they come from a file or a log, where the name of a field may have null
+   *     bytes, as older versions of Redis allow
    * @throws CommandError if they are invalid
    */
   public IndexDefinition(String name, List<byte[]> arguments, boolean stored) {
@@ -147,23 +147,14 @@ public final class IndexDefinition {
     sources.add(arguments);
   }
 
-  /** The strict syntax comes first, since only it has a field in {@code SORTABLE weight TAG}. */
   private void readFields(List<byte[]> words, boolean stored) {
-    Map<String, Field> all;
-    try {
-      all = withFields(words, false);
-    } catch (CommandError refusal) {
-      if (!stored) {
-        throw refusal;
-      }
-      all = withFields(words, true);
-    }
-    checkTextFields(all.values(), stored);
+    Map<String, Field> all = withFields(words, stored);
+    checkTextFields(all.values());
     fieldsByName = all;
     fields = List.copyOf(all.values());
   }
 
-  private Map<String, Field> withFields(List<byte[]> words, boolean lenient) {
+  private Map<String, Field> withFields(List<byte[]> words, boolean stored) {
     OptionReader args = SearchOptions.reader(words);
     if (!args.hasNext()) {
       throw SearchError.PARSE_ARGS.of("Fields arguments are missing");
@@ -173,7 +164,7 @@ public final class IndexDefinition {
       if (all.size() == MAX_FIELDS) {
         throw SearchError.LIMIT_OVER.of("Schema is limited to " + MAX_FIELDS + " fields");
       }
-      Field field = new FieldParser(args, onJson, lenient).parse(all.size(), name);
+      Field field = new FieldParser(args, onJson, stored).parse(all.size(), name);
       if (all.put(field.name(), field) != null) {
         throw SearchError.QUERY_BAD.of("Duplicate field in schema - " + field.name());
       }
@@ -181,8 +172,8 @@ public final class IndexDefinition {
     return all;
   }
 
-  /** FT.ALTER goes beyond 32 TEXT fields only if FT.CREATE has allowed it, or had so many. */
-  private void checkTextFields(Collection<Field> all, boolean stored) {
+  /** FT.ALTER goes beyond 32 TEXT fields only if FT.CREATE has allowed it, or had more. */
+  private void checkTextFields(Collection<Field> all) {
     long count =
         all.stream().filter(f -> f.type() == FieldType.TEXT && !f.has(FieldOption.NOINDEX)).count();
     if (count > MAX_TEXT_FIELDS) {
@@ -191,7 +182,7 @@ public final class IndexDefinition {
     if (count > MAX_NARROW_TEXT_FIELDS
         && !has(IndexOption.NOFIELDS)
         && !has(IndexOption.MAXTEXTFIELDS)) {
-      if (!fields.isEmpty() && !stored) {
+      if (!fields.isEmpty()) {
         throw SearchError.LIMIT_OVER.of(
             "Cannot add more fields. Declare index with wide fields to allow adding unlimited fields");
       }

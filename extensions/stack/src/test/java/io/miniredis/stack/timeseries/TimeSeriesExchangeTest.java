@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Time series in the layout of Redis, and in that of earlier versions of Mini-Redis. */
+/** Time series in the layout of Redis. */
 class TimeSeriesExchangeTest {
   private static final int MODULE_TYPE = 7;
   private static final int FOOTER_BYTES = 10;
@@ -270,29 +270,6 @@ class TimeSeriesExchangeTest {
       String endless =
           "k 0 48 2 0 0.0 0 1 0 0 0.0 0 0 1 8 4000000000 64 0 0 0 0 0 0 0 #0500000000000000";
       assertThat(restore(client, payload(9, endless))).isEqualTo("-ERR Bad data format");
-    }
-  }
-
-  /** The expected values are those of the version that wrote the file. */
-  @Test
-  void aSnapshotOfAnEarlierVersionLoads() throws IOException {
-    try (TestServer server = startOn("earlier-mini-redis.rdb")) {
-      TestClient client = server.client();
-      assertThat(send(client, "TS.INFO plain")).contains("totalSamples :24", "uncompressed");
-      send(client, "TS.ADD raw 310 4");
-      assertThat(
-              client.pipeline(
-                  "TS.GET raw:twa",
-                  "TS.GET raw:avg",
-                  "TS.GET raw:min",
-                  "TS.GET raw:std.p",
-                  "TS.GET raw:countnan"))
-          .map(reply -> (float) lastValue(reply))
-          .containsExactly(9.424545f, 9.5f, 2.5f, 5.1639776f, 1f);
-      assertThat(
-              Double.parseDouble(
-                  send(client, "TDIGEST.QUANTILE digest 0.5").replaceAll("[\\[\\]]", "")))
-          .isCloseTo(99.123, within(0.001));
     }
   }
 

@@ -78,7 +78,7 @@ final class DeadLetters {
   /** Whether the heap has room for a payload in another job, and in the log. */
   static boolean hasRoomForCopy(Call call, Slice payload) {
     long copies = call.propagation().isPropagated() ? 2 : 1;
-    return call.isReplayed() || call.memory().hasRoom(copies * payload.length());
+    return call.memory().hasRoom(copies * payload.length());
   }
 
   /**

@@ -26,14 +26,14 @@ final class History {
 
   /** Cuts an error or a message on a full server, which accepts them from every leased job. */
   static Slice affordable(Call call, Slice text) {
-    return text.length() > MAX_TEXT_LENGTH_WHEN_FULL && !call.isReplayed() && call.memory().isFull()
+    return text.length() > MAX_TEXT_LENGTH_WHEN_FULL && call.memory().isFull()
         ? new Slice().wrap(text.array(), text.offset(), MAX_TEXT_LENGTH_WHEN_FULL)
         : text;
   }
 
   /** Cuts the error of a job, which may have a stack trace, between two characters of UTF-8. */
   static Slice affordableError(Call call, Slice text) {
-    if (text.length() <= MAX_ERROR_LENGTH_WHEN_NEARLY_FULL || call.isReplayed()) {
+    if (text.length() <= MAX_ERROR_LENGTH_WHEN_NEARLY_FULL) {
       return affordable(call, text);
     }
     int length =

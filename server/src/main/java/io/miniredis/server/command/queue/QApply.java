@@ -31,9 +31,6 @@ import org.jspecify.annotations.Nullable;
  * RESCHEDULE id due priority            the same, with the payload that it has
  * DELIVERTO consumer at until n id [id ...]  ready jobs are leased, with delivery numbers from n on
  * TAKEBY consumer at kept id [id ...]   ready jobs are taken and done; kept is 1 for the history
- * DELIVER until n id [id ...]           leases in older files, without a consumer
- * LEASE until id [id ...]               the same in older files, with the next numbers
- * TAKE id [id ...]                      taken jobs in older files
  * UNTAKE id payload put deliveries priority  a job that was taken so is there again
  * DONE id [id ...]                      jobs are done
  * DONEAT at id [id ...]                 the same, and the history keeps them
@@ -103,15 +100,6 @@ final class QApply implements Command {
       applyDelivery(call, queue, FIRST + 4);
     } else if (call.argIs(2, "TAKEBY") && call.argc() > FIRST + 3) {
       applyDelivery(call, queue, FIRST + 3);
-    } else if (call.argIs(2, "LEASE")) {
-      applyLease(call, queue, FIRST + 1, queue.nextDelivery(0));
-    } else if (call.argIs(2, "DELIVER")) {
-      applyLease(
-          call, queue, FIRST + 2, QueueArguments.within(call, FIRST + 1, 1, QueueJob.MAX_DELIVERY));
-    } else if (call.argIs(2, "TAKE")) {
-      for (int i = FIRST; i < call.argc(); i++) {
-        queue.take(job(call, queue, i, JobState.READY));
-      }
     } else if (call.argIs(2, "DONE")) {
       for (int i = FIRST; i < call.argc(); i++) {
         queue.done(leased(call, queue, i));
@@ -187,16 +175,6 @@ final class QApply implements Command {
     return true;
   }
 
-  private static void applyLease(Call call, QueueValue queue, int ids, long first) {
-    long until = QueueArguments.time(call, FIRST);
-    continueFrom(call, first / QueueJob.DELIVERIES_PER_MILLI);
-    long now = call.monotonicMillis().now();
-    for (int i = ids; i < call.argc(); i++) {
-      queue.lease(job(call, queue, i, JobState.READY), first + i - ids, until, now);
-    }
-    call.monotonicMillis().stamp(queue.lastTick());
-  }
-
   /** Keeps the time from going back before that of a logged change. */
   private static void continueFrom(Call call, long tick) {
     if (call.isReplayed()) {
@@ -215,7 +193,7 @@ final class QApply implements Command {
       }
       continueFrom(call, putAt);
       Slice id = given ? call.arg(3) : null;
-      queue.continueDeliveries(putAt);
+
       queue.put(id, call.arg(4), call.longArg(7), due, putAt, putAt);
       return true;
     }

@@ -28,9 +28,7 @@ final class QCancel implements Command {
     for (int i = 2; queue != null && i < call.argc(); i++) {
       QueueJob job = queue.find(call.arg(i));
       if (job != null) {
-        if (!call.isReplayed()) { // only older logs have this command
-          History.finish(call, 1, queue, job, JobOutcome.CANCELLED);
-        }
+        History.finish(call, 1, queue, job, JobOutcome.CANCELLED);
         queue.cancel(job);
         QueuePropagation.of(call, 1, "CANCEL", job);
         JobReply.notifyResultWaiters(call, job);

@@ -44,7 +44,7 @@ final class QPause {
 
   private static void setPaused(Call call, boolean pauses) {
     QueueValue queue = QueueArguments.existing(call);
-    if (!pauses && queue.isShutDown() && !queue.isPaused() && !call.isReplayed()) {
+    if (!pauses && queue.isShutDown() && !queue.isPaused()) {
       throw FINAL;
     }
     QueueArguments.checkNotClosed(call, queue);

@@ -103,9 +103,9 @@ final class QueueArguments {
     return options;
   }
 
-  /** Only the first DEADLETTER is a declared key. Older logs may contain several. */
+  /** Only the first DEADLETTER is a declared key. */
   private static void checkDeadLetter(Call call, int option, boolean isRepeated) {
-    if (isRepeated && !call.isReplayed()) {
+    if (isRepeated) {
       throw unexpected(call.arg(option));
     }
     if (call.arg(option + 1).contentEquals(call.arg(1))) {
@@ -135,7 +135,7 @@ final class QueueArguments {
 
   /** Refuses a command whose OK would suggest that a closed queue works again. */
   static void checkNotClosed(Call call, QueueValue queue) {
-    if (queue.isClosed() && !call.isReplayed()) {
+    if (queue.isClosed()) {
       throw QueueErrors.CLOSED;
     }
   }

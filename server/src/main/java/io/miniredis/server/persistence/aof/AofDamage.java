@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * later fsync mark covers them. Values contain zeros too: a batch that differs from its checksum in
  * one byte has a flipped bit, and no hole.
  *
- * <p>Redis and earlier versions write no fsync marks. In their bytes, only zeros up to the end of
- * the file are put down to a power failure.
+ * <p>Redis writes no fsync marks. In its bytes, only zeros up to the end of the file are put down
+ * to a power failure.
  *
  * @param intactEnd the offset at which the file can be cut: no unit is incomplete before it, and no
  *     checksum fails or is missing
@@ -143,7 +143,7 @@ public record AofDamage(Kind kind, long intactEnd, long offset, String problem) 
     long checksumAt = -1; // of the damaged batch
     long checksum;
     boolean hasLines;
-    boolean hasUnbatched; // commands of Redis, or a batch of an earlier version
+    boolean hasUnbatched; // commands of Redis
 
     Rest(SeekableByteChannel file, long from) throws IOException {
       long at = from;

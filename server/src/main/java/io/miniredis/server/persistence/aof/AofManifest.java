@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param old the files to delete
  */
 record AofManifest(@Nullable Entry base, List<Entry> changes, List<Entry> old) {
-  private static final String CHECKSUM_COMMENT = "#C"; // the first line in earlier versions
+
   private static final String CHECKSUM = " checksum crc64:";
   // either word suffices, since the other one may be damaged
   private static final Pattern HAS_CHECKSUM = Pattern.compile(".* type . .*(checksum|crc64:)");
@@ -194,10 +194,7 @@ record AofManifest(@Nullable Entry base, List<Entry> changes, List<Entry> old) {
 
   /** Whether the checksum is right, or absent as in Redis's manifests. */
   private static boolean matchesChecksum(String text) {
-    if (text.startsWith(CHECKSUM_COMMENT)) {
-      String rest = text.substring(text.indexOf('\n') + 1);
-      return text.equals(CHECKSUM_COMMENT + checksum(rest) + "\n" + rest);
-    }
+
     return !HAS_CHECKSUM.matcher(text).lookingAt()
         || text.equals(withChecksum(text.replaceFirst(CHECKSUM + "[0-9a-f]{16}\n", "\n")));
   }

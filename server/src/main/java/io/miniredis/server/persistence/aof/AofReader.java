@@ -17,8 +17,7 @@ import java.util.regex.Pattern;
  *   <li>{@code #TS:} a timestamp in seconds, as Redis writes it.
  *   <li>{@code #B} begins a batch, with the number of bytes up to its checksum.
  *   <li>{@code #F} is a batch without commands. It says how many bytes of the file are fsynced.
- *   <li>{@code #C} ends a batch with its checksum. In files of earlier versions, which have no
- *       {@code #B}, a batch begins after the previous checksum.
+ *   <li>{@code #C} ends a batch with its checksum.
  *   <li>{@code #E} ends a file that another follows.
  * </ul>
  *
@@ -434,15 +433,13 @@ final class AofReader {
 
   private void check(String line, int start, int end) throws FormatException {
     checksum = Crc64.update(checksum, buffer, summed, start - summed);
-    if (!line.equals(checksumLine(checksum))) {
+    if (!isInBatch() || start != from || !line.equals(checksumLine(checksum))) {
       throw new FormatException(base + start, "the checksum of the preceding bytes does not match");
     }
     checksum = 0;
     summed = end;
     batchEnd = NONE;
-    if (start == from) { // a file cannot end within a transaction
-      verified = base + end;
-    }
+    verified = base + end;
   }
 
   /** Formats the first line of a batch with so many further bytes before its checksum. */

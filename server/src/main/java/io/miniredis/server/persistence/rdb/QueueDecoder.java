@@ -17,22 +17,17 @@ import java.io.IOException;
 final class QueueDecoder {
 
   private final RdbInput in;
-  private final boolean numbered;
+
   private final Slice text = new Slice();
 
-  private QueueDecoder(RdbInput in, boolean numbered) {
+  private QueueDecoder(RdbInput in) {
     this.in = in;
-    this.numbered = numbered;
   }
 
-  /**
-   * Decodes a queue, after its module id.
-   *
-   * @param numbered whether deliveries have numbers
-   */
-  static QueueValue read(RdbInput in, boolean numbered) throws IOException {
+  /** Decodes a queue, after its module id. */
+  static QueueValue read(RdbInput in) throws IOException {
     QueueBuilder queue = new QueueBuilder();
-    QueueDecoder decoder = new QueueDecoder(in, numbered);
+    QueueDecoder decoder = new QueueDecoder(in);
     long offset = in.offset();
     try {
       int item = decoder.readQueue(queue);
@@ -66,8 +61,7 @@ final class QueueDecoder {
       case QueueFormat.REMEMBERED -> queue.remembered(copy(), time());
       case QueueFormat.RESULT -> queue.result(copy(), copy(), time());
       case QueueFormat.ENTRY -> queue.entry(constant(QueueEntry.values()), copy(), copy(), time());
-      case QueueFormat.REPEAT -> readRepeat(queue, false);
-      case QueueFormat.REPEAT_MISSED -> readRepeat(queue, true);
+      case QueueFormat.REPEAT -> readRepeat(queue);
       default -> throw in.corrupt("an item " + item + " of a queue in the wrong order");
     }
   }
@@ -77,18 +71,12 @@ final class QueueDecoder {
     if (nextItem() != QueueFormat.QUEUE) {
       throw in.corrupt("a queue without options");
     }
-    QueueOptions options = QueueOptions.OF_OLD_FILES;
-    for (int i = 0; i < QueueFormat.OPTIONS; i++) {
-      QueueOption option = QueueOption.values()[i];
-      options = option.isKey() ? options.with(option, string()) : options.with(option, number());
-    }
+    QueueOptions options = QueueOptions.DEFAULT;
     long lastId = within(Long.MAX_VALUE);
-    long lastDelivery = delivery();
+    long lastDelivery = within(Long.MAX_VALUE);
     int flags = (int) within(Integer.MAX_VALUE);
     long[] totals = new long[QueueStats.SIZE];
-    for (int i = 0; i < QueueFormat.TOTALS; i++) {
-      totals[i] = number();
-    }
+
     int item = nextItem();
     for (; item == QueueFormat.OPTION || item == QueueFormat.TOTAL; item = nextItem()) {
       if (item == QueueFormat.OPTION) {
@@ -114,7 +102,7 @@ final class QueueDecoder {
     Slice payload = copy();
     JobState state = JobState.values()[(int) within(JobState.values().length - 1)];
     int deliveries = (int) within(Integer.MAX_VALUE);
-    long delivery = delivery();
+    long delivery = within(Long.MAX_VALUE);
     long priority = number();
     long due = time();
     long putAt = time();
@@ -122,11 +110,12 @@ final class QueueDecoder {
     queue.job(id, payload, state, deliveries, delivery, priority, due, putAt, error);
   }
 
-  private void readRepeat(QueueBuilder queue, boolean missed) throws IOException {
+  private void readRepeat(QueueBuilder queue) throws IOException {
     Slice name = copy();
     Slice payload = copy();
     long every = time();
     String cron = string().toString();
+    boolean missed = within(1) == 1;
     if (every == 0 == cron.isEmpty()) {
       throw in.corrupt("a repeating job without a schedule");
     }
@@ -134,10 +123,6 @@ final class QueueDecoder {
       throw in.corrupt("a repeating job with an invalid cron expression or an unknown time zone");
     }
     queue.repeat(name, payload, new RepeatSchedule(every, cron, missed), time(), string());
-  }
-
-  private long delivery() throws IOException {
-    return numbered ? within(Long.MAX_VALUE) : 0;
   }
 
   private long number() throws IOException {

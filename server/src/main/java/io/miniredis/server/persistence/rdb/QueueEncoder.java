@@ -42,28 +42,19 @@ final class QueueEncoder implements QueueVisitor {
   public void queue(
       QueueOptions options, long lastId, long lastDelivery, int flags, long[] totals) {
     number(QueueFormat.QUEUE);
-    QueueOption[] all = QueueOption.values();
-    for (int i = 0; i < QueueFormat.OPTIONS; i++) {
-      if (all[i].isKey()) {
-        text(options.text(all[i]));
-      } else {
-        number(options.value(all[i]));
-      }
-    }
     number(lastId);
     number(lastDelivery);
     number(flags);
-    for (int i = 0; i < QueueFormat.TOTALS; i++) {
-      number(totals[i]);
-    }
-    for (int i = QueueFormat.OPTIONS; i < all.length; i++) {
-      if (options.value(all[i]) != QueueOptions.OF_OLD_FILES.value(all[i])) {
+    for (QueueOption option : QueueOption.values()) {
+      if (option.isKey()
+          ? !options.text(option).isEmpty()
+          : options.value(option) != QueueOptions.DEFAULT.value(option)) {
         number(QueueFormat.OPTION);
-        text(all[i].name());
-        text(options.text(all[i]));
+        text(option.name());
+        text(options.text(option));
       }
     }
-    for (int i = QueueFormat.TOTALS; i < totals.length; i++) {
+    for (int i = 0; i < totals.length; i++) {
       if (totals[i] != 0) {
         number(QueueFormat.TOTAL);
         number(i);
@@ -123,11 +114,12 @@ final class QueueEncoder implements QueueVisitor {
 
   @Override
   public void repeat(Slice name, Slice payload, RepeatSchedule schedule, long at, Slice pending) {
-    number(schedule.runsMissed() ? QueueFormat.REPEAT_MISSED : QueueFormat.REPEAT);
+    number(QueueFormat.REPEAT);
     string(name);
     string(payload);
     number(schedule.every());
     text(schedule.cron());
+    number(schedule.runsMissed() ? 1 : 0);
     time(at);
     string(pending);
   }

@@ -13,8 +13,6 @@ import java.io.IOException;
  * pending ids. Every pending entry must have exactly one consumer.
  */
 final class StreamGroupDecoder {
-  /** The seen time of the consumer under which our earlier files have the released entries. */
-  private static final long PLACEHOLDER_SEEN = -1;
 
   private static final int ID_BYTES = 16;
   private static final int PENDING_BYTES = ID_BYTES + Long.BYTES + 1;
@@ -72,19 +70,12 @@ final class StreamGroupDecoder {
     }
     held = name.moveTo(held);
     long seen = in.readLongLe();
-    StreamConsumer consumer = seen == PLACEHOLDER_SEEN ? null : group.create(name, seen);
-    long active = type >= RdbType.STREAM_3 ? in.readLongLe() : seen;
-    if (consumer != null) {
-      consumer.active(active);
-    }
+    StreamConsumer consumer = group.create(name, seen);
+    consumer.active(type >= RdbType.STREAM_3 ? in.readLongLe() : seen);
     int pending = in.readCount(ID_BYTES);
     for (int i = 0; i < pending; i++) {
       PendingEntry p = findUnowned(in, unowned);
-      if (consumer == null) {
-        group.release(p, p.deliveries());
-      } else {
-        group.deliver(p, consumer, p.deliveredAt(), p.deliveries());
-      }
+      group.deliver(p, consumer, p.deliveredAt(), p.deliveries());
     }
   }
 

@@ -121,8 +121,8 @@ public final class ValueReader {
 
   private static Value readModule(RdbInput in) throws IOException {
     long id = in.readLength();
-    if (id == QueueFormat.ID || id == QueueFormat.FIRST_ID) {
-      return QueueDecoder.read(in, id == QueueFormat.ID);
+    if (id == QueueFormat.ID) {
+      return QueueDecoder.read(in);
     }
     ModuleDecoder decoder = new ModuleDecoder(in, id);
     ModuleType type = Extensions.type(decoder.name());

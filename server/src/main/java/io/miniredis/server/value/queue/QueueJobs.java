@@ -742,11 +742,7 @@ final class QueueJobs {
     if (job.isTimed()) {
       return;
     }
-    QueueNode end = state == JobState.READY ? ready : dead;
-    if (due == 0) { // in older files, which have the jobs in order
-      job.due = Math.max(end.before.due + 1, job.putAt() * NUMBERS_PER_MILLI);
-    }
-    end.precededBy(job);
+    (state == JobState.READY ? ready : dead).precededBy(job);
     if (state == JobState.READY) {
       addToHeap(job);
     }

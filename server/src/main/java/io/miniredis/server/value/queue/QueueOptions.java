@@ -17,9 +17,6 @@ public final class QueueOptions {
       new QueueOptions(
           Arrays.stream(QueueOption.values()).mapToLong(option -> option.byDefault).toArray(), "");
 
-  /** The values of options that a file does not contain, since it is older than they are. */
-  public static final QueueOptions OF_OLD_FILES = DEFAULT.with(QueueOption.TIMELIMIT, 0);
-
   private final long[] values; // by ordinal
   private final String deadLetter; // one character per byte
   private final QueueOrder order;

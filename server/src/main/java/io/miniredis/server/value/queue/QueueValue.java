@@ -490,11 +490,6 @@ public final class QueueValue extends Value {
     jobs.payload(job, payload);
   }
 
-  /** Continues the numbers of leases as older files expect it, while {@link #put} is replayed. */
-  public void continueDeliveries(long millis) {
-    lastDelivery = nextDelivery(millis) - 1;
-  }
-
   /** The last number used as an id. */
   public long lastId() {
     return lastId;

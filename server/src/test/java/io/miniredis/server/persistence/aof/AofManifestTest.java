@@ -3,7 +3,6 @@ package io.miniredis.server.persistence.aof;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.miniredis.server.persistence.rdb.Crc64;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,14 +91,5 @@ class AofManifestTest {
     assertThatThrownBy(() -> AofManifest.parse(text.replace("%n", "\n")))
         .isInstanceOf(AofManifest.ManifestException.class)
         .hasMessageContaining(message);
-  }
-
-  @Test
-  void theChecksumCommentOfEarlierVersionsIsChecked() throws Exception {
-    byte[] bytes = TEXT.getBytes(StandardCharsets.UTF_8);
-    String text = "#C%016x\n%s".formatted(Crc64.of(bytes, 0, bytes.length), TEXT);
-    assertThat(AofManifest.parse(text)).isEqualTo(AofManifest.parse(TEXT));
-    assertThatThrownBy(() -> AofManifest.parse(text.replace("3 type i", "3 type h")))
-        .hasMessageContaining("checksum");
   }
 }

@@ -212,9 +212,7 @@ public final class TDigest extends ProbabilisticValue {
           centroids.size() == 0 ? mean : Math.max(mean, centroids.mean(centroids.size() - 1));
       centroids.append(sorted, observations);
     }
-    if (observationsPerRound() == 1) {
-      centroids.compress(compression); // earlier versions of Mini-Redis saved a buffer
-    }
+
     mergedCentroids = centroids.size();
     mergedWeight = weight();
   }

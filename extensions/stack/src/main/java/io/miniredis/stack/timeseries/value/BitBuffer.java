@@ -18,11 +18,6 @@ final class BitBuffer {
     this.length = length;
   }
 
-  static BitBuffer of(byte[] bytes) {
-    long[] words = new long[bytes.length / Long.BYTES];
-    ByteBuffer.wrap(bytes).asLongBuffer().get(words);
-    return new BitBuffer(words, words.length * Long.SIZE);
-  }
 
   private int usedWords() {
     return MoreMath.ceilDiv(length, Long.SIZE);

@@ -117,7 +117,7 @@ final class RuleCodec {
   }
 
   /** Returns a rule with an empty open bucket, or throws if its fields are invalid. */
-  static CompactionRule checked(
+  private static CompactionRule checked(
       ModuleInput in,
       String destination,
       @Nullable Aggregator aggregator,

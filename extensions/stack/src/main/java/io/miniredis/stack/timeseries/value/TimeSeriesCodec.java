@@ -88,9 +88,7 @@ public final class TimeSeriesCodec {
   }
 
   public static TimeSeriesValue read(ModuleInput in) throws IOException {
-    if (in.version() == LegacySeriesReader.VERSION) {
-      return LegacySeriesReader.read(in);
-    }
+
     in.requireVersion(0, VERSION);
     TimeSeriesValue series = readHead(in);
     for (int left = in.readCount(); left > 0; left--) {
@@ -141,7 +139,7 @@ public final class TimeSeriesCodec {
     return number == 0 ? null : POLICIES.get((int) number - 1);
   }
 
-  static List<Label> readLabels(ModuleInput in) throws IOException {
+  private static List<Label> readLabels(ModuleInput in) throws IOException {
     List<Label> labels = new ArrayList<>();
     for (int left = in.readCount(); left > 0; left--) {
       labels.add(new Label(readText(in), readText(in)));
