@@ -204,11 +204,11 @@ class DamagedTailTest {
   void withoutFsyncMarksOnlyZerosUpToTheEndAreCutOff() throws IOException {
     run();
     String file = TestClient.encode("SET", "a", PAGE) + OF_REDIS;
-      assertThat(load(file + ZEROS)).isEqualTo("ar");
-      assertThat(load(withHole(file, file.length() - 300, 300))).isEqualTo("a");
-      assertRefused(withHole(file, 4, 100), "Bad file format");
-      assertThat(load(file)).isEqualTo("ar");
-      assertThat(load(run("SET b 1"))).as("continued").isEqualTo("abr");
+    assertThat(load(file + ZEROS)).isEqualTo("ar");
+    assertThat(load(withHole(file, file.length() - 300, 300))).isEqualTo("a");
+    assertRefused(withHole(file, 4, 100), "Bad file format");
+    assertThat(load(file)).isEqualTo("ar");
+    assertThat(load(run("SET b 1"))).as("continued").isEqualTo("abr");
   }
 
   @Test

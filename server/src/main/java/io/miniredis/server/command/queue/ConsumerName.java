@@ -13,7 +13,7 @@ import io.miniredis.server.value.bytes.Slice;
  * {@code client-} with the id of CLIENT LIST. An object reuses its buffer.
  */
 final class ConsumerName {
-  private static final int MAX_LENGTH = 512;
+  static final int MAX_LENGTH = 512;
   private static final String UNNAMED = "client-";
 
   private final byte[] bytes = new byte[MAX_LENGTH];

@@ -39,19 +39,37 @@ final class DeadLetters {
                 job.deliveries(),
                 job.priority(),
                 keepsId ? "" : id.toString());
-        target.attribute(letter, JobAttribute.ORIGIN, Slice.of(origin.toString()));
-        QueuePropagation.deadLetter(other, letter, keepsId);
+        propagateLetter(other, letter, keepsId);
+        Slice originText = Slice.of(origin.toString());
+        target.attribute(letter, JobAttribute.ORIGIN, originText);
+        QueueOperations.ATTRIBUTE.write(other, 1, letter, JobAttribute.ORIGIN, originText);
         History.finish(call, 1, queue, job, JobOutcome.MOVED);
         queue.removeDead(job);
-        QueuePropagation.death(call, "MOVE", job, leaseEnded);
+        QueueOperations.MOVE.write(call, job, leaseEnded);
         JobReply.notifyResultWaiters(call, job);
         other.changed(1, QueueEvents.PUT);
         return;
       }
     }
     queue.bury(job, call.monotonicMillis().now());
-    QueuePropagation.death(call, "DIE", job, leaseEnded);
+    QueueOperations.DIE.write(call, job, leaseEnded);
     JobReply.notifyResultWaiters(call, job);
+  }
+
+  private static void propagateLetter(Call call, QueueJob letter, boolean keepsId) {
+    (keepsId ? QueueOperations.PUTID : QueueOperations.PUT).write(call, letter, 0);
+    byte[] error = letter.error();
+    if (error != null) {
+      QueueOperations.ERROR.write(call, letter, Slice.of(error));
+    }
+    Slice group = letter.group(new Slice());
+    if (group != null) {
+      QueueOperations.ATTRIBUTE.write(call, 1, letter, JobAttribute.GROUP, group);
+    }
+    byte[] headers = letter.headers();
+    if (headers != null) {
+      QueueOperations.ATTRIBUTE.write(call, 1, letter, JobAttribute.HEADERS, Slice.of(headers));
+    }
   }
 
   /** The dead letter of the job that had an id in a queue; null if there is none with that id. */
@@ -91,7 +109,7 @@ final class DeadLetters {
     for (QueueJob job = queue.surplus(now); job != null && n < max; job = queue.surplus(now)) {
       History.finish(call, 1, queue, job, JobOutcome.DISCARDED);
       queue.discard(job);
-      QueuePropagation.of(call, 1, "DISCARD", job);
+      QueueOperations.DISCARD.write(call, 1, job);
       call.changed(1, QueueEvents.DISCARD);
       n++;
     }
@@ -111,7 +129,7 @@ final class DeadLetters {
     }
     Slice id = origin.idOf(letter);
     if (target.find(id) != null) {
-      QueuePropagation.lastId(other, target);
+      QueueOperations.LASTID.write(other, target.lastId());
     }
     copy(other, target, letter, id, payload, origin.priority());
     other.changed(1, QueueEvents.PUT);

@@ -80,7 +80,7 @@ final class History {
       return false;
     }
     history.giveUpResults(addedBytes + STEP_BYTES);
-    QueuePropagation.of(call, "KEEPRESULTS", history.results());
+    QueueOperations.KEEPRESULTS.write(call, history.results());
     return true;
   }
 
@@ -97,7 +97,7 @@ final class History {
       return false;
     }
     history.keepTokens(history.tokens() - Math.min(STEP_TOKENS, history.dispensableTokens()));
-    QueuePropagation.of(call, "KEEPTOKENS", history.tokens());
+    QueueOperations.KEEPTOKENS.write(call, history.tokens());
     return true;
   }
 
@@ -110,7 +110,7 @@ final class History {
     if (isKept(call, queue) && queue.find(job.id(new Slice())) == job) {
       long now = call.monotonicMillis().now();
       queue.finish(job, outcome, now);
-      QueuePropagation.of(call, key, "FINISH", job, now, Slice.of(outcome.name()));
+      QueueOperations.FINISH.write(call, key, job, now, outcome);
     }
   }
 
@@ -119,7 +119,7 @@ final class History {
     if (isKept(call, queue)) {
       long now = call.monotonicMillis().now();
       queue.failedAttempt(job, now, error);
-      QueuePropagation.of(call, 1, "ATTEMPT", job, now, error);
+      QueueOperations.ATTEMPT.write(call, job, now, error);
     }
   }
 
@@ -127,7 +127,7 @@ final class History {
   static void giveUp(Call call, QueueValue queue, int count) {
     Slice id = queue.oldestFinished();
     for (int i = 0; i < count && id != null; i++, id = queue.oldestFinished()) {
-      QueuePropagation.forget(call, id);
+      QueueOperations.FORGET.write(call, id);
       queue.forgetFinished(id);
     }
   }

@@ -117,7 +117,7 @@ final class PutToken {
       int offset = receipt.arrayOffset();
       text.wrap(receipt.array(), offset, receipt.position());
       queue.history().token(call.arg(arg), text, now + KEPT_MILLIS);
-      QueuePropagation.token(call, arg, text, now + KEPT_MILLIS);
+      QueueOperations.TOKEN.write(call, call.arg(arg), text, now + KEPT_MILLIS);
       History.afterToken(call, queue);
     }
     text.clear();

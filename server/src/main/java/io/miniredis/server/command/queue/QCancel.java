@@ -30,7 +30,7 @@ final class QCancel implements Command {
       if (job != null) {
         History.finish(call, 1, queue, job, JobOutcome.CANCELLED);
         queue.cancel(job);
-        QueuePropagation.of(call, 1, "CANCEL", job);
+        QueueOperations.CANCEL.write(call, 1, job);
         JobReply.notifyResultWaiters(call, job);
         n++;
       }

@@ -111,8 +111,9 @@ final class QDone implements Command {
         queue.result(job.id(call.scratch()), call.arg(result), resultUntil);
       }
     }
-    QueuePropagation.done(call, jobs, keptAt, result, resultUntil);
+    (keptAt == 0 ? QueueOperations.DONE : QueueOperations.DONEAT).write(call, keptAt, jobs);
     if (result > 0) {
+      QueueOperations.RESULT.write(call, call.arg(result), resultUntil, jobs);
       History.giveUpResults(call, queue, (long) jobs.size() * call.length(result));
     }
     jobs.clear();

@@ -48,7 +48,7 @@ final class QExtend implements Command {
         Math.min(
             call.monotonicMillis().endOfAdvance(call.monotonicMillis().after(0)) + millis, latest),
         now);
-    QueuePropagation.of(call, "EXTEND", job, true);
+    QueueOperations.EXTEND.write(call, 1, job, job.due());
     call.reply().integer(Math.min(millis, latest - now));
     call.changed(1, QueueEvents.EXTEND);
   }

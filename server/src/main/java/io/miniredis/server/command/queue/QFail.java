@@ -41,11 +41,11 @@ final class QFail implements Command {
     QueueJob job = QueueArguments.held(call, queue, 2, options.delivery);
     if (options.release) {
       queue.release(job);
-      QueuePropagation.of(call, 1, "RELEASE", job);
+      QueueOperations.RELEASE.write(call, 1, job);
       if (options.delay > 0 && !job.hasEnded()) {
         long until = call.monotonicMillis().after(options.delay);
         queue.throttle(job, until, call.monotonicMillis().now());
-        QueuePropagation.of(call, 1, "POSTPONE", job, until, null);
+        QueueOperations.POSTPONE.write(call, 1, job, until);
       }
       reply(call, job);
       call.changed(1, QueueEvents.RELEASE);
@@ -56,7 +56,7 @@ final class QFail implements Command {
     History.failedAttempt(call, queue, job, error);
     if (options.error > 0) {
       queue.error(job, error.toBytes());
-      QueuePropagation.error(call, job, error);
+      QueueOperations.ERROR.write(call, job, error);
     }
     if (options.dead || queue.isSpent(job)) {
       DeadLetters.deadLetter(call, queue, job, false);
@@ -72,7 +72,7 @@ final class QFail implements Command {
             : queue.options().backoff(job.deliveries(), call.randomness().generator());
     long now = call.monotonicMillis().now();
     queue.requeue(job, delay == 0 ? now : call.monotonicMillis().after(delay), now);
-    QueuePropagation.of(call, "FAIL", job, delay > 0);
+    QueueOperations.FAIL.write(call, 1, job, delay > 0 ? job.due() : 0);
     reply(call, job);
     call.changed(1, QueueEvents.FAIL);
   }

@@ -9,7 +9,6 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.TimedWork;
 import io.miniredis.server.engine.blocking.TimeoutReply;
-import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.clock.Downtime;
 import io.miniredis.server.engine.spec.CommandError;
@@ -191,7 +190,7 @@ final class QGet implements Command {
         QueueTimedWork.dropStale(call, key, queue, first);
       } else if (free > 0) {
         queue.throttle(first, free, now);
-        QueuePropagation.of(call, key, "THROTTLE", first, free, null);
+        QueueOperations.THROTTLE.write(call, key, first, free);
         call.changed(key, QueueEvents.THROTTLE);
       } else {
         break;
@@ -228,11 +227,11 @@ final class QGet implements Command {
       consumer.renews();
     }
     boolean kept = lease == 0 && History.isKept(call, queue);
-    Effects propagated =
+    OperationWriter logged =
         lease == 0
-            ? QueuePropagation.taken(call, key, consumer, tick, kept)
-            : QueuePropagation.leased(call, key, consumer, tick, until, queue.nextDelivery(now));
-    Slice text = call.scratch();
+            ? QueueOperations.TAKEBY.write(call, key, consumer, tick, kept)
+            : QueueOperations.DELIVERTO.write(
+                call, key, consumer, tick, until, queue.nextDelivery(now));
     int n = 0;
     for (long checked = call.reply().size(); n == 0 || (n < max && mayTakeNext(queue, now)); n++) {
       if (call.reply().size() - checked > UNCHECKED_BYTES) {
@@ -242,9 +241,7 @@ final class QGet implements Command {
         checked = call.reply().size();
       }
       QueueJob job = queue.next();
-      if (propagated != null) {
-        propagated.add(job.id(text));
-      }
+      logged.id(job);
       queue.deliver(job, consumer, tick);
       if (kept) {
         queue.finish(job, JobOutcome.DONE, tick);
@@ -261,9 +258,7 @@ final class QGet implements Command {
       }
     }
     call.monotonicMillis().stamp(queue.lastTick());
-    if (propagated != null) {
-      propagated.end();
-    }
+    logged.end();
     return n;
   }
 

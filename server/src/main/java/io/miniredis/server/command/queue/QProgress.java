@@ -39,7 +39,7 @@ final class QProgress implements Command {
     while (options.hasNext()) {
       if (options.option("MESSAGE")) {
         message = options.value();
-        message(call, message);
+        checkMessage(call, message);
       } else if (options.option("DELIVERY")) {
         delivery = options.value();
         QueueArguments.integer(call, delivery, "DELIVERY");
@@ -54,13 +54,13 @@ final class QProgress implements Command {
     }
     Slice text = message == 0 ? new Slice() : History.affordable(call, call.arg(message));
     queue.progress(job, percent, text);
-    QueuePropagation.of(call, 1, "PROGRESS", job, percent, text);
+    QueueOperations.PROGRESS.write(call, job, percent, text);
     JobReply.notifyResultWaiters(call, job);
     call.reply().simple("OK");
     call.changed(1, QueueEvents.PROGRESS);
   }
 
-  static int percent(Call call, int arg) {
+  private static int percent(Call call, int arg) {
     Slice text = call.arg(arg);
     if (!text.isLong() || text.asLong() < 0 || text.asLong() > 100) {
       throw PERCENT;
@@ -68,10 +68,9 @@ final class QProgress implements Command {
     return (int) text.asLong();
   }
 
-  static Slice message(Call call, int arg) {
+  private static void checkMessage(Call call, int arg) {
     if (call.length(arg) > JobProgress.MAX_MESSAGE_LENGTH) {
       throw MESSAGE;
     }
-    return call.arg(arg);
   }
 }

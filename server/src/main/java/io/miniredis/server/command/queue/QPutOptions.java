@@ -250,21 +250,21 @@ final class QPutOptions {
 
   /** Propagates a job that was put, and sets its attributes. */
   void finish(Call call, QueueValue queue, QueueJob job, long due) {
-    QueuePropagation.put(call, job, id > 0, due);
+    (id > 0 ? QueueOperations.PUTID : QueueOperations.PUT).write(call, job, due);
     token.add(job);
     if (group > 0) {
       queue.attribute(job, JobAttribute.GROUP, call.arg(group));
-      QueuePropagation.attribute(call, 1, job, JobAttribute.GROUP, call.arg(group));
+      QueueOperations.ATTRIBUTE.write(call, 1, job, JobAttribute.GROUP, call.arg(group));
     }
     if (headers != null && headers.position() > 0) {
       Slice packed = new Slice().wrap(headers.array(), 0, headers.position());
       queue.attribute(job, JobAttribute.HEADERS, packed);
-      QueuePropagation.attribute(call, 1, job, JobAttribute.HEADERS, packed);
+      QueueOperations.ATTRIBUTE.write(call, 1, job, JobAttribute.HEADERS, packed);
     }
     if (ttl > 0) {
       Slice expiry = new Slice().number(call.monotonicMillis().after(ttl));
       queue.attribute(job, JobAttribute.EXPIRY, expiry);
-      QueuePropagation.attribute(call, 1, job, JobAttribute.EXPIRY, expiry);
+      QueueOperations.ATTRIBUTE.write(call, 1, job, JobAttribute.EXPIRY, expiry);
     }
   }
 }

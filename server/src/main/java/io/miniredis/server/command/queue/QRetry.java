@@ -2,6 +2,7 @@ package io.miniredis.server.command.queue;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Slice;
@@ -53,13 +54,25 @@ final class QRetry implements Command {
     int n = 0;
     for (QueueJob each : jobs) {
       if (retry(call, queue, each, payload)) {
-        QueuePropagation.retry(call, each, payload);
+        propagate(call, each, payload);
         n++;
       }
     }
     call.reply().integer(n);
     if (n > 0) {
       call.changed(1, QueueEvents.RETRY);
+    }
+  }
+
+  /** Propagates a retry by id. In a replay, ALL could take the jobs in another order. */
+  private static void propagate(Call call, QueueJob job, @Nullable Slice payload) {
+    if (call.propagation().isPropagated()) {
+      Effects effect =
+          call.propagation()
+              .effect("Q.RETRY")
+              .add(call.arg(1, new Slice()))
+              .add(job.id(new Slice()));
+      (payload == null ? effect : effect.add("PAYLOAD").add(payload)).end();
     }
   }
 

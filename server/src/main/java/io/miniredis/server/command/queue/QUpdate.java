@@ -67,7 +67,7 @@ final class QUpdate implements Command {
         priority == 0 ? job.priority() : call.longArg(priority),
         due,
         call.monotonicMillis().now());
-    QueuePropagation.update(call, job, payload != 0);
+    (payload == 0 ? QueueOperations.RESCHEDULE : QueueOperations.UPDATE).write(call, job);
     call.reply().integer(1);
     call.changed(1, QueueEvents.UPDATE);
   }

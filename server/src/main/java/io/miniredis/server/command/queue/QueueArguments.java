@@ -1,6 +1,5 @@
 package io.miniredis.server.command.queue;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.protocol.Numbers;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The arguments of queue commands: numbers within bounds, ids, and the queues and jobs they name.
  */
 final class QueueArguments {
-  private static final long LATEST = 1L << 53;
+
   private static final int MAX_ID_LENGTH = 512;
 
   private static final int MAX_LIST_LENGTH = 4096;
@@ -56,23 +55,23 @@ final class QueueArguments {
 
   /** The error for an option that is unknown, lacks its value, or contradicts an earlier one. */
   static CommandError unexpected(Slice word) {
-    String text = word.toString();
-    return CommandError.of(
-        "ERR syntax error at " + text.substring(0, Math.min(text.length(), MAX_WORD_LENGTH)));
+    return CommandError.of("ERR syntax error at " + shortened(word));
   }
 
-  /** A time in milliseconds since the epoch; 0 stands for none. */
-  static long time(Call call, int arg) {
-    return within(call, arg, 0, LATEST);
+  /** The start of an argument, for an error message. */
+  static String shortened(Slice word) {
+    return new Slice()
+        .wrap(word.array(), word.offset(), Math.min(word.length(), MAX_WORD_LENGTH))
+        .toString();
   }
 
-  /** A number in a range. A replay is never refused: it takes the nearest number. */
-  static long within(Call call, int arg, long least, long most) {
+  /** A number in a range. */
+  static long within(Call call, int arg, long min, long max) {
     long n = call.longArg(arg);
-    if ((n < least || n > most) && !call.isReplayed()) {
+    if (n < min || n > max) {
       throw CommandError.OUT_OF_RANGE;
     }
-    return MoreMath.clamp(n, least, most);
+    return n;
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.miniredis.server.command.queue;
 
 import io.miniredis.server.engine.spec.KeyspaceEvent;
-import io.miniredis.server.value.bytes.Slice;
 
 /** The keyspace notifications of queues. */
 final class QueueEvents {
@@ -41,42 +40,5 @@ final class QueueEvents {
   static final KeyspaceEvent REPEAT = KeyspaceEvent.module("q.repeat");
   static final KeyspaceEvent UNREPEAT = KeyspaceEvent.module("q.unrepeat");
 
-  private record Effect(String name, KeyspaceEvent event) {}
-
-  private static final Effect[] EFFECTS = {
-    new Effect("PUT", PUT),
-    new Effect("PUTID", PUT),
-    new Effect("DELIVERTO", GET),
-    new Effect("TAKEBY", GET),
-    new Effect("DONE", DONE),
-    new Effect("DONEAT", DONE),
-    new Effect("FAIL", FAIL),
-    new Effect("RELEASE", RELEASE),
-    new Effect("UNTAKE", RELEASE),
-    new Effect("EXTEND", EXTEND),
-    new Effect("PROGRESS", PROGRESS),
-    new Effect("THROTTLE", THROTTLE),
-    new Effect("READY", READY),
-    new Effect("SLIDE", READY),
-    new Effect("EXPIRE", EXPIRE),
-    new Effect("STALE", STALE),
-    new Effect("DISCARD", DISCARD),
-    new Effect("UPDATE", UPDATE),
-    new Effect("RESCHEDULE", UPDATE),
-    new Effect("CANCEL", CANCEL),
-    new Effect("REPEAT", REPEAT),
-    new Effect("REPEATMISSED", REPEAT)
-  };
-
   private QueueEvents() {}
-
-  /** The event of the change that an operation of {@link QApply} repeats. Details have none. */
-  static KeyspaceEvent ofEffect(Slice operation) {
-    for (Effect effect : EFFECTS) {
-      if (operation.is(effect.name)) {
-        return effect.event;
-      }
-    }
-    return KeyspaceEvent.UNNAMED;
-  }
 }

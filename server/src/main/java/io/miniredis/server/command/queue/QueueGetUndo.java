@@ -64,19 +64,19 @@ final class QueueGetUndo implements DeliveryUndo {
     if (given.delivery == 0) {
       Slice payload = given.payload;
       QueueJob restored = queue.restoreTaken(id, payload, given.before, given.priority, given.put);
-      QueuePropagation.putBack(
+      QueueOperations.UNTAKE.write(
           call, given.key, id, payload, given.put, given.before, given.priority);
       if (restored != null && given.headers != null) {
         Slice headers = Slice.of(given.headers);
         queue.attribute(restored, JobAttribute.HEADERS, headers);
-        QueuePropagation.attribute(call, given.key, restored, JobAttribute.HEADERS, headers);
+        QueueOperations.ATTRIBUTE.write(call, given.key, restored, JobAttribute.HEADERS, headers);
       }
       return;
     }
     QueueJob job = queue.find(id);
     if (job != null && job.state() == JobState.LEASED && job.delivery() == given.delivery) {
       queue.release(job);
-      QueuePropagation.of(call, given.key, "RELEASE", job);
+      QueueOperations.RELEASE.write(call, given.key, job);
     }
   }
 }

@@ -107,7 +107,7 @@ final class QueueRepeats {
   private static void repeat(Call call, QueueValue queue, Slice payload, RepeatSchedule schedule) {
     RepeatingJob repeat = queue.repeats().put(call.arg(2), payload, schedule);
     RepeatScheduler.schedule(call, queue, repeat, RepeatScheduler.next(call, repeat));
-    QueuePropagation.repeats(call, repeat);
+    QueueOperations.REPEAT.write(call, repeat);
     call.changed(1, QueueEvents.REPEAT);
   }
 
@@ -186,8 +186,8 @@ final class QueueRepeats {
       call.memory().reserve(bytes);
       call.memory().reserveEffects(bytes);
       job = RepeatScheduler.put(call, queue, repeat);
-      QueuePropagation.put(call, job, false, 0);
-      QueuePropagation.next(call, repeat);
+      QueueOperations.PUT.write(call, job, 0);
+      QueueOperations.NEXT.write(call, repeat);
       call.changed(1, QueueEvents.PUT);
     } else if (job.awaitsRetry()) {
       QueueTimedWork.endDelay(call, queue, job);

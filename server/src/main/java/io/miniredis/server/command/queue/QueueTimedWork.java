@@ -50,7 +50,7 @@ final class QueueTimedWork implements TimedWork {
     }
     relaxLimits(call, queue, now);
     if (queue.history().hasExpired(now)) {
-      QueuePropagation.of(call, "SWEEP", now); // a replica has no timers
+      QueueOperations.SWEEP.write(call, now); // a replica has no timers
     }
     int n = queue.turn(now, max);
     n += DeadLetters.discard(call, queue, max - n);
@@ -88,7 +88,7 @@ final class QueueTimedWork implements TimedWork {
     queue.slideRate(now);
     heldBack |= queue.endSpacing(now);
     if (heldBack && queue.canGet()) {
-      QueuePropagation.of(call, "SLIDE", now);
+      QueueOperations.SLIDE.write(call, now);
       call.changed(1, QueueEvents.READY);
     }
   }
@@ -109,7 +109,7 @@ final class QueueTimedWork implements TimedWork {
     long earliest = downtime.earliestEnd(job.deliveredAt(), queue.options().lease());
     if (earliest > now) {
       queue.extend(job, earliest, now);
-      QueuePropagation.of(call, "EXTEND", job, true);
+      QueueOperations.EXTEND.write(call, 1, job, job.due());
       call.changed(1, QueueEvents.EXTEND);
       return;
     }
@@ -118,7 +118,7 @@ final class QueueTimedWork implements TimedWork {
     History.failedAttempt(call, queue, job, reason);
     if (exceeded || queue.isSpent(job)) {
       queue.error(job, reason.toBytes());
-      QueuePropagation.error(call, job, reason);
+      QueueOperations.ERROR.write(call, job, reason);
     }
     if (queue.isSpent(job)) {
       DeadLetters.deadLetter(call, queue, job, true);
@@ -128,14 +128,14 @@ final class QueueTimedWork implements TimedWork {
     }
     queue.fail(job, true);
     requeue(call, queue, job, now); // without a backoff: the lease was the wait
-    QueuePropagation.of(call, "EXPIRE", job, false);
+    QueueOperations.EXPIRE.write(call, 1, job, 0);
     call.changed(1, QueueEvents.EXPIRE);
   }
 
   /** Makes a delayed job ready. */
   static void endDelay(Call call, QueueValue queue, QueueJob job) {
     requeue(call, queue, job, call.monotonicMillis().now());
-    QueuePropagation.of(call, 1, "READY", job);
+    QueueOperations.READY.write(call, 1, job);
     call.changed(1, QueueEvents.READY);
   }
 
@@ -143,7 +143,7 @@ final class QueueTimedWork implements TimedWork {
   static void dropStale(Call call, int key, QueueValue queue, QueueJob job) {
     History.finish(call, key, queue, job, JobOutcome.STALE);
     queue.dropStale(job);
-    QueuePropagation.of(call, key, "STALE", job);
+    QueueOperations.STALE.write(call, key, job);
     JobReply.notifyResultWaiters(call, key, job);
     call.changed(key, QueueEvents.STALE);
   }

@@ -34,7 +34,7 @@ final class RepeatScheduler {
     if (now < at) {
       schedule(call, queue, repeat, corrected(call, repeat, now));
       if (repeat.at() != at) {
-        QueuePropagation.next(call, repeat);
+        QueueOperations.NEXT.write(call, repeat);
       }
       call.resized(1);
       return;
@@ -46,17 +46,17 @@ final class RepeatScheduler {
     long skipped = timesDue(repeat, now) - (put || retries ? 1 : 0);
     if (skipped > 0) {
       queue.skip(repeat, skipped);
-      QueuePropagation.skipped(call, repeat, skipped);
+      QueueOperations.SKIP.write(call, repeat, skipped);
     }
     if (pending != null && retries) {
       QueueTimedWork.endDelay(call, queue, pending);
     }
     if (put) {
       QueueJob job = put(call, queue, repeat);
-      QueuePropagation.put(call, job, false, 0);
+      QueueOperations.PUT.write(call, job, 0);
     }
     schedule(call, queue, repeat, next(call, repeat));
-    QueuePropagation.next(call, repeat);
+    QueueOperations.NEXT.write(call, repeat);
     if (put) {
       call.changed(1, QueueEvents.PUT);
     } else {

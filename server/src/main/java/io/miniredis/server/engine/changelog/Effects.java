@@ -35,7 +35,7 @@ public final class Effects {
   /** Bytes of the largest unit: a larger one could not be loaded. */
   public static final int MAX_BYTES = 1_500 << 20;
 
-  private final byte[] digits = new byte[20];
+  private final byte[] scratch = new byte[20];
   private byte[] bytes = new byte[FIRST_CAPACITY];
   private int length = FRONT;
   private int commands;
@@ -85,16 +85,22 @@ public final class Effects {
     }
   }
 
-  /** Adds an argument: text. */
+  /** Adds an argument: text. A short ASCII word, such as a keyword, needs no allocation. */
   public Effects add(String text) {
-    byte[] ascii = text.getBytes(StandardCharsets.UTF_8);
-    return add(ascii, 0, ascii.length);
+    for (int i = 0; i < text.length(); i++) {
+      if (i == scratch.length || text.charAt(i) > Byte.MAX_VALUE) {
+        byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
+        return add(encoded, 0, encoded.length);
+      }
+      scratch[i] = (byte) text.charAt(i);
+    }
+    return add(scratch, 0, text.length());
   }
 
   /** Adds an argument: a whole number. */
   public Effects add(long number) {
-    int end = Numbers.write(number, digits, 0);
-    return add(digits, 0, end);
+    int end = Numbers.write(number, scratch, 0);
+    return add(scratch, 0, end);
   }
 
   /** Adds an argument: a floating-point number. */

@@ -78,6 +78,6 @@ class QueueHeadersTest extends QueueTestBase {
   void damagedHeadersAreRefused(String packed) {
     send("Q.PUT q p");
     assertThat(client.send("Q.APPLY", "q", "ATTRIBUTE", "1", "HEADERS", packed))
-        .isEqualTo("-ERR syntax error");
+        .isEqualTo("-ERR Q.APPLY ATTRIBUTE: value is invalid for HEADERS");
   }
 }

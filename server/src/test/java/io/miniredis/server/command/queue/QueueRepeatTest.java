@@ -158,7 +158,7 @@ class QueueRepeatTest extends QueueTestBase {
   /** The effects that a restarted server replays. */
   @Test
   void anIntervalGoesOnIfTheClockWasSetBackWhileTheServerWasDown() {
-    client.send("Q.APPLY", "q", "REPEAT", "n", "1000", "", "1700007200000", "p");
+    client.send("Q.APPLY", "q", "REPEAT", "n", "p", "1000", "", "0", "1700007200000");
     pass(1);
     pass(1000);
     assertThat(send("Q.LEN q")).isEqualTo(":1");
@@ -166,12 +166,12 @@ class QueueRepeatTest extends QueueTestBase {
 
   @ParameterizedTest
   @CsvSource({
-    "REPEAT, 1699999000000, :0",
-    "REPEAT, 1699999900000, :1",
-    "REPEATMISSED, 1699999000000, :1",
+    "0, 1699999000000, :0",
+    "0, 1699999900000, :1",
+    "1, 1699999000000, :1",
   })
-  void aTimeThatWasMissedLongAgoNeedsMissedRun(String what, String at, String length) {
-    client.send("Q.APPLY", "q", what, "n", "0", "@daily", at, "p");
+  void aTimeThatWasMissedLongAgoNeedsMissedRun(String runsMissed, String at, String length) {
+    client.send("Q.APPLY", "q", "REPEAT", "n", "p", "0", "@daily", runsMissed, at);
     pass(1);
     assertThat(send("Q.LEN q")).isEqualTo(length);
     assertThat(send("Q.REPEATS q")).contains("next :1700006400000"); // midnight

@@ -102,7 +102,7 @@ class ChangeLogTest extends ChangeLogTestBase {
           HSETEX h PXAT 1 FIELDS 2 a 1 c 2   | HDEL h a c
           HSETEX h PX 5 FIELDS 2 a 1 c 2     | MULTI; HSET h a 1 c 2; HPEXPIREAT h 1700000000005 FIELDS 2 a c; EXEC
           Q.UPDATE q 3 DELAY 5               | Q.APPLY q RESCHEDULE 3 1700000000005 0
-          Q.DONE q 1 2 RESULT r              | MULTI; Q.APPLY q DONEAT 1700000000000 1 2; Q.APPLY q RESULT 1 r 1700003600000 2; EXEC
+          Q.DONE q 1 2 RESULT r              | MULTI; Q.APPLY q DONEAT 1700000000000 1 2; Q.APPLY q RESULT r 1700003600000 1 2; EXEC
           """)
   void anEffectRepeatsNoStoredValueAndNoArgument(String command, String logged) throws Exception {
     logged("HSET h a large b large", "HEXPIRE h 1 FIELDS 1 a");

@@ -58,7 +58,7 @@ class QueueChangeLogTest extends ChangeLogTestBase {
             "Q.APPLY q EXTEND 1 1700000000100",
             "MULTI",
             "Q.APPLY q DONEAT 1700000000000 1",
-            "Q.APPLY q RESULT 1 r 1700003600000",
+            "Q.APPLY q RESULT r 1700003600000 1",
             "EXEC",
             "MULTI",
             "Q.APPLY q ATTEMPT 2 1700000000000 no",
@@ -217,7 +217,7 @@ class QueueChangeLogTest extends ChangeLogTestBase {
   @Test
   void repeatingJobsAreLoggedWithTheirNextTime() throws Exception {
     assertThat(logged("Q.REPEAT q n EVERY 100 p"))
-        .contains("Q.APPLY q REPEAT n 100  1700000000100 p");
+        .contains("Q.APPLY q REPEAT n p 100  0 1700000000100");
     int before = commands().size();
     local.advance(Duration.ofMillis(100));
     assertThat(later(before))

@@ -66,8 +66,9 @@ class AofReaderTest {
   }
 
   private static String withSum(String text) {
-    byte[] bytes = bytes(text);
-    return text + AofReader.checksumLine(Crc64.of(bytes, 0, bytes.length));
+    String batch = AofReader.headerLine(text.length()) + text;
+    byte[] bytes = bytes(batch);
+    return batch + AofReader.checksumLine(Crc64.of(bytes, 0, bytes.length));
   }
 
   private static final String FILE =
@@ -104,7 +105,8 @@ class AofReaderTest {
       assertThat(contents.units())
           .as("%d bytes", length)
           .isEqualTo(whole.subList(0, contents.units().size()));
-      boolean complete = contents.offset() == length;
+      boolean isInBatch = length > 0 && length < FILE.indexOf("#TS:");
+      boolean complete = contents.offset() == length && !isInBatch;
       assertThat(contents.end())
           .as("%d bytes", length)
           .isEqualTo(complete ? AofReader.Next.END : AofReader.Next.CUT_OFF);
@@ -169,8 +171,7 @@ class AofReaderTest {
     Contents one = new Contents(List.of("SET a 1"), AofReader.Next.LATER, first.length());
     assertThat(read(file, 100)).isEqualTo(one);
     assertThat(read(file, 199)).isEqualTo(one);
-    assertThatThrownBy(() -> read(file, 200))
-        .hasMessageContaining("the checksum of the preceding bytes");
+    assertThat(read(file, 200).units()).containsExactly("SET a 1", "SET b 2");
   }
 
   @Test
@@ -178,7 +179,7 @@ class AofReaderTest {
     String start = command("SET", "x", "1");
     String head = start + command("MULTI") + command("SET", "a", "1");
     String file =
-        withSum(head)
+        head
             + AofReader.timestampLine(200)
             + "# whatever\r\n"
             + command("SET", "b", "2")

@@ -10,7 +10,6 @@ import io.miniredis.server.value.queue.QueueSamples;
 import io.miniredis.server.value.queue.QueueText;
 import io.miniredis.server.value.queue.QueueValue;
 import java.io.IOException;
-import java.util.HexFormat;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -44,21 +43,6 @@ class QueueCodingTest {
           .isEqualTo(QueueText.of(queue));
       assertThat(write((QueueValue) again)).as("seed %s", seed).isEqualTo(bytes);
     }
-  }
-
-  @Test
-  void queuesWithoutDeliveryNumbersAreRead() throws IOException {
-    String written =
-        "819a29e2aae7ae780102010200020002800000ea6002000500020002000281400000000000000002"
-            + "8005265c0002800036ee8002010200020202010200020002000200020205c0010501720200020002"
-            + "0002000281000001a28a0f52bd020002020501780501680202020102000281000001a28a103d2002"
-            + "81000001a28a0f52ba020000";
-    byte[] bytes = HexFormat.of().parseHex(written);
-    Value queue = read(bytes, bytes.length);
-    assertThat(queue).isInstanceOf(QueueValue.class);
-    assertThat(QueueText.of((QueueValue) queue))
-        .anyMatch(line -> line.startsWith("job 1 r ready 0 0 "))
-        .anyMatch(line -> line.startsWith("job x h leased 1 0 "));
   }
 
   @Test

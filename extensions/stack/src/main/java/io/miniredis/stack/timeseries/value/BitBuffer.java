@@ -1,7 +1,6 @@
 package io.miniredis.stack.timeseries.value;
 
 import io.miniredis.backport.MoreMath;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /** A growing sequence of bits, the highest of each word first. */
@@ -17,7 +16,6 @@ final class BitBuffer {
     this.words = words;
     this.length = length;
   }
-
 
   private int usedWords() {
     return MoreMath.ceilDiv(length, Long.SIZE);
