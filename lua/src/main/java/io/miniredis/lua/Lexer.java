@@ -248,12 +248,12 @@ final class Lexer {
   private void comment() {
     if (c == '[') {
       int level = bracket();
-      text.reset();
       if (level >= 0) {
         longText(level, false);
         text.reset();
         return;
       }
+      text.reset();
     }
     while (c != '\n' && c != '\r' && c != END) {
       read();

@@ -32,6 +32,7 @@ class LuaProgramTest {
       value = {
         "return 1e15 | 1e+15",
         "return 2^53 | 9.007199254741e+15",
+        "return 1 --[[]] + --[==[x]==] 2 | 3",
         "return 10 / 4 | 2.5",
         "return -7 % 3 | 2",
         "return '10' + 5 | 15",
