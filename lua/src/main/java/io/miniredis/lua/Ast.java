@@ -130,6 +130,10 @@ final class Ast {
       this.opcode = opcode;
     }
 
+    boolean isArithmetic() {
+      return ordinal() <= POW.ordinal();
+    }
+
     boolean isComparison() {
       return ordinal() >= NE.ordinal() && ordinal() <= GE.ordinal();
     }

@@ -39,11 +39,15 @@ class BytecodeWriter {
     int first = free;
     free += count;
     if (free > MAX_REGISTERS) {
-      throw LuaError.plain(
-          Proto.chunkName(proto.source) + ":" + line + ": function or expression too complex");
+      throw tooComplex();
     }
     proto.maxStack = Math.max(proto.maxStack, free);
     return first;
+  }
+
+  LuaError tooComplex() {
+    return LuaError.plain(
+        Proto.chunkName(proto.source) + ":" + line + ": function or expression too complex");
   }
 
   // ---- instructions

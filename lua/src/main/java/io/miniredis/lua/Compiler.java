@@ -21,11 +21,12 @@ final class Compiler extends ExpressionCompiler {
    * @throws LuaError for a syntax error
    */
   static Proto compile(LuaString chunk, String source) {
-    return compile(Parser.parse(chunk, source), source, true);
+    return compile(Parser.parse(chunk, source), source, true, 0);
   }
 
-  private static Proto compile(Ast.Function function, String source, boolean main) {
+  private static Proto compile(Ast.Function function, String source, boolean main, int depth) {
     Compiler c = new Compiler(source);
+    c.depth = depth;
     Proto proto = c.proto;
     proto.isVararg = function.isVararg;
     proto.params = function.params.size() - (function.isVararg && !main ? 1 : 0);
@@ -55,7 +56,7 @@ final class Compiler extends ExpressionCompiler {
 
   @Override
   Proto nested(Ast.Function function) {
-    return compile(function, proto.source, false);
+    return compile(function, proto.source, false, depth);
   }
 
   private void block(List<Stat> stats) {

@@ -5,7 +5,9 @@ import io.miniredis.lua.Ast.Expr;
 import io.miniredis.lua.Ast.Operator;
 import io.miniredis.lua.Ast.Variable;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Compiles expressions. The target register of an expression is written last; temporary values go
@@ -15,11 +17,22 @@ abstract class ExpressionCompiler extends BytecodeWriter {
   static final int OPEN = -1;
   private static final int SET_AT_ONCE = 50;
 
+  /** Chains of calls nest in the tree although the source does not, so the parser sees no depth. */
+  private static final int MAX_DEPTH = 1000 + ExpressionParser.MAX_DEPTH;
+
+  int depth; // of the current expression, also through the functions around it
+
   ExpressionCompiler(String source) {
     super(source);
   }
 
   abstract Proto nested(Ast.Function function);
+
+  private void enter() {
+    if (++depth > MAX_DEPTH) {
+      throw tooComplex();
+    }
+  }
 
   // ---- where values go
 
@@ -108,6 +121,7 @@ abstract class ExpressionCompiler extends BytecodeWriter {
 
   /** Evaluates one value into a register. */
   void into(Expr e, int target) {
+    enter();
     int mark = free;
     if (e instanceof Ast.Constant c) {
       load(c.value(), target);
@@ -145,6 +159,7 @@ abstract class ExpressionCompiler extends BytecodeWriter {
       throw new AssertionError(e);
     }
     free = mark;
+    depth--;
   }
 
   private void load(Object value, int target) {
@@ -189,6 +204,7 @@ abstract class ExpressionCompiler extends BytecodeWriter {
    * instruction.
    */
   int call(Ast.Call c, int results) {
+    enter();
     int first = free;
     LuaString method = c.method();
     String name;
@@ -214,17 +230,21 @@ abstract class ExpressionCompiler extends BytecodeWriter {
       reserve(1);
       free = first;
     }
+    depth--;
     return at;
   }
 
   private void binary(Ast.Binary b, int target) {
     switch (b.op()) {
       case AND, OR -> {
-        into(b.left(), target);
-        emit(Opcode.TEST, target, b.op() == Operator.OR ? 1 : 0);
-        int end = jump();
-        into(b.right(), target);
-        patch(end);
+        List<Ast.Binary> chain = chain(b, b.op()::equals);
+        into(chain.get(0).left(), target);
+        for (Ast.Binary link : chain) {
+          emit(Opcode.TEST, target, b.op() == Operator.OR ? 1 : 0);
+          int end = jump();
+          into(link.right(), target);
+          patch(end);
+        }
       }
       case CONCAT -> concat(b, target);
       case EQ, NE, LT, LE, GT, GE -> {
@@ -234,13 +254,36 @@ abstract class ExpressionCompiler extends BytecodeWriter {
         patch(yes);
         emit(Opcode.LOADBOOL, target, 1);
       }
-      default -> {
-        int left = operand(b.left());
-        int right = operand(b.right());
-        line = b.line();
-        emit(b.op().opcode, target, left, right);
-        nameOperands(new String[] {OperandNames.of(b.left()), OperandNames.of(b.right())});
-      }
+      default -> arithmetic(b, target);
+    }
+  }
+
+  /**
+   * The operations of {@code a + b + c}, the innermost first. They nest in the tree although the
+   * source does not, so recursion would limit their number.
+   */
+  private static List<Ast.Binary> chain(Ast.Binary last, Predicate<Operator> belongs) {
+    List<Ast.Binary> chain = new ArrayList<>();
+    for (Expr e = last; e instanceof Ast.Binary b && belongs.test(b.op()); e = b.left()) {
+      chain.add(b);
+    }
+    Collections.reverse(chain);
+    return chain;
+  }
+
+  private void arithmetic(Ast.Binary last, int target) {
+    List<Ast.Binary> chain = chain(last, Operator::isArithmetic);
+    int mark = free;
+    int left = operand(chain.get(0).left());
+    for (int i = 0; i < chain.size(); i++) {
+      Ast.Binary b = chain.get(i);
+      int right = operand(b.right());
+      free = mark;
+      int result = i == chain.size() - 1 ? target : reserve(1);
+      line = b.line();
+      emit(b.op().opcode, result, left, right);
+      nameOperands(new String[] {OperandNames.of(b.left()), OperandNames.of(b.right())});
+      left = result;
     }
   }
 
@@ -348,15 +391,15 @@ abstract class ExpressionCompiler extends BytecodeWriter {
 
   private void logical(Ast.Binary b, boolean when, List<Integer> jumps) {
     boolean decides = b.op() == Operator.OR;
-    if (decides == when) {
-      condition(b.left(), when, jumps);
-      condition(b.right(), when, jumps);
-    } else {
-      List<Integer> skip = new ArrayList<>();
-      condition(b.left(), decides, skip);
-      condition(b.right(), when, jumps);
-      patch(skip);
+    List<Integer> skip = new ArrayList<>();
+    List<Integer> decided = decides == when ? jumps : skip;
+    List<Ast.Binary> chain = chain(b, b.op()::equals);
+    condition(chain.get(0).left(), decides, decided);
+    for (Ast.Binary link : chain.subList(0, chain.size() - 1)) {
+      condition(link.right(), decides, decided);
     }
+    condition(b.right(), when, jumps);
+    patch(skip);
   }
 
   private void compare(Ast.Binary b, boolean when, List<Integer> jumps) {

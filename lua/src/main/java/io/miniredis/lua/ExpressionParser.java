@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 /** Parses expressions, and resolves names to variables. */
 abstract class ExpressionParser {
   static final int MAX_DEPTH = 200;
-  private static final int MAX_CHAIN = 1000;
   private static final int MAX_LOCALS = 200;
   private static final int MAX_UPVALUES = 60;
   private static final int UNARY_PRIORITY = 8;
@@ -104,13 +103,6 @@ abstract class ExpressionParser {
 
   void leave() {
     depth--;
-  }
-
-  /** Limits the length of operator chains, which nest in the tree although the source does not. */
-  private void checkChain(int length) {
-    if (length > MAX_CHAIN) {
-      throw lexer.errorOf("chunk has too many syntax levels");
-    }
   }
 
   // ---- tokens
@@ -215,9 +207,7 @@ abstract class ExpressionParser {
       left = simple();
     }
     Operator op = operator();
-    int chain = 0;
     while (op != null && op.left > limit) {
-      checkChain(++chain);
       lexer.next();
       Expr right = expr(op.right);
       left = new Ast.Binary(op, left, right, lexer.lastLine);
@@ -314,8 +304,7 @@ abstract class ExpressionParser {
   /** Parses a variable, field, call or parenthesized expression. */
   Expr primary() {
     Expr e = prefix();
-    for (int chain = 0; ; chain++) {
-      checkChain(chain);
+    while (true) {
       if (lexer.is('.')) {
         e = field(e);
       } else if (lexer.is('[')) {

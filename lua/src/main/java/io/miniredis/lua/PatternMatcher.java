@@ -1,15 +1,17 @@
 package io.miniredis.lua;
 
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Matches Lua patterns by backtracking. Once that has taken many more steps than the string has
  * bytes, it memoizes failures, so that {@code %s+$} or {@code (.-),} take linear time on any
  * string. Patterns with back references are exempt, since their failures depend on the captures.
+ *
+ * <p>The choice points are on an explicit stack, so a pattern may have any number of repetitions.
  */
 final class PatternMatcher {
   private static final int MAX_CAPTURES = 32;
-  private static final int MAX_DEPTH = 200;
   private static final int UNFINISHED = -1;
   private static final int POSITION = -2;
   private static final int ESCAPE = '%';
@@ -18,12 +20,20 @@ final class PatternMatcher {
   private static final int STEPS_PER_BYTE = 8; // before failures are memoized
   private static final int FREE_STEPS = 1024;
 
+  // The fields of a choice point.
+  private static final int OPERATOR = 0; // the index of a quantifier or parenthesis in the pattern
+  private static final int ITEM = 1; // the index of what it repeats, or the number of its capture
+  private static final int FIRST = 2; // the index in the string after the fewest repetitions
+  private static final int TRIED = 3; // the index after the repetitions that are being tried
+  private static final int FIELDS = 4;
+
   private final LuaState rt;
   private final byte[] src;
   private final byte[] pat;
   private final int patEnd; // a pattern ends at its first zero byte
   private int level;
-  private int depth;
+  private int[] choices = new int[4 * FIELDS];
+  private int top; // the used length of the choices
   private final int[] starts = new int[MAX_CAPTURES];
   private final int[] lengths = new int[MAX_CAPTURES];
   private long stepsLeft;
@@ -53,15 +63,11 @@ final class PatternMatcher {
 
   /** Matches at an index of the string. Returns the end of the match, or -1. */
   int match(int from) {
-    level = 0;
-    depth = 0;
     return match(from, isAnchored() ? 1 : 0);
   }
 
   /** Matches as {@link #match(int)} does, but treats {@code ^} as an ordinary character. */
   int matchUnanchored(int from) {
-    level = 0;
-    depth = 0;
     return match(from, 0);
   }
 
@@ -70,15 +76,13 @@ final class PatternMatcher {
   }
 
   private int match(int from, int pattern) {
-    if (++depth > MAX_DEPTH) {
-      throw LuaError.of("pattern too complex");
+    level = 0;
+    top = 0;
+    int end = advance(from, pattern);
+    while (end < 0 && top > 0) {
+      end = backtrack();
     }
-    if (--stepsLeft < 0) {
-      memoize();
-    }
-    int result = hasFailed(pattern, from) ? -1 : matchHere(from, pattern);
-    depth--;
-    return result < 0 ? fail(pattern, from, from) : result;
+    return end;
   }
 
   private boolean hasBackReference() {
@@ -95,29 +99,34 @@ final class PatternMatcher {
   }
 
   /**
-   * Notes that the pattern from {@code p} on matches at no index from {@code first} to {@code
-   * last}. The index of a quantifier stands for its repetition and all that follows.
+   * Notes that the repetition of the quantifier at {@code p}, with all that follows, matches at no
+   * index from {@code first} to {@code last}.
    */
-  private int fail(int p, int first, int last) {
+  private void fail(int p, int first, int last) {
     if (memo != null) {
       memo.fail(p, first, last);
     }
-    return -1;
   }
 
-  private int matchHere(int from, int pattern) {
+  /** Matches by the first alternative of each choice. Returns the end of the match, or -1. */
+  private int advance(int from, int pattern) {
+    if (--stepsLeft < 0) {
+      memoize();
+    }
     int s = from;
     int p = pattern;
     while (p < patEnd) {
       rt.burn(1);
       switch (pat[p]) {
         case '(' -> {
-          return at(p + 1) == ')'
-              ? startCapture(s, p + 2, POSITION)
-              : startCapture(s, p + 1, UNFINISHED);
+          boolean isPosition = at(p + 1) == ')';
+          startCapture(s, p, isPosition ? POSITION : UNFINISHED);
+          p += isPosition ? 2 : 1;
+          continue;
         }
         case ')' -> {
-          return endCapture(s, p + 1);
+          endCapture(s, p++);
+          continue;
         }
         case '$' -> {
           if (p + 1 == patEnd) {
@@ -153,84 +162,92 @@ final class PatternMatcher {
         default -> {}
       }
       int end = classEnd(p);
-      boolean one = s < src.length && single(src[s] & 0xFF, p, end);
-      switch (at(end)) {
-        case '?' -> {
-          int result = one ? match(s + 1, end + 1) : -1;
-          if (result >= 0) {
-            return result;
-          }
-          p = end + 1;
-        }
-        case '*' -> {
-          return maxExpand(s, p, end);
-        }
-        case '+' -> {
-          return one ? maxExpand(s + 1, p, end) : -1;
-        }
-        case '-' -> {
-          return minExpand(s, p, end);
-        }
-        default -> {
-          if (!one) {
-            return -1;
-          }
-          s++;
-          p = end;
-        }
+      int quantifier = at(end);
+      boolean isOptional = quantifier == '?' || quantifier == '*' || quantifier == '-';
+      if (!isOptional && !isAt(s++, p, end)) {
+        return -1;
       }
+      if (isOptional || quantifier == '+') {
+        if (hasFailed(end, s)) {
+          return -1;
+        }
+        int first = s;
+        if (quantifier == '?') {
+          s += isAt(s, p, end) ? 1 : 0;
+        } else if (quantifier != '-') {
+          s = skipAll(s, p, end);
+        }
+        push(end++, p, first, s);
+      }
+      p = end;
     }
     return s;
   }
 
-  private int maxExpand(int from, int p, int end) {
-    if (hasFailed(end, from)) {
-      return -1;
-    }
+  private boolean isAt(int s, int p, int end) {
+    return s < src.length && single(src[s] & 0xFF, p, end);
+  }
+
+  private int skipAll(int from, int p, int end) {
     int last = from;
-    while (last < src.length && single(src[last] & 0xFF, p, end) && !hasFailed(end, last + 1)) {
+    while (isAt(last, p, end) && !hasFailed(end, last + 1)) {
       last++;
     }
     rt.burn((last - from) / BYTES_PER_FUEL);
-    for (int s = last; s >= from; s--) {
-      int result = match(s, end + 1);
-      if (result >= 0) {
-        return result;
-      }
-    }
-    return fail(end, from, last);
+    return last;
   }
 
-  private int minExpand(int from, int p, int end) {
-    for (int s = from; ; s++) {
-      if (hasFailed(end, s)) {
-        return fail(end, from, s);
-      }
-      int result = match(s, end + 1);
-      if (result >= 0) {
-        return result;
-      }
-      if (s >= src.length || !single(src[s] & 0xFF, p, end)) {
-        return fail(end, from, s);
-      }
+  private void push(int operator, int item, int first, int tried) {
+    if (top == choices.length) {
+      rt.charge((long) Integer.BYTES * top);
+      choices = Arrays.copyOf(choices, 2 * top);
     }
+    choices[top + OPERATOR] = operator;
+    choices[top + ITEM] = item;
+    choices[top + FIRST] = first;
+    choices[top + TRIED] = tried;
+    top += FIELDS;
   }
 
-  private int startCapture(int s, int p, int length) {
+  /** Advances by the next alternative of the last choice, or else undoes it and returns -1. */
+  private int backtrack() {
+    int choice = top - FIELDS;
+    int operator = choices[choice + OPERATOR];
+    int item = choices[choice + ITEM];
+    int first = choices[choice + FIRST];
+    int tried = choices[choice + TRIED];
+    switch (pat[operator]) {
+      case '(' -> level--;
+      case ')' -> lengths[item] = UNFINISHED;
+      case '-' -> {
+        if (isAt(tried, item, operator) && !hasFailed(operator, tried + 1)) {
+          return advance(++choices[choice + TRIED], operator + 1);
+        }
+        fail(operator, first, tried);
+      }
+      default -> {
+        if (tried == first || pat[operator] != '?') { // it has tried all that begins here
+          fail(operator, tried, tried);
+        }
+        if (tried > first) {
+          return advance(--choices[choice + TRIED], operator + 1);
+        }
+      }
+    }
+    top = choice;
+    return -1;
+  }
+
+  private void startCapture(int s, int p, int length) {
     if (level >= MAX_CAPTURES) {
       throw LuaError.of("too many captures");
     }
     starts[level] = s;
     lengths[level] = length;
-    level++;
-    int result = match(s, p);
-    if (result < 0) {
-      level--;
-    }
-    return result;
+    push(p, level++, s, s);
   }
 
-  private int endCapture(int s, int p) {
+  private void endCapture(int s, int p) {
     int l = -1;
     for (int i = level - 1; i >= 0 && l < 0; i--) {
       l = lengths[i] == UNFINISHED ? i : -1;
@@ -239,11 +256,7 @@ final class PatternMatcher {
       throw LuaError.of("invalid pattern capture");
     }
     lengths[l] = s - starts[l];
-    int result = match(s, p);
-    if (result < 0) {
-      lengths[l] = UNFINISHED;
-    }
-    return result;
+    push(p, l, s, s);
   }
 
   private int matchBalance(int from, int p) {

@@ -39,12 +39,26 @@ class HostileInputTest {
           string.find(('/'):rep(n), '(.*)/(.*)%.') or 0                  | 0
           string.find(('a'):rep(n), 'a*a*a*b') or 0                      | 0
           string.find(('a'):rep(60), ('a?'):rep(60) .. ('a'):rep(60))    | 1
+          string.find(('a'):rep(1000), ('a?'):rep(1000) .. 'b') or 0     | 0
+          #string.match(('a,'):rep(n), ('[^,]*,'):rep(n)) - 2 * n        | 0
           select(2, string.gsub(('(()'):rep(n), '%b()', '')) - n         | 0
           string.find(('a'):rep(2 * n) .. 'b', ('a'):rep(n) .. 'b') - n  | 1
           tonumber('2.' .. ('0'):rep(n))                                 | 2
           """)
   void stringsAreScannedInLinearTime(String expression, double result) {
     assertThat(run("local n = 500000 return " + expression)).isEqualTo(result);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "return 0, + a * 2 - 1, '', 20000",
+    "return nil, or a == 2 and a, or 7, 7",
+    "if a == 2, or not a, or a then return 7 end, 7",
+    "if a, and a, and not a then return 1 end return 7, 7"
+  })
+  void operatorsChainWithoutLimit(String start, String link, String end, double result) {
+    assertThat(run("local a = 1 " + start + (" " + link).repeat(20_000) + " " + end))
+        .isEqualTo(result);
   }
 
   @Test

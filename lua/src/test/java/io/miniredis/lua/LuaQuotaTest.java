@@ -139,8 +139,11 @@ class LuaQuotaTest {
         .hasMessageContaining("chunk has too many syntax levels");
     assertThatThrownBy(() -> run("return " + "{".repeat(10_000)))
         .hasMessageContaining("chunk has too many syntax levels");
-    assertThatThrownBy(() -> run("return 1" + " + 1".repeat(100_000)))
-        .hasMessageContaining("chunk has too many syntax levels");
+    String calls = "()".repeat(900);
+    assertThatThrownBy(() -> run("return " + "(".repeat(150) + "f" + (calls + ")").repeat(150)))
+        .hasMessageContaining("expression too complex");
+    assertThatThrownBy(() -> run("return (function() ".repeat(50) + (" end)" + calls).repeat(50)))
+        .hasMessageContaining("expression too complex");
     assertThatThrownBy(
             () ->
                 run(
@@ -150,9 +153,6 @@ class LuaQuotaTest {
     assertThatThrownBy(
             () -> run("local function f() return pcall(f) end error(select(2, f()) or 'deep')"))
         .isInstanceOf(LuaError.class);
-    assertThatThrownBy(
-            () -> run("return string.find(string.rep('a', 1000), string.rep('a?', 1000) .. 'b')"))
-        .hasMessageContaining("pattern too complex");
   }
 
   /** Unlike the wall time, this does not grow with the load of the machine. */
