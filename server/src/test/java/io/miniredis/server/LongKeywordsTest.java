@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The JDK changes the case of some letters in quadratic time, which would take minutes here. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -39,5 +41,14 @@ class LongKeywordsTest {
       assertThat(error).isNotEmpty();
       assertThat(e).hasMessageStartingWith(error);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"~", "&", "+select|"})
+  void manyRulesAreReadInLinearTime(String prefix) {
+    Stream<String> rules = IntStream.range(0, 200_000).mapToObj(i -> prefix + i);
+    SERVER.execute(
+        Stream.concat(Stream.of("ACL", "SETUSER", "many"), rules).toArray(String[]::new));
+    SERVER.execute("ACL", "DELUSER", "many");
   }
 }

@@ -9,9 +9,13 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Builds an {@link AclSelector} from rules in the syntax of ACL SETUSER. */
 final class AclSelectorParser {
@@ -27,15 +31,18 @@ final class AclSelectorParser {
   private static final String FIRST_OF_SUBCOMMAND =
       "Allowing first-arg of a subcommand is not supported";
 
+  private record CommandRule(int position, String text) {}
+
   private final AclCommandCatalog catalog;
   private final boolean keepsUnknown;
   private BitSet commands;
-  private final Map<Integer, List<String>> firstArguments;
-  private final List<String> commandRules;
+  private final Map<Integer, Set<String>> firstArguments = new HashMap<>();
+  private final SortedMap<String, CommandRule> commandRules = new TreeMap<>(); // by their names
+  private int nextRule;
   private boolean allKeys;
   private final Map<String, KeyPermission> keys = new LinkedHashMap<>(); // by their patterns
   private boolean allChannels;
-  private final List<Slice> channels;
+  private final Map<String, Slice> channels = new LinkedHashMap<>();
 
   /**
    * @param keepsUnknown whether a rule for an unknown command is kept without effect, not refused
@@ -44,26 +51,32 @@ final class AclSelectorParser {
     this.keepsUnknown = keepsUnknown;
     this.catalog = catalog;
     commands = (BitSet) from.commands().clone();
-    firstArguments = new HashMap<>(from.firstArguments());
-    commandRules = new ArrayList<>(from.commandRules());
+    from.firstArguments()
+        .forEach((id, words) -> firstArguments.put(id, new LinkedHashSet<>(words)));
+    from.commandRules().forEach(rule -> recordRule(rule.substring(1), rule.startsWith("+")));
     allKeys = from.allKeys();
     from.keys().forEach(key -> keys.put(key.pattern().toString(), key));
     allChannels = from.allChannels();
-    channels = new ArrayList<>(from.channels());
+    from.channels().forEach(channel -> channels.put(channel.toString(), channel));
   }
 
   AclSelector toSelector() {
     // Patterns may follow %RW~*, but not ~*, which is how it is written.
     List<KeyPermission> sorted = new ArrayList<>(keys.values());
     sorted.sort(Comparator.comparing(key -> key.toString().equals("~*")));
+    Map<Integer, List<String>> arguments = new HashMap<>();
+    firstArguments.forEach((id, words) -> arguments.put(id, List.copyOf(words)));
     return new AclSelector(
         commands,
-        Map.copyOf(firstArguments),
-        List.copyOf(commandRules),
+        Map.copyOf(arguments),
+        commandRules.values().stream()
+            .sorted(Comparator.comparingInt(CommandRule::position))
+            .map(CommandRule::text)
+            .toList(),
         allKeys,
         List.copyOf(sorted),
         allChannels,
-        List.copyOf(channels));
+        List.copyOf(channels.values()));
   }
 
   /** Applies a rule. */
@@ -151,10 +164,7 @@ final class AclSelectorParser {
     if (allChannels) {
       throw new AclRuleException(AFTER_ALL_CHANNELS);
     }
-    Slice added = slice(checkPattern(pattern));
-    if (channels.stream().noneMatch(added::contentEquals)) {
-      channels.add(added);
-    }
+    channels.putIfAbsent(pattern, slice(checkPattern(pattern)));
   }
 
   /** Rejects patterns and first arguments with blanks: the ACL file could not represent them. */
@@ -178,7 +188,7 @@ final class AclSelectorParser {
     }
     firstArguments.clear();
     commandRules.clear();
-    commandRules.add(allow ? "+@all" : "-@all");
+    recordRule("@all", allow);
   }
 
   private void category(String name, boolean allow) throws AclRuleException {
@@ -221,11 +231,7 @@ final class AclSelectorParser {
       throw new AclRuleException(SYNTAX_ERROR);
     }
     if (!commands.get(id)) {
-      List<String> words = new ArrayList<>(firstArguments.getOrDefault(id, List.of()));
-      if (!words.contains(word)) {
-        words.add(word);
-      }
-      firstArguments.put(id, List.copyOf(words));
+      firstArguments.computeIfAbsent(id, first -> new LinkedHashSet<>()).add(word);
     }
   }
 
@@ -236,7 +242,7 @@ final class AclSelectorParser {
 
   /** Appends a rule to the selector's description, and removes the rules that it overrides. */
   private void recordRule(String name, boolean allow) {
-    commandRules.removeIf(rule -> rule.substring(1).equals(name) || rule.startsWith(name + "|", 1));
-    commandRules.add((allow ? "+" : "-") + name);
+    commandRules.subMap(name + '|', name + (char) ('|' + 1)).clear();
+    commandRules.put(name, new CommandRule(nextRule++, (allow ? "+" : "-") + name));
   }
 }
