@@ -55,6 +55,17 @@ class WorkLimitsTest extends SearchTestBase {
   }
 
   @Test
+  void thePathsForOneDocumentShareTheBoundOnWork() {
+    given("FT.CREATE json ON JSON SCHEMA $.n NUMERIC");
+    send(
+        "JSON.SET", "k", "$", "[" + joined(100, i -> "{\"s\":\"" + "x".repeat(1000) + "\"}") + "]");
+    IntFunction<String> paths = n -> n + " " + joined(n, i -> "$..a" + i).replace(',', ' ');
+    assertThat(send("FT.SEARCH json * RETURN " + paths.apply(100))).isEqualTo("[:1 k []]");
+    assertThat(send("FT.SEARCH json * RETURN " + paths.apply(5000))).contains("too complex");
+    assertThat(send("FT.AGGREGATE json * LOAD " + paths.apply(5000))).contains("too complex");
+  }
+
+  @Test
   void stepsCannotMultiplyTheWorkForOneRow() {
     String doubling = "APPLY '\"x\"' AS x" + " APPLY 'format(\"%s%s\", @x, @x)' AS x".repeat(20);
     String reading = " APPLY '" + "strlen(@x) + ".repeat(99) + "0' AS y";

@@ -10,6 +10,7 @@ import io.miniredis.search.schema.JsonPaths;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.HeapReservation;
 import io.miniredis.stack.json.path.JsonPath;
+import io.miniredis.stack.json.path.PathEvaluation;
 import io.miniredis.stack.json.value.JsonException;
 import io.miniredis.stack.json.value.JsonKind;
 import io.miniredis.stack.json.value.JsonNode;
@@ -26,37 +27,43 @@ final class JsonSource extends DocumentSource {
   private static final int FIRST_DIALECT_WITH_ARRAYS = 3;
 
   private final JsonNode root;
+  private final PathEvaluation evaluation; // one bound for all paths of a schema or a query
 
   JsonSource(IndexDefinition definition, JsonValue value, long expiry, HeapReservation heap) {
     super(definition, expiry, heap);
     root = value.root();
+    evaluation = new PathEvaluation(heap);
   }
 
   @Override
   public @Nullable Object get(String name, int dialect) {
+    List<JsonNode> matches = matches(name);
     try {
-      List<JsonNode> matches = matches(name);
       return matches.isEmpty() ? null : loaded(matches, dialect);
-    } catch (JsonException overLimit) {
-      return null;
+    } catch (JsonException tooLarge) {
+      throw CommandError.of(tooLarge.line());
     }
   }
 
   @Override
   public boolean isScalar(String name) {
-    try {
-      List<JsonNode> matches = matches(name);
-      return matches.size() == 1 && matches.get(0).kind() != JsonKind.ARRAY;
-    } catch (JsonException overLimit) {
-      return false;
-    }
+    List<JsonNode> matches = matches(name);
+    return matches.size() == 1 && matches.get(0).kind() != JsonKind.ARRAY;
   }
 
   private List<JsonNode> matches(String name) {
     Field field = definition.field(name);
     JsonPath path =
         field != null ? field.jsonPath() : name.startsWith("$") ? JsonPaths.parse(name) : null;
-    return path == null ? List.of() : path.values(root, heap);
+    return path == null ? List.of() : matches(path);
+  }
+
+  private List<JsonNode> matches(JsonPath path) {
+    try {
+      return path.values(root, evaluation);
+    } catch (JsonException overLimit) {
+      throw CommandError.of(overLimit.line());
+    }
   }
 
   @Override
@@ -83,12 +90,7 @@ final class JsonSource extends DocumentSource {
 
   @Override
   @Nullable List<Object> values(Field field) {
-    List<JsonNode> matches;
-    try {
-      matches = Objects.requireNonNull(field.jsonPath()).values(root, heap);
-    } catch (JsonException overLimit) {
-      throw CommandError.of(overLimit.line());
-    }
+    List<JsonNode> matches = matches(Objects.requireNonNull(field.jsonPath()));
     if (matches.isEmpty()) {
       return null;
     }

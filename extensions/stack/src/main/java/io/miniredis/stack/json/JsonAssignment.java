@@ -10,6 +10,7 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.stack.json.path.JsonEditor;
 import io.miniredis.stack.json.path.JsonMatch;
 import io.miniredis.stack.json.path.JsonPath;
+import io.miniredis.stack.json.path.PathEvaluation;
 import io.miniredis.stack.json.value.FloatPrecision;
 import io.miniredis.stack.json.value.JsonKind;
 import io.miniredis.stack.json.value.JsonNode;
@@ -37,6 +38,7 @@ final class JsonAssignment {
   private final Call call;
   private final HeapReservation heap;
   private final boolean merges;
+  private PathEvaluation evaluation; // of the current key
   private boolean mayAdd = true;
   private boolean mayReplace = true;
   private @Nullable FloatPrecision precision;
@@ -45,6 +47,7 @@ final class JsonAssignment {
   JsonAssignment(Call call, boolean merges) {
     this.call = call;
     heap = call.memory().newReservation();
+    evaluation = new PathEvaluation(heap);
     this.merges = merges;
   }
 
@@ -86,19 +89,32 @@ final class JsonAssignment {
     }
   }
 
+  /** A key of JSON.MSET, whose triplets share one bound on work. */
+  private static final class Pending {
+    final PathEvaluation evaluation;
+    @Nullable JsonNode root; // null until a triplet changes it
+
+    Pending(HeapReservation heap) {
+      evaluation = new PathEvaluation(heap);
+    }
+  }
+
   void executeAll() {
-    Map<ByteBuffer, JsonNode> pending = new HashMap<>();
-    List<@Nullable JsonNode> results = new ArrayList<>();
+    Map<ByteBuffer, Pending> keys = new HashMap<>();
+    List<@Nullable Pending> changes = new ArrayList<>();
     for (int key = 1; key < call.argc(); key += 3) {
       ByteBuffer name = ByteBuffer.wrap(call.buffer(), call.offset(key), call.length(key));
-      JsonNode result = changedByTriplet(key, pending.get(name));
-      results.add(result);
+      Pending pending = keys.computeIfAbsent(name, first -> new Pending(heap));
+      evaluation = pending.evaluation;
+      JsonNode result = changedByTriplet(key, pending.root);
+      changes.add(result == null ? null : pending);
       if (result != null) {
-        pending.put(name, result);
+        pending.root = result;
       }
     }
-    for (int i = 0; i < results.size(); i++) {
-      store(1 + 3 * i, results.get(i), MSET);
+    for (int i = 0; i < changes.size(); i++) {
+      Pending pending = changes.get(i);
+      store(1 + 3 * i, pending == null ? null : pending.root, MSET);
     }
     reply();
   }
@@ -112,7 +128,8 @@ final class JsonAssignment {
       return result;
     }
     boolean hasTarget =
-        !path.matches(pending, heap).isEmpty() || (path.isSingular() && path.lastName() != null);
+        !path.matches(pending, evaluation).isEmpty()
+            || (path.isSingular() && path.lastName() != null);
     return hasTarget ? changed(pending, path, value) : null;
   }
 
@@ -140,7 +157,7 @@ final class JsonAssignment {
     if (path.isRoot()) {
       return mayReplace ? combine(root, value) : null;
     }
-    List<JsonMatch> matches = path.matches(root, heap);
+    List<JsonMatch> matches = path.matches(root, evaluation);
     if (mayReplace && !matches.isEmpty()) {
       return replace(root, matches, value);
     }
@@ -170,7 +187,7 @@ final class JsonAssignment {
     if (name == null) {
       throw NO_INDEX;
     }
-    List<JsonMatch> parent = path.parent().matches(root, heap);
+    List<JsonMatch> parent = path.parent().matches(root, evaluation);
     if (parent.isEmpty()
         || parent.get(0).node().kind() != JsonKind.OBJECT
         || parent.get(0).level() + value.depth() >= JsonNode.MAX_DEPTH) {

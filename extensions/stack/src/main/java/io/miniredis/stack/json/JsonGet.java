@@ -96,8 +96,9 @@ final class JsonGet {
       call.reply().nil();
     } else if (format != JsonReplyFormat.STRING) {
       call.reply().array(paths.size());
-      PathEvaluation evaluation = new PathEvaluation(document.root(), heap, paths.size());
-      paths.forEach(path -> replyExpanded(JsonPath.parse(path).values(evaluation)));
+      PathEvaluation evaluation = new PathEvaluation(heap);
+      paths.forEach(
+          path -> replyExpanded(JsonPath.parse(path).values(document.root(), evaluation)));
     } else if (paths.size() == 1) {
       JsonPath path = JsonPath.parse(paths.get(0));
       replyText(result(heap, path.values(document.root(), heap), path.isLegacy()));
@@ -121,10 +122,11 @@ final class JsonGet {
     paths.forEach(path -> parsed.put(JsonNodes.of(path), JsonPath.parse(path)));
     boolean areLegacy = paths.stream().allMatch(JsonPath::hasLegacySyntax);
     Map<JsonNode, JsonNode> results = new LinkedHashMap<>();
-    PathEvaluation evaluation = new PathEvaluation(root, heap, parsed.size());
+    PathEvaluation evaluation = new PathEvaluation(heap);
     parsed.forEach(
         (name, path) ->
-            results.put(name, result(heap, path.values(evaluation), areLegacy && path.isLegacy())));
+            results.put(
+                name, result(heap, path.values(root, evaluation), areLegacy && path.isLegacy())));
     return JsonNodes.object(results);
   }
 

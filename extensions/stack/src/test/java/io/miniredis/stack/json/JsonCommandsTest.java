@@ -149,6 +149,9 @@ class JsonCommandsTest extends TranscriptTest {
     assertThat(send("JSON.GET k" + paths(100, "$..a"))).contains("\"$..a99\":[]");
     assertThat(send("JSON.GET k" + paths(10_000, "$.a"))).contains("\"$.a9999\":[]");
     assertThat(send("JSON.GET k" + paths(10_000, "$..a"))).contains("too complex");
+    assertThat(send("JSON.MSET" + " k $[99] 1".repeat(2000))).isEqualTo("+OK");
+    assertThat(send("JSON.MSET" + " k $..[99] 2".repeat(5000))).contains("too complex");
+    assertThat(send("JSON.GET k $[99]")).isEqualTo("'[1]'");
   }
 
   private static String paths(int count, String prefix) {

@@ -73,12 +73,12 @@ public final class JsonPath {
 
   /** The values that the path selects or computes. */
   public List<JsonNode> values(JsonNode root, HeapReservation heap) {
-    return isRoot() ? List.of(root) : values(new PathEvaluation(root, heap));
+    return isRoot() ? List.of(root) : values(root, new PathEvaluation(heap));
   }
 
   /** The same, within what other paths have left of an evaluation's steps. */
-  public List<JsonNode> values(PathEvaluation evaluation) {
-    return expression.evaluate(evaluation.root(), evaluation).nodes();
+  public List<JsonNode> values(JsonNode root, PathEvaluation evaluation) {
+    return expression.evaluate(root, evaluation.begin(root)).nodes();
   }
 
   /**
@@ -87,7 +87,12 @@ public final class JsonPath {
    * @throws JsonException if it is a projection
    */
   public List<JsonMatch> matches(JsonNode root, HeapReservation heap) {
-    return query().select(root, new PathEvaluation(root, heap));
+    return matches(root, new PathEvaluation(heap));
+  }
+
+  /** The same, within what other paths have left of an evaluation's steps. */
+  public List<JsonMatch> matches(JsonNode root, PathEvaluation evaluation) {
+    return query().select(root, evaluation.begin(root));
   }
 
   /** The path without its last step. It must be singular, and not the root. */

@@ -26,6 +26,9 @@ public final class PathEvaluation {
   /** So many paths of a command each add the steps for the size of the document. */
   private static final int FULL_PATHS = 16;
 
+  /** Each path adds enough for a few lookups, so any number of simple paths fits. */
+  private static final int STEPS_PER_PATH = 1024;
+
   private static final int BASE_MATCHES = 1_000_000;
   private static final int BYTES_PER_STEP = 8;
   private static final int MAX_SCAN_LENGTH = 1024;
@@ -35,30 +38,36 @@ public final class PathEvaluation {
   private static final int MATCH_BYTES = 72;
 
   final HeapReservation heap;
-  private final JsonNode root;
+  private JsonNode root = JsonNodes.NULL;
   private final Map<String, Optional<RegexPattern>> patterns = new HashMap<>();
   private final Map<Object, Object> invariants = new IdentityHashMap<>(0);
   private long invariantBytes;
-  private long stepsLeft;
+  private long paths;
+  private long steps;
+  private long maxSteps;
 
-  PathEvaluation(JsonNode root, HeapReservation heap) {
-    this(root, heap, 1);
+  /** For any number of paths, which share the bound: thousands fit into one short command. */
+  public PathEvaluation(HeapReservation heap) {
+    this.heap = heap;
   }
 
-  /** For several paths, which share the bound: thousands of them fit into one short command. */
-  public PathEvaluation(JsonNode root, HeapReservation heap, int paths) {
-    this.heap = heap;
-    this.root = root;
-    stepsLeft = BASE_STEPS + (long) STEPS_PER_BYTE * root.length() * Math.min(paths, FULL_PATHS);
+  /** Begins the next path. The document may have changed since the last one. */
+  PathEvaluation begin(JsonNode document) {
+    root = document;
+    invariants.clear();
+    paths++;
+    long forSize = (long) STEPS_PER_BYTE * document.length() * Math.min(paths, FULL_PATHS);
+    maxSteps = Math.max(maxSteps, BASE_STEPS + forSize + STEPS_PER_PATH * paths);
+    return this;
   }
 
   JsonNode root() {
     return root;
   }
 
-  void count(long steps) {
-    stepsLeft -= steps;
-    if (stepsLeft < 0) {
+  void count(long more) {
+    steps += more;
+    if (steps > maxSteps) {
       throw tooComplex();
     }
   }
