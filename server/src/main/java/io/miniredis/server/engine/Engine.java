@@ -401,13 +401,7 @@ public final class Engine {
         new ClientTimeouts(
             config, sessionRegistry, outputBufferLimiter, pubsub, monitorClients, stats),
         new LoadSampler(
-            this::statsParts,
-            stats,
-            memory,
-            databases,
-            clientEviction,
-            clientSideCaching,
-            preAuthBudget::size),
+            this::statsParts, stats, memory, databases, clientEviction, clientSideCaching),
         clock,
         busy,
         timerQueue,

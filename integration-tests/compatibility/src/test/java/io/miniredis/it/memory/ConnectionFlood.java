@@ -55,7 +55,7 @@ public final class ConnectionFlood {
     SILENT,
     /** Sends a request without end, byte by byte. */
     SLOW,
-    /** Sends requests as fast as it can, or the first message of TLS, and never reads. */
+    /** Sends requests as fast as it can, and never reads; or begins TLS, and never answers. */
     DEAF
   }
 

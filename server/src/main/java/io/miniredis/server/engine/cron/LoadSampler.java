@@ -8,7 +8,6 @@ import io.miniredis.server.engine.stats.CommandStats;
 import io.miniredis.server.engine.stats.ServerStats;
 import io.miniredis.server.engine.tracking.ClientSideCaching;
 import java.util.List;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +24,6 @@ public final class LoadSampler {
   private final Databases databases;
   private final ClientEviction clientEviction;
   private final ClientSideCaching clientSideCaching;
-  private final IntSupplier unauthenticatedConnections;
   private final @Nullable HeapSizer heapSizer =
       Boolean.getBoolean(HeapSizer.PROPERTY) ? new HeapSizer() : null;
   private long sampledMillis;
@@ -36,15 +34,13 @@ public final class LoadSampler {
       MemoryBudget memory,
       Databases databases,
       ClientEviction clientEviction,
-      ClientSideCaching clientSideCaching,
-      IntSupplier unauthenticatedConnections) {
+      ClientSideCaching clientSideCaching) {
     this.commandStats = commandStats;
     this.stats = stats;
     this.memory = memory;
     this.databases = databases;
     this.clientEviction = clientEviction;
     this.clientSideCaching = clientSideCaching;
-    this.unauthenticatedConnections = unauthenticatedConnections;
   }
 
   /** Takes a sample if one is due. */
@@ -76,7 +72,7 @@ public final class LoadSampler {
     clientEviction.tick();
     stats.sample(calls, batches, worked, memory.used(), now);
     if (heapSizer != null) {
-      heapSizer.update(memory.used(), databases.flatBytes(), unauthenticatedConnections.getAsInt());
+      heapSizer.update(memory.used(), databases.flatBytes());
     }
   }
 }

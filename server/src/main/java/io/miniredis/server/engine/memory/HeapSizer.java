@@ -15,9 +15,10 @@ import java.util.concurrent.CompletableFuture;
  * <p>A small heap of objects needs a greater share. The young generation, and what it promotes
  * during one marking cycle, would take all the free room, and G1 would never stop marking.
  *
- * <p>A flood of connections needs a smaller share. They live long enough to be promoted, and G1
- * counts that garbage as used at the end of marking, so each cycle would grow the heap further.
- * Frequent marking is the lesser evil, as long as there are few objects to mark.
+ * <p>G1 applies the share to all that occupies the heap at the end of marking, including promoted
+ * garbage such as closed connections, so each cycle would grow the heap further. Garbage therefore
+ * counts as free room. Frequent marking is the lesser evil, as long as there are few objects to
+ * mark.
  */
 public final class HeapSizer {
   /** The system property that turns it on; {@code bin/mini-redis} sets it. */
@@ -30,21 +31,27 @@ public final class HeapSizer {
   private static final int USUAL_FREE_PERCENT = 40;
   private static final int MAX_FREE_PERCENT = 60;
   private static final int ROOMY_UPDATES = 100; // a queue that was drained may soon fill again
-  private static final int FLOOD_CONNECTIONS = 256;
-  private static final int FLOOD_FREE_PERCENT = 10;
-  private static final int FLOOD_UPDATES = 100; // they come in waves
+  private static final long OWN_BYTES = 32 << 20; // the server's objects and the young generation
+  private static final long DECAY_BYTES = 1 << 20; // per update
+  private static final int MIN_FREE_PERCENT = 10; // however much garbage there is
+  private static final int SLACK_PERCENT = 15;
 
   /** The controls of the garbage collector. They return at once. */
   interface Collector {
-    void keepFree(int percent);
+    /** The bytes of all objects in the heap, live or not. */
+    long occupied();
+
+    /** The heap grows if less than the first share is free, and shrinks if more than the second. */
+    void keepFree(int minPercent, int maxPercent);
 
     void collect();
   }
 
   private final Collector collector;
   private int freePercent = USUAL_FREE_PERCENT;
+  private int minFreePercent = USUAL_FREE_PERCENT;
   private int roomyUpdates; // for so many more, the share may exceed the usual one
-  private int floodUpdates; // for so many more, the share is that for a flood
+  private long occupied; // its recent maximum, since it changes faster than updates come
   private long peak; // since the last collection
 
   public HeapSizer() {
@@ -60,26 +67,32 @@ public final class HeapSizer {
    *
    * @param used bytes of all data
    * @param flat bytes of it in arrays without references
-   * @param unauthenticated the number of connections that have not authenticated
    */
-  public void update(long used, long flat, int unauthenticated) {
+  public void update(long used, long flat) {
     roomyUpdates =
         used - flat >= COSTLY_OBJECT_BYTES ? ROOMY_UPDATES : Math.max(0, roomyUpdates - 1);
-    floodUpdates =
-        unauthenticated >= FLOOD_CONNECTIONS ? FLOOD_UPDATES : Math.max(0, floodUpdates - 1);
-    int whileCheap = floodUpdates > 0 ? FLOOD_FREE_PERCENT : USUAL_FREE_PERCENT;
-    int most = roomyUpdates > 0 ? MAX_FREE_PERCENT : whileCheap;
+    int most = roomyUpdates > 0 ? MAX_FREE_PERCENT : USUAL_FREE_PERCENT;
     long objects = Math.max(used - flat, MIN_OBJECT_BYTES);
     int percent = MoreMath.clamp(USUAL_FREE_PERCENT * objects / Math.max(used, 1), 1, most);
-    if (percent != freePercent) {
+    occupied = Math.max(collector.occupied(), occupied - DECAY_BYTES);
+    int min = roomyUpdates > 0 ? percent : shareBesideGarbage(used, percent);
+    if (percent != freePercent || min != minFreePercent) {
       freePercent = percent;
-      collector.keepFree(percent);
+      minFreePercent = min;
+      collector.keepFree(min, min + SLACK_PERCENT * min / percent);
     }
     peak = Math.max(peak, used);
     if (peak - used >= Math.max(SMALL_BYTES, peak / 5)) {
       peak = used;
       collector.collect();
     }
+  }
+
+  /** The share that gives the heap the size that it would have without garbage. */
+  private int shareBesideGarbage(long used, int percent) {
+    long live = used + OWN_BYTES;
+    long garbagePercent = (100 - percent) * (occupied - live) / live;
+    return MoreMath.clamp(percent - garbagePercent, Math.min(percent, MIN_FREE_PERCENT), percent);
   }
 
   /** Returns unused heap now, however little was deleted. */
@@ -89,17 +102,20 @@ public final class HeapSizer {
 
   /** Acts in the background, and only if G1 collects concurrently on request. */
   private static final class G1 implements Collector {
-    private static final int SLACK_PERCENT = 15;
-
     private CompletableFuture<?> last = CompletableFuture.allOf();
 
     @Override
-    public void keepFree(int percent) {
+    public long occupied() {
+      return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+    }
+
+    @Override
+    public void keepFree(int minPercent, int maxPercent) {
       submit(
           () -> {
             jvm().setVMOption("MaxHeapFreeRatio", "100"); // it must never be below the minimum
-            jvm().setVMOption("MinHeapFreeRatio", Integer.toString(percent));
-            jvm().setVMOption("MaxHeapFreeRatio", Integer.toString(percent + SLACK_PERCENT));
+            jvm().setVMOption("MinHeapFreeRatio", Integer.toString(minPercent));
+            jvm().setVMOption("MaxHeapFreeRatio", Integer.toString(maxPercent));
           });
     }
 

@@ -11,57 +11,61 @@ class HeapSizerTest implements HeapSizer.Collector {
 
   private final List<String> actions = new ArrayList<>();
   private final HeapSizer sizer = new HeapSizer(this);
+  private long occupied;
 
   @Test
   void aSmallServerLeavesTheCollectorAlone() {
-    sizer.update(60 * MB, 59 * MB, 0);
-    sizer.update(MB, 0, 0);
+    sizer.update(60 * MB, 59 * MB);
+    sizer.update(MB, 0);
     assertThat(actions).isEmpty();
   }
 
   @Test
   void onlyObjectsGetFreeRoom() {
-    sizer.update(4000 * MB, 4000 * MB, 0);
-    sizer.update(4000 * MB, 2000 * MB, 0);
-    sizer.update(4000 * MB, 0, 0);
-    assertThat(actions).containsExactly("1 % free", "20 % free", "40 % free");
+    sizer.update(4000 * MB, 4000 * MB);
+    sizer.update(4000 * MB, 2000 * MB);
+    sizer.update(4000 * MB, 0);
+    assertThat(actions).containsExactly("1 to 16 % free", "20 to 35 % free", "40 to 55 % free");
   }
 
   @Test
   void aSmallHeapOfObjectsGetsMoreRoomUntilTheyHaveBeenGoneForTenSeconds() {
-    sizer.update(60 * MB, 0, 0);
+    sizer.update(60 * MB, 0);
     for (int i = 0; i < 99; i++) {
-      sizer.update(MB, 0, 0);
+      sizer.update(MB, 0);
     }
-    assertThat(actions).containsExactly("60 % free");
-    sizer.update(MB, 0, 0);
-    assertThat(actions).containsExactly("60 % free", "40 % free");
+    assertThat(actions).containsExactly("60 to 75 % free");
+    sizer.update(MB, 0);
+    assertThat(actions).containsExactly("60 to 75 % free", "40 to 55 % free");
   }
 
   @Test
-  void aFloodOfConnectionsGetsLittleRoomUntilItHasBeenGoneForTenSeconds() {
-    sizer.update(60 * MB, 59 * MB, 2000);
-    for (int i = 0; i < 99; i++) {
-      sizer.update(60 * MB, 59 * MB, 10);
+  void garbageCountsAsFreeRoom() {
+    for (long megabytes : new long[] {60, 80, 100, 60}) {
+      occupied = megabytes * MB;
+      sizer.update(32 * MB, 31 * MB);
     }
-    assertThat(actions).containsExactly("10 % free");
-    sizer.update(60 * MB, 59 * MB, 10);
-    assertThat(actions).containsExactly("10 % free", "40 % free");
+    assertThat(actions).containsExactly("25 to 34 % free", "10 to 13 % free");
+    for (int i = 0; i < 40; i++) {
+      sizer.update(32 * MB, 31 * MB);
+    }
+    assertThat(actions).endsWith("40 to 55 % free");
   }
 
   @Test
-  void aFloodCannotMakeTheCollectorMarkManyObjectsAllTheTime() {
-    sizer.update(4000 * MB, 0, 2000);
+  void garbageCannotMakeTheCollectorMarkManyObjectsAllTheTime() {
+    occupied = 8000 * MB;
+    sizer.update(4000 * MB, 0);
     assertThat(actions).isEmpty();
   }
 
   @Test
   void deletingAFifthStartsOneCollection() {
-    sizer.update(1000 * MB, 0, 0);
-    sizer.update(801 * MB, 0, 0);
+    sizer.update(1000 * MB, 0);
+    sizer.update(801 * MB, 0);
     assertThat(actions).isEmpty();
-    sizer.update(800 * MB, 0, 0);
-    sizer.update(790 * MB, 0, 0);
+    sizer.update(800 * MB, 0);
+    sizer.update(790 * MB, 0);
     assertThat(actions).containsExactly("collect");
   }
 
@@ -73,8 +77,13 @@ class HeapSizerTest implements HeapSizer.Collector {
   }
 
   @Override
-  public void keepFree(int percent) {
-    actions.add(percent + " % free");
+  public long occupied() {
+    return occupied;
+  }
+
+  @Override
+  public void keepFree(int minPercent, int maxPercent) {
+    actions.add(minPercent + " to " + maxPercent + " % free");
   }
 
   @Override
