@@ -29,7 +29,9 @@ import java.util.function.Consumer;
  * block the event loops.
  *
  * <p>The JDK's HTTP server cannot share the {@link PreAuthBudget}: it hides its connections, and
- * gives a thread to each request from its first byte.
+ * gives a thread to each request from its first byte. Netty's HTTP codec would replace only the
+ * grammar: it keeps objects for each header, which the budget cannot see, and its frequent
+ * advisories would be flagged in the shaded jar, whose users cannot update it.
  */
 final class HttpPort implements HttpListener {
   private static final int MIN_READ = 1024;
