@@ -16,6 +16,8 @@ import io.miniredis.server.command.module.ModuleCommands;
 import io.miniredis.server.command.pubsub.PubSubCommands;
 import io.miniredis.server.command.queue.QueueCommands;
 import io.miniredis.server.command.scripting.ScriptingCommands;
+import io.miniredis.server.command.server.AdminCommands;
+import io.miniredis.server.command.server.ReplicationCommands;
 import io.miniredis.server.command.server.ServerCommands;
 import io.miniredis.server.command.set.SetCommands;
 import io.miniredis.server.command.shared.ServerParts;
@@ -27,7 +29,7 @@ import io.miniredis.server.command.testing.TestingCommands;
 import io.miniredis.server.command.transaction.TransactionCommands;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
-import io.miniredis.server.engine.CommandList;
+import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.CommandSource;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.Engine;
@@ -39,22 +41,27 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** The groups of all commands. The classes of a command are loaded at its first use. */
+/** The groups of all commands. The classes of a group are loaded at its first use. */
 public final class Commands {
-  /** The groups of the core. A name without a prefix is looked for in this order. */
+  /**
+   * The groups of the core. Those without prefixes are built in this order until one has the name
+   * that is looked up, so the most used come first.
+   */
   private enum Group {
     CONNECTION,
     STRING,
     GENERIC,
     SERVER,
     HASH,
-    LIST,
+    LIST("l", "rp", "bl", "br"),
     SET,
-    SORTED_SET,
+    SORTED_SET("z", "bz"),
     TRANSACTION,
     PUBSUB,
     SCRIPTING("eval", "fcall", "function", "script"),
-    BITMAP,
+    BITMAP("bit", "getbit", "setbit"),
+    ADMIN,
+    REPLICATION,
     CLUSTER,
     STREAM("x"),
     QUEUE("q."),
@@ -66,7 +73,7 @@ public final class Commands {
     MEMORY("memory"),
     MODULE("module"),
     TESTING("test."),
-    SLOWLOG;
+    SLOWLOG("slowlog", "commandlog");
 
     final List<String> prefixes;
 
@@ -83,33 +90,35 @@ public final class Commands {
     }
 
     @Override
-    public void addTo(CommandList list) {
-      switch (group) {
-        case CONNECTION -> ConnectionCommands.addTo(list, server);
-        case STRING -> StringCommands.addTo(list, server);
-        case GENERIC -> GenericCommands.addTo(list, server);
-        case SERVER -> ServerCommands.addTo(list, server);
-        case HASH -> HashCommands.addTo(list);
-        case LIST -> ListCommands.addTo(list);
-        case SET -> SetCommands.addTo(list);
-        case SORTED_SET -> SortedSetCommands.addTo(list);
-        case TRANSACTION -> TransactionCommands.addTo(list, server);
-        case PUBSUB -> PubSubCommands.addTo(list, server);
-        case SCRIPTING -> ScriptingCommands.addTo(list, server);
-        case BITMAP -> BitmapCommands.addTo(list);
-        case CLUSTER -> ClusterCommands.addTo(list, server);
-        case STREAM -> list.addAll(StreamCommands.all());
-        case QUEUE -> list.addAll(QueueCommands.all(server));
-        case GEO -> list.addAll(GeoCommands.all());
-        case HYPERLOGLOG -> list.addAll(HyperLogLogCommands.all(server));
-        case ARRAY -> list.addAll(ArrayCommands.all());
-        case ACL -> list.addAll(AclCommands.all(server));
-        case LATENCY -> list.addAll(LatencyCommands.all(server));
-        case MEMORY -> list.addAll(MemoryCommands.all(server));
-        case MODULE -> list.addAll(ModuleCommands.all(server));
-        case TESTING -> list.addAll(TestingCommands.all(server));
-        case SLOWLOG -> SlowLogCommands.addTo(list, server);
-      }
+    public List<CommandDefinition> commands() {
+      return switch (group) {
+        case CONNECTION -> ConnectionCommands.all(server);
+        case STRING -> StringCommands.all(server);
+        case GENERIC -> GenericCommands.all(server);
+        case SERVER -> ServerCommands.all(server);
+        case HASH -> HashCommands.all();
+        case LIST -> ListCommands.all();
+        case SET -> SetCommands.all();
+        case SORTED_SET -> SortedSetCommands.all();
+        case TRANSACTION -> TransactionCommands.all(server);
+        case PUBSUB -> PubSubCommands.all(server);
+        case SCRIPTING -> ScriptingCommands.all(server);
+        case BITMAP -> BitmapCommands.all();
+        case ADMIN -> AdminCommands.all(server);
+        case REPLICATION -> ReplicationCommands.all(server);
+        case CLUSTER -> ClusterCommands.all(server);
+        case STREAM -> StreamCommands.all();
+        case QUEUE -> QueueCommands.all(server);
+        case GEO -> GeoCommands.all();
+        case HYPERLOGLOG -> HyperLogLogCommands.all(server);
+        case ARRAY -> ArrayCommands.all();
+        case ACL -> AclCommands.all(server);
+        case LATENCY -> LatencyCommands.all(server);
+        case MEMORY -> MemoryCommands.all(server);
+        case MODULE -> ModuleCommands.all(server);
+        case TESTING -> TestingCommands.all(server);
+        case SLOWLOG -> SlowLogCommands.all(server);
+      };
     }
   }
 

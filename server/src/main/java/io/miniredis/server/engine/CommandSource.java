@@ -2,14 +2,14 @@ package io.miniredis.server.engine;
 
 import java.util.List;
 
-/** A group of commands that the {@link CommandTable} builds when they are first used. */
+/** A group of commands that the {@link CommandTable} builds when one of them is first used. */
 public interface CommandSource {
   /**
-   * The beginnings of the commands' names, in lower case; empty if they have none in common. A name
-   * that begins otherwise does not build this group.
+   * The prefixes of the commands' names, in lower case; empty if they have none in common. Looking
+   * up a name with another prefix does not build this group.
    */
   List<String> prefixes();
 
-  /** Builds the commands that the list wants. */
-  void addTo(CommandList list);
+  /** Builds the commands. Called once. */
+  List<CommandDefinition> commands();
 }

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * The commands of one server. The table finds them by the bytes of their name, ignoring case,
  * without allocating. Thread-safe.
  *
- * <p>A start builds no command, since loading the classes of all takes longer than the rest of it.
- * For a name that the table lacks, one {@link CommandSource} after the other is asked to build that
- * command, until one has it: first those whose prefix the name has, then those without a prefix. A
- * row never changes, and the index of rows is replaced as a whole.
+ * <p>Commands are built lazily, a group at a time, because loading all their classes would take
+ * longer than the rest of the start. A name that the table lacks builds one {@link CommandSource}
+ * after another until it is found: first those with a matching prefix, then those without prefixes.
+ * Rows are immutable, and the index of rows is replaced as a whole.
  */
 public final class CommandTable {
   /** The maximum number of commands and subcommands of a server. All ids are less. */
@@ -114,12 +114,12 @@ public final class CommandTable {
     }
   }
 
-  /** A source, with its names and the rows that are built. */
+  /** A source, and its rows once they are built. */
   private static final class Group {
     final CommandSource source;
 
-    // by name in lower case, in the order of the source; null until that has been asked
-    volatile @Nullable Map<String, @Nullable Row> rows;
+    // by name in lower case, in the order of the source; null until they are built
+    volatile @Nullable Map<String, Row> rows;
 
     Group(CommandSource source) {
       this.source = source;
@@ -132,52 +132,6 @@ public final class CommandTable {
         }
       }
       return false;
-    }
-
-    /** Whether it may have to build a command; any command for null. */
-    boolean lacks(@Nullable String name) {
-      Map<String, @Nullable Row> known = rows;
-      return known == null
-          || (name == null
-              ? known.containsValue(null)
-              : known.containsKey(name) && known.get(name) == null);
-    }
-  }
-
-  /** One pass over the commands of a group, which keeps the rows of earlier passes. */
-  private final class Listing implements CommandList {
-    final Map<String, @Nullable Row> rows = new LinkedHashMap<>();
-    private final Map<String, @Nullable Row> before;
-    private final @Nullable String wanted; // null for all
-    private String current = "";
-
-    Listing(Group group, @Nullable String wanted) {
-      this.before = Objects.requireNonNullElse(group.rows, Map.of());
-      this.wanted = wanted;
-    }
-
-    @Override
-    public boolean wants(String name) {
-      current = name.toLowerCase(Locale.ROOT);
-      if (rows.containsKey(current)) {
-        throw new IllegalArgumentException("two commands are named " + name);
-      }
-      Row built = before.get(current);
-      rows.put(current, built);
-      return built == null && (wanted == null || wanted.equals(current));
-    }
-
-    @Override
-    public void add(CommandDefinition command) {
-      if (!command.spec().name().equalsIgnoreCase(current)) {
-        throw new IllegalArgumentException(command.spec().name() + " is listed as " + current);
-      }
-      rows.put(current, new Row(command, ids));
-    }
-
-    @Override
-    public void addAll(List<CommandDefinition> commands) {
-      rows.putAll(rowsOf(commands));
     }
   }
 
@@ -242,55 +196,50 @@ public final class CommandTable {
   /** Builds all commands now, so that no client waits for it later. */
   public void buildAll() {
     for (Group group : groups) {
-      build(group, null);
+      build(group);
     }
   }
 
-  /** Builds the command with this name, which is in lower case, if a group has it. */
+  /** Builds groups until one has this name, which is in lower case. */
   private void buildUntil(String name) {
     for (Group group : groups) {
-      if (group.hasPrefixOf(name) && build(group, name).containsKey(name)) {
+      if (group.hasPrefixOf(name) && build(group).containsKey(name)) {
         return;
       }
     }
     for (Group group : groups) {
-      if (group.source.prefixes().isEmpty() && build(group, name).containsKey(name)) {
+      if (group.source.prefixes().isEmpty() && build(group).containsKey(name)) {
         return;
       }
     }
   }
 
-  /** Builds a command of a group, or all for null. Returns {@link Group#rows}. */
-  private Map<String, @Nullable Row> build(Group group, @Nullable String name) {
-    if (group.lacks(name)) {
+  /** The rows of a group, which the first call builds. */
+  private Map<String, Row> build(Group group) {
+    if (group.rows == null) {
       // One lock for all servers: threads that initialize classes in opposite order can deadlock.
       synchronized (CommandTable.class) {
-        if (group.lacks(name)) {
-          Listing listing = new Listing(group, name);
-          group.source.addTo(listing);
-          publish(group, listing.rows);
+        if (group.rows == null) {
+          publish(group, rowsOf(group.source.commands()));
         }
       }
     }
     return Objects.requireNonNull(group.rows);
   }
 
-  private void publish(Group group, Map<String, @Nullable Row> listed) {
+  private void publish(Group group, Map<String, Row> built) {
     Map<String, Row> all = new LinkedHashMap<>();
     for (Group each : groups) {
-      Map<String, @Nullable Row> own = each == group ? listed : each.rows;
+      Map<String, Row> own = each == group ? built : each.rows;
       if (own != null) {
-        for (Map.Entry<String, @Nullable Row> entry : own.entrySet()) {
-          Row row = entry.getValue();
-          if (row != null) {
-            put(all, entry.getKey(), row);
-          }
+        for (Map.Entry<String, Row> entry : own.entrySet()) {
+          put(all, entry.getKey(), entry.getValue());
         }
       }
     }
     originals = all;
     index(all);
-    group.rows = listed; // last: a thread that sees this finds the rows
+    group.rows = built; // last: a thread that sees this finds the rows
   }
 
   private Map<String, Row> rowsOf(List<CommandDefinition> commands) {
@@ -408,8 +357,8 @@ public final class CommandTable {
   /** The first command that passes a test, even if it was removed. Builds no later group. */
   @Nullable Row findFirst(Predicate<Row> test) {
     for (Group group : groups) {
-      for (Row row : build(group, null).values()) {
-        if (row != null && test.test(row)) {
+      for (Row row : build(group).values()) {
+        if (test.test(row)) {
           return row;
         }
       }

@@ -64,8 +64,8 @@ public final class Extensions implements KeyChanges.Listener {
   private record Source(Extension extension, Engine engine, List<String> prefixes)
       implements CommandSource {
     @Override
-    public void addTo(CommandList list) {
-      list.addAll(extension.commands(engine));
+    public List<CommandDefinition> commands() {
+      return extension.commands(engine);
     }
   }
 

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 
 class CommandTableTest {
   private final List<String> built = new ArrayList<>();
-  private int listings;
 
   @Test
   void findsNamesInAnyCase() {
@@ -79,48 +78,30 @@ class CommandTableTest {
   }
 
   @Test
-  void buildsOnlyTheCommandThatIsUsed() {
+  void buildsGroupsInOrderUntilOneHasTheCommand() {
     CommandTable table =
         table(
             Map.of(),
             new Source(List.of(), "A"),
-            new Source(List.of(), "B1", "B", "B2"),
-            new Source(List.of(), "C"),
-            new Source(List.of("x."), "X.A"));
+            new Source(List.of("x."), "X.A"),
+            new Source(List.of(), "B1", "B"),
+            new Source(List.of(), "C"));
     assertThat(built).isEmpty();
 
     assertThat(find(table, "b")).isEqualTo("B");
-    assertThat(built).containsExactly("B");
-
-    assertThat(find(table, "unknown")).isNull();
-    assertThat(built).containsExactly("B");
+    assertThat(built).containsExactly("A", "B1", "B");
   }
 
   @Test
-  void buildsEachCommandOnceAndKeepsTheOrderOfItsGroup() {
-    CommandTable table = table(Map.of(), new Source(List.of(), "A", "B", "C"));
-    CommandTable.Row c = table.find("c");
-    table.find("a");
-
-    assertThat(table.rows()).extracting(row -> row.spec().name()).containsExactly("A", "B", "C");
-    assertThat(table.find("c")).isSameAs(c);
-    assertThat(built).containsExactly("C", "A", "B");
-  }
-
-  @Test
-  void unknownNamesListAGroupOnlyOnce() {
+  void buildsEachGroupOnce() {
     CommandTable table = table(Map.of());
+    CommandTable.Row beta = table.find("beta");
 
     assertThat(find(table, "unknown")).isNull();
-    assertThat(find(table, "other")).isNull();
-    assertThat(listings).isOne();
-  }
+    table.buildAll();
 
-  @Test
-  void refusesACommandThatIsListedUnderAnotherName() {
-    assertThatIllegalArgumentException()
-        .isThrownBy(table(Map.of(), new Source(List.of(), "MISNAMED"))::buildAll)
-        .withMessage("OTHER is listed as misnamed");
+    assertThat(table.find("beta")).isSameAs(beta);
+    assertThat(built).containsExactly("ALPHA", "BETA");
   }
 
   @Test
@@ -155,19 +136,9 @@ class CommandTableTest {
     }
 
     @Override
-    public void addTo(CommandList list) {
-      if (!prefixes.isEmpty()) {
-        built.addAll(names);
-        list.addAll(names.stream().map(CommandTableTest::named).toList());
-        return;
-      }
-      listings++;
-      for (String name : names) {
-        if (list.wants(name)) {
-          built.add(name);
-          list.add(named(name.equals("MISNAMED") ? "OTHER" : name));
-        }
-      }
+    public List<CommandDefinition> commands() {
+      built.addAll(names);
+      return names.stream().map(CommandTableTest::named).toList();
     }
   }
 

@@ -1,13 +1,16 @@
 package io.miniredis.server.command.bitmap;
 
+import static io.miniredis.server.engine.CommandDefinition.command;
+
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.engine.CommandList;
+import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.value.bytes.Bits;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.string.StringValue;
+import java.util.List;
 
 /** The bitmap commands. */
 public final class BitmapCommands {
@@ -19,17 +22,17 @@ public final class BitmapCommands {
 
   private BitmapCommands() {}
 
-  public static void addTo(CommandList list) {
-    if (list.wants("BITCOUNT")) list.add(BITCOUNT, BitmapCommands::count);
-    if (list.wants("BITFIELD")) list.add(BitField.BITFIELD, new BitField());
-    if (list.wants("BITFIELD_RO")) list.add(BitField.BITFIELD_RO, new BitField());
-    if (list.wants("BITOP")) list.add(BitOp.BITOP, new BitOp());
-    if (list.wants("BITPOS")) list.add(BITPOS, BitmapCommands::find);
-    if (list.wants("BITRANGEINTARRAY")) {
-      list.add(BitRangeIntArray.BITRANGEINTARRAY, new BitRangeIntArray());
-    }
-    if (list.wants("GETBIT")) list.add(GETBIT, BitmapCommands::get);
-    if (list.wants("SETBIT")) list.add(SETBIT, BitmapCommands::set);
+  public static List<CommandDefinition> all() {
+
+    return List.of(
+        command(BITCOUNT, BitmapCommands::count),
+        command(BitField.BITFIELD, new BitField()),
+        command(BitField.BITFIELD_RO, new BitField()),
+        command(BitOp.BITOP, new BitOp()),
+        command(BITPOS, BitmapCommands::find),
+        command(BitRangeIntArray.BITRANGEINTARRAY, new BitRangeIntArray()),
+        command(GETBIT, BitmapCommands::get),
+        command(SETBIT, BitmapCommands::set));
   }
 
   /**

@@ -13,11 +13,12 @@ import io.miniredis.server.command.shared.HelpCommand;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
-import io.miniredis.server.engine.CommandList;
+import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.spec.AclCategory;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
+import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
@@ -30,125 +31,107 @@ public final class ClusterCommands {
 
   private ClusterCommands() {}
 
-  public static void addTo(CommandList list, ServerParts server) {
+  public static List<CommandDefinition> all(ServerParts server) {
     Engine engine = server.engine();
-    if (list.wants("CLUSTER")) {
-      list.add(
-          container(
-              CLUSTER,
-              "CLUSTER",
-              "3.0.0",
-              "Commands about Redis Cluster.",
-              command(
-                  ClusterChanges.CLUSTER_ADDSLOTS,
-                  onNode(ClusterChanges::addSlots, server.cluster())),
-              command(
-                  ClusterChanges.CLUSTER_ADDSLOTSRANGE,
-                  onNode(ClusterChanges::addSlotsRange, server.cluster())),
-              command(
-                  ClusterChanges.CLUSTER_BUMPEPOCH,
-                  onNode(ClusterChanges::bumpEpoch, server.cluster())),
-              command(
-                  ClusterConfig.CLUSTER_CONFIG_DIFF,
-                  onMember(ClusterConfig::diff, server.cluster())),
-              command(
-                  ClusterConfig.CLUSTER_CONFIG_REVERT,
-                  onMember(ClusterConfig::revert, server.cluster())),
-              command(
-                  TopologyReplies.CLUSTER_COUNT_FAILURE_REPORTS,
-                  onNode(TopologyReplies::failureReports, server.cluster())),
-              command(
-                  SlotQueries.CLUSTER_COUNTKEYSINSLOT,
-                  onNode(SlotQueries::countKeys, server.cluster())),
-              command(
-                  ClusterChanges.CLUSTER_DELSLOTS,
-                  onNode(ClusterChanges::delSlots, server.cluster())),
-              command(
-                  ClusterChanges.CLUSTER_DELSLOTSRANGE,
-                  onNode(ClusterChanges::delSlotsRange, server.cluster())),
-              command(
-                  ClusterChanges.CLUSTER_FAILOVER,
-                  onMember(ClusterChanges::failover, server.cluster())),
-              command(
-                  ClusterChanges.CLUSTER_FLUSHSLOTS,
-                  onNode(ClusterChanges::flushSlots, server.cluster())),
-              command(
-                  ClusterChanges.CLUSTER_FORGET,
-                  onMember(ClusterChanges::forget, server.cluster())),
-              command(
-                  SlotQueries.CLUSTER_GETKEYSINSLOT,
-                  onNode(SlotQueries::getKeys, server.cluster())),
-              command(CLUSTER_HELP, inCluster(ClusterCommands::help, server.cluster())),
-              command(
-                  TopologyReplies.CLUSTER_INFO, onNode(TopologyReplies::info, server.cluster())),
-              command(SlotQueries.CLUSTER_KEYSLOT, onNode(SlotQueries::keySlot, server.cluster())),
-              command(
-                  TopologyReplies.CLUSTER_LINKS, onNode(TopologyReplies::links, server.cluster())),
-              command(
-                  ClusterChanges.CLUSTER_MEET, onMember(ClusterChanges::meet, server.cluster())),
-              command(
-                  ClusterMembers.CLUSTER_MEMBERS,
-                  onMember(ClusterMembers::execute, server.cluster())),
-              command(
-                  ClusterMigration.CLUSTER_MIGRATION,
-                  onNode(ClusterMigration::execute, server.cluster())),
-              command(
-                  TopologyReplies.CLUSTER_MYID, onMember(TopologyReplies::myId, server.cluster())),
-              command(
-                  TopologyReplies.CLUSTER_MYSHARDID,
-                  onNode(TopologyReplies::myShardId, server.cluster())),
-              command(
-                  TopologyReplies.CLUSTER_NODES, onNode(TopologyReplies::nodes, server.cluster())),
-              command(
-                  TopologyReplies.CLUSTER_REPLICAS,
-                  onNode(TopologyReplies::replicas, server.cluster())),
-              command(
-                  ClusterRefusals.CLUSTER_REPLICATE,
-                  inCluster(ClusterRefusals::replicate, server.cluster())),
-              command(
-                  ClusterRefusals.CLUSTER_RESET,
-                  inCluster(ClusterRefusals::reset, server.cluster())),
-              command(
-                  ClusterChanges.CLUSTER_SAVECONFIG,
-                  onNode(ClusterChanges::saveConfig, server.cluster())),
-              command(
-                  ClusterRefusals.CLUSTER_SET_CONFIG_EPOCH,
-                  inCluster(ClusterRefusals::setConfigEpoch, server.cluster())),
-              command(
-                  ClusterChanges.CLUSTER_SETSLOT,
-                  onNode(ClusterChanges::setSlot, server.cluster())),
-              command(
-                  TopologyReplies.CLUSTER_SHARDS,
-                  onNode(TopologyReplies::shards, server.cluster())),
-              command(
-                  TopologyReplies.CLUSTER_SLAVES,
-                  onNode(TopologyReplies::replicas, server.cluster())),
-              command(
-                  SlotQueries.CLUSTER_SLOT_STATS,
-                  onNode(new SlotQueries(engine.config())::stats, server.cluster())),
-              command(
-                  TopologyReplies.CLUSTER_SLOTS, onNode(TopologyReplies::slots, server.cluster())),
-              command(
-                  ClusterRefusals.CLUSTER_SYNCSLOTS,
-                  inCluster(ClusterRefusals::syncslots, server.cluster())),
-              command(
-                  ClusterChanges.CLUSTER_VERIFY,
-                  onMember(ClusterChanges::verify, server.cluster()))));
-    }
-    if (list.wants("TRIMSLOTS")) {
-      list.add(ClusterChanges.TRIMSLOTS, onNode(ClusterChanges::trimSlots, server.cluster()));
-    }
-    if (list.wants("ASKING")) {
-      list.add(ClusterClientMode.ASKING, inCluster(ClusterClientMode::asking, server.cluster()));
-    }
-    if (list.wants("READONLY")) {
-      list.add(
-          ClusterClientMode.READONLY, inCluster(ClusterClientMode::readonly, server.cluster()));
-    }
-    if (list.wants("READWRITE")) {
-      list.add(
-          ClusterClientMode.READWRITE, inCluster(ClusterClientMode::readwrite, server.cluster()));
-    }
+    return List.of(
+        container(
+            CLUSTER,
+            "CLUSTER",
+            "3.0.0",
+            "Commands about Redis Cluster.",
+            command(
+                ClusterChanges.CLUSTER_ADDSLOTS,
+                onNode(ClusterChanges::addSlots, server.cluster())),
+            command(
+                ClusterChanges.CLUSTER_ADDSLOTSRANGE,
+                onNode(ClusterChanges::addSlotsRange, server.cluster())),
+            command(
+                ClusterChanges.CLUSTER_BUMPEPOCH,
+                onNode(ClusterChanges::bumpEpoch, server.cluster())),
+            command(
+                ClusterConfig.CLUSTER_CONFIG_DIFF, onMember(ClusterConfig::diff, server.cluster())),
+            command(
+                ClusterConfig.CLUSTER_CONFIG_REVERT,
+                onMember(ClusterConfig::revert, server.cluster())),
+            command(
+                TopologyReplies.CLUSTER_COUNT_FAILURE_REPORTS,
+                onNode(TopologyReplies::failureReports, server.cluster())),
+            command(
+                SlotQueries.CLUSTER_COUNTKEYSINSLOT,
+                onNode(SlotQueries::countKeys, server.cluster())),
+            command(
+                ClusterChanges.CLUSTER_DELSLOTS,
+                onNode(ClusterChanges::delSlots, server.cluster())),
+            command(
+                ClusterChanges.CLUSTER_DELSLOTSRANGE,
+                onNode(ClusterChanges::delSlotsRange, server.cluster())),
+            command(
+                ClusterChanges.CLUSTER_FAILOVER,
+                onMember(ClusterChanges::failover, server.cluster())),
+            command(
+                ClusterChanges.CLUSTER_FLUSHSLOTS,
+                onNode(ClusterChanges::flushSlots, server.cluster())),
+            command(
+                ClusterChanges.CLUSTER_FORGET, onMember(ClusterChanges::forget, server.cluster())),
+            command(
+                SlotQueries.CLUSTER_GETKEYSINSLOT, onNode(SlotQueries::getKeys, server.cluster())),
+            command(CLUSTER_HELP, inCluster(ClusterCommands::help, server.cluster())),
+            command(TopologyReplies.CLUSTER_INFO, onNode(TopologyReplies::info, server.cluster())),
+            command(SlotQueries.CLUSTER_KEYSLOT, onNode(SlotQueries::keySlot, server.cluster())),
+            command(
+                TopologyReplies.CLUSTER_LINKS, onNode(TopologyReplies::links, server.cluster())),
+            command(ClusterChanges.CLUSTER_MEET, onMember(ClusterChanges::meet, server.cluster())),
+            command(
+                ClusterMembers.CLUSTER_MEMBERS,
+                onMember(ClusterMembers::execute, server.cluster())),
+            command(
+                ClusterMigration.CLUSTER_MIGRATION,
+                onNode(ClusterMigration::execute, server.cluster())),
+            command(
+                TopologyReplies.CLUSTER_MYID, onMember(TopologyReplies::myId, server.cluster())),
+            command(
+                TopologyReplies.CLUSTER_MYSHARDID,
+                onNode(TopologyReplies::myShardId, server.cluster())),
+            command(
+                TopologyReplies.CLUSTER_NODES, onNode(TopologyReplies::nodes, server.cluster())),
+            command(
+                TopologyReplies.CLUSTER_REPLICAS,
+                onNode(TopologyReplies::replicas, server.cluster())),
+            command(
+                ClusterRefusals.CLUSTER_REPLICATE,
+                inCluster(ClusterRefusals::replicate, server.cluster())),
+            command(
+                ClusterRefusals.CLUSTER_RESET, inCluster(ClusterRefusals::reset, server.cluster())),
+            command(
+                ClusterChanges.CLUSTER_SAVECONFIG,
+                onNode(ClusterChanges::saveConfig, server.cluster())),
+            command(
+                ClusterRefusals.CLUSTER_SET_CONFIG_EPOCH,
+                inCluster(ClusterRefusals::setConfigEpoch, server.cluster())),
+            command(
+                ClusterChanges.CLUSTER_SETSLOT, onNode(ClusterChanges::setSlot, server.cluster())),
+            command(
+                TopologyReplies.CLUSTER_SHARDS, onNode(TopologyReplies::shards, server.cluster())),
+            command(
+                TopologyReplies.CLUSTER_SLAVES,
+                onNode(TopologyReplies::replicas, server.cluster())),
+            command(
+                SlotQueries.CLUSTER_SLOT_STATS,
+                onNode(new SlotQueries(engine.config())::stats, server.cluster())),
+            command(
+                TopologyReplies.CLUSTER_SLOTS, onNode(TopologyReplies::slots, server.cluster())),
+            command(
+                ClusterRefusals.CLUSTER_SYNCSLOTS,
+                inCluster(ClusterRefusals::syncslots, server.cluster())),
+            command(
+                ClusterChanges.CLUSTER_VERIFY, onMember(ClusterChanges::verify, server.cluster()))),
+        command(ClusterChanges.TRIMSLOTS, onNode(ClusterChanges::trimSlots, server.cluster())),
+        command(ClusterClientMode.ASKING, inCluster(ClusterClientMode::asking, server.cluster())),
+        command(
+            ClusterClientMode.READONLY, inCluster(ClusterClientMode::readonly, server.cluster())),
+        command(
+            ClusterClientMode.READWRITE,
+            inCluster(ClusterClientMode::readwrite, server.cluster())));
   }
 
   /** A subcommand that changes the cluster. */

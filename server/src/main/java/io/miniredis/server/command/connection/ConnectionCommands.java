@@ -9,7 +9,7 @@ import io.miniredis.server.acl.Users;
 import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.engine.CommandList;
+import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.blocking.WatchedKeys;
 import io.miniredis.server.engine.spec.CommandError;
@@ -17,6 +17,7 @@ import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.tracking.ClientSideCaching;
+import java.util.List;
 
 /** The connection commands. */
 public final class ConnectionCommands {
@@ -36,56 +37,50 @@ public final class ConnectionCommands {
     this.cluster = cluster;
   }
 
-  public static void addTo(CommandList list, ServerParts server) {
+  public static List<CommandDefinition> all(ServerParts server) {
     Engine engine = server.engine();
     ConnectionCommands connectionCommands =
         new ConnectionCommands(
             engine.users(), engine.watchedKeys(), engine.clientSideCaching(), server.cluster());
-    if (list.wants("AUTH")) list.add(Auth.AUTH, new Auth(engine.access(), engine.users()));
-    if (list.wants("CLIENT")) {
-      ClientSubcommands clientSubcommands =
-          new ClientSubcommands(
-              engine.sessionRegistry(), engine.pausedCommands(), engine.blockedClients());
-      list.add(
-          container(
-              CommandGroup.CONNECTION,
-              "CLIENT",
-              "2.4.0",
-              "Commands about connections.",
-              command(ClientTrackingSubcommands.CLIENT_CACHING, ClientTrackingSubcommands::caching),
-              command(ClientSubcommands.CLIENT_GETNAME, ClientSubcommands::getName),
-              command(ClientSubcommands.CLIENT_CAPA, ClientSubcommands::declareCapabilities),
-              command(ClientSubcommands.CLIENT_GETREDIR, ClientSubcommands::getRedirection),
-              help(CommandSpec.connection("CLIENT HELP", 2, ""), "5.0.0"),
-              command(ClientSubcommands.CLIENT_ID, ClientSubcommands::id),
-              command(ClientSubcommands.CLIENT_INFO, ClientSubcommands::info),
-              command(
-                  ClientKill.CLIENT_KILL, new ClientKill(engine.users(), engine.sessionRegistry())),
-              command(ClientList.CLIENT_LIST, new ClientList(engine.sessionRegistry())),
-              command(ClientSubcommands.CLIENT_NO_EVICT, ClientSubcommands::noEvict),
-              command(ClientSubcommands.CLIENT_NO_TOUCH, ClientSubcommands::noTouch),
-              command(ClientSubcommands.CLIENT_PAUSE, clientSubcommands::pause),
-              command(ClientSubcommands.CLIENT_REPLY, ClientSubcommands::reply),
-              command(ClientSubcommands.CLIENT_SETINFO, ClientSubcommands::setInfo),
-              command(ClientSubcommands.CLIENT_SETNAME, ClientSubcommands::setName),
-              command(
-                  ClientTrackingSubcommands.CLIENT_TRACKING,
-                  new ClientTrackingSubcommands(
-                          engine.sessionRegistry(), engine.clientSideCaching())
-                      ::tracking),
-              command(
-                  ClientTrackingSubcommands.CLIENT_TRACKINGINFO, ClientTrackingSubcommands::info),
-              command(ClientSubcommands.CLIENT_UNBLOCK, clientSubcommands::unblock),
-              command(ClientSubcommands.CLIENT_UNPAUSE, clientSubcommands::unpause)));
-    }
-    if (list.wants("ECHO")) list.add(ECHO, ConnectionCommands::echo);
-    if (list.wants("HELLO")) {
-      list.add(Hello.HELLO, new Hello(engine.access(), engine.users(), server.cluster()));
-    }
-    if (list.wants("PING")) list.add(PING, ConnectionCommands::ping);
-    if (list.wants("QUIT")) list.add(QUIT, ConnectionCommands::quit);
-    if (list.wants("RESET")) list.add(RESET, connectionCommands::reset);
-    if (list.wants("SELECT")) list.add(SELECT, connectionCommands::select);
+    ClientSubcommands clientSubcommands =
+        new ClientSubcommands(
+            engine.sessionRegistry(), engine.pausedCommands(), engine.blockedClients());
+    return List.of(
+        command(Auth.AUTH, new Auth(engine.access(), engine.users())),
+        container(
+            CommandGroup.CONNECTION,
+            "CLIENT",
+            "2.4.0",
+            "Commands about connections.",
+            command(ClientTrackingSubcommands.CLIENT_CACHING, ClientTrackingSubcommands::caching),
+            command(ClientSubcommands.CLIENT_GETNAME, ClientSubcommands::getName),
+            command(ClientSubcommands.CLIENT_CAPA, ClientSubcommands::declareCapabilities),
+            command(ClientSubcommands.CLIENT_GETREDIR, ClientSubcommands::getRedirection),
+            help(CommandSpec.connection("CLIENT HELP", 2, ""), "5.0.0"),
+            command(ClientSubcommands.CLIENT_ID, ClientSubcommands::id),
+            command(ClientSubcommands.CLIENT_INFO, ClientSubcommands::info),
+            command(
+                ClientKill.CLIENT_KILL, new ClientKill(engine.users(), engine.sessionRegistry())),
+            command(ClientList.CLIENT_LIST, new ClientList(engine.sessionRegistry())),
+            command(ClientSubcommands.CLIENT_NO_EVICT, ClientSubcommands::noEvict),
+            command(ClientSubcommands.CLIENT_NO_TOUCH, ClientSubcommands::noTouch),
+            command(ClientSubcommands.CLIENT_PAUSE, clientSubcommands::pause),
+            command(ClientSubcommands.CLIENT_REPLY, ClientSubcommands::reply),
+            command(ClientSubcommands.CLIENT_SETINFO, ClientSubcommands::setInfo),
+            command(ClientSubcommands.CLIENT_SETNAME, ClientSubcommands::setName),
+            command(
+                ClientTrackingSubcommands.CLIENT_TRACKING,
+                new ClientTrackingSubcommands(engine.sessionRegistry(), engine.clientSideCaching())
+                    ::tracking),
+            command(ClientTrackingSubcommands.CLIENT_TRACKINGINFO, ClientTrackingSubcommands::info),
+            command(ClientSubcommands.CLIENT_UNBLOCK, clientSubcommands::unblock),
+            command(ClientSubcommands.CLIENT_UNPAUSE, clientSubcommands::unpause)),
+        command(ECHO, ConnectionCommands::echo),
+        command(Hello.HELLO, new Hello(engine.access(), engine.users(), server.cluster())),
+        command(PING, ConnectionCommands::ping),
+        command(QUIT, ConnectionCommands::quit),
+        command(RESET, connectionCommands::reset),
+        command(SELECT, connectionCommands::select));
   }
 
   static final CommandSpec ECHO =

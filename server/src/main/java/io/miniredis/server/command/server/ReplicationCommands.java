@@ -1,11 +1,13 @@
 package io.miniredis.server.command.server;
 
+import static io.miniredis.server.engine.CommandDefinition.command;
+
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.engine.CommandList;
+import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.blocking.BlockedClient;
 import io.miniredis.server.engine.client.Session;
@@ -19,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The commands that make a server a replica, and those that a replica sends its master. */
-final class ReplicationCommands {
+public final class ReplicationCommands {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicationCommands.class);
   private static final String UNBLOCKED =
       "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)";
@@ -45,16 +47,15 @@ final class ReplicationCommands {
     replication = server.replication();
   }
 
-  static void addTo(CommandList list, ServerParts server) {
+  public static List<CommandDefinition> all(ServerParts server) {
     ReplicationCommands replicationCommands = new ReplicationCommands(server);
-    if (list.wants("FAILOVER")) list.add(FAILOVER, replicationCommands::failover);
-    if (list.wants("PSYNC")) list.add(PSYNC, replicationCommands::psync);
-    if (list.wants("REPLCONF")) {
-      list.add(ReplConf.REPLCONF, new ReplConf(server.replication().feeds()));
-    }
-    if (list.wants("REPLICAOF")) list.add(REPLICAOF, replicationCommands::replicaOf);
-    if (list.wants("SLAVEOF")) list.add(SLAVEOF, replicationCommands::replicaOf);
-    if (list.wants("SYNC")) list.add(SYNC, replicationCommands::sync);
+    return List.of(
+        command(FAILOVER, replicationCommands::failover),
+        command(PSYNC, replicationCommands::psync),
+        command(ReplConf.REPLCONF, new ReplConf(server.replication().feeds())),
+        command(REPLICAOF, replicationCommands::replicaOf),
+        command(SLAVEOF, replicationCommands::replicaOf),
+        command(SYNC, replicationCommands::sync));
   }
 
   private static CommandSpec.Builder follow(String name) {

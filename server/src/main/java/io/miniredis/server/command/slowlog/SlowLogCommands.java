@@ -11,7 +11,7 @@ import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.engine.CommandList;
+import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
@@ -38,35 +38,30 @@ public final class SlowLogCommands {
     this.slowCommandRecorder = slowCommandRecorder;
   }
 
-  public static void addTo(CommandList list, ServerParts server) {
+  public static List<CommandDefinition> all(ServerParts server) {
     Engine engine = server.engine();
-    if (list.wants("SLOWLOG")) {
-      SlowLogCommands slowLogCommands =
-          new SlowLogCommands(engine.config(), engine.slowCommandRecorder());
-      list.add(
-          container(
-              CommandGroup.SERVER,
-              "SLOWLOG",
-              "2.2.12",
-              "Commands about the log of slow commands.",
-              command(SLOWLOG_GET, slowLogCommands::get),
-              help(CommandSpec.server("SLOWLOG HELP", 2, ""), "6.2.0"),
-              command(SLOWLOG_LEN, slowLogCommands::length),
-              command(SLOWLOG_RESET, slowLogCommands::reset)));
-    }
-    if (list.wants("COMMANDLOG")) {
-      CommandLog commandLog = new CommandLog(engine.slowCommandRecorder());
-      list.add(
-          container(
-              CommandGroup.SERVER,
-              "COMMANDLOG",
-              "8.1.0",
-              "Commands about the logs of slow and large commands.",
-              command(CommandLog.COMMANDLOG_GET, commandLog::get),
-              help(CommandSpec.server("COMMANDLOG HELP", 2, ""), "8.1.0"),
-              command(CommandLog.COMMANDLOG_LEN, commandLog::length),
-              command(CommandLog.COMMANDLOG_RESET, commandLog::reset)));
-    }
+    SlowLogCommands slowLogCommands =
+        new SlowLogCommands(engine.config(), engine.slowCommandRecorder());
+    CommandLog commandLog = new CommandLog(engine.slowCommandRecorder());
+    return List.of(
+        container(
+            CommandGroup.SERVER,
+            "SLOWLOG",
+            "2.2.12",
+            "Commands about the log of slow commands.",
+            command(SLOWLOG_GET, slowLogCommands::get),
+            help(CommandSpec.server("SLOWLOG HELP", 2, ""), "6.2.0"),
+            command(SLOWLOG_LEN, slowLogCommands::length),
+            command(SLOWLOG_RESET, slowLogCommands::reset)),
+        container(
+            CommandGroup.SERVER,
+            "COMMANDLOG",
+            "8.1.0",
+            "Commands about the logs of slow and large commands.",
+            command(CommandLog.COMMANDLOG_GET, commandLog::get),
+            help(CommandSpec.server("COMMANDLOG HELP", 2, ""), "8.1.0"),
+            command(CommandLog.COMMANDLOG_LEN, commandLog::length),
+            command(CommandLog.COMMANDLOG_RESET, commandLog::reset)));
   }
 
   static final CommandSpec SLOWLOG_GET =

@@ -1,10 +1,12 @@
 package io.miniredis.server.command.transaction;
 
+import static io.miniredis.server.engine.CommandDefinition.command;
+
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.engine.CommandList;
+import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.blocking.WatchedKeys;
 import io.miniredis.server.engine.client.Transaction;
@@ -13,6 +15,7 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeySpec;
+import java.util.List;
 
 /** The transaction commands. */
 public final class TransactionCommands {
@@ -38,15 +41,16 @@ public final class TransactionCommands {
     this.watchedKeys = watchedKeys;
   }
 
-  public static void addTo(CommandList list, ServerParts server) {
+  public static List<CommandDefinition> all(ServerParts server) {
     Engine engine = server.engine();
     TransactionCommands transactionCommands =
         new TransactionCommands(engine.watchedKeys(), server.cluster(), engine.writeRefusal());
-    if (list.wants("DISCARD")) list.add(DISCARD, transactionCommands::discard);
-    if (list.wants("EXEC")) list.add(EXEC, transactionCommands::exec);
-    if (list.wants("MULTI")) list.add(MULTI, TransactionCommands::multi);
-    if (list.wants("UNWATCH")) list.add(UNWATCH, transactionCommands::unwatch);
-    if (list.wants("WATCH")) list.add(WATCH, TransactionCommands::watch);
+    return List.of(
+        command(DISCARD, transactionCommands::discard),
+        command(EXEC, transactionCommands::exec),
+        command(MULTI, TransactionCommands::multi),
+        command(UNWATCH, transactionCommands::unwatch),
+        command(WATCH, TransactionCommands::watch));
   }
 
   static final CommandSpec DISCARD =
