@@ -1,5 +1,5 @@
 """A RESP client that adds little time of its own."""
-import socket
+import re, socket
 
 from . import Failure
 
@@ -24,11 +24,14 @@ def command(*words):
 
 class Connection:
     """A connection to a port of the loopback address."""
-    buffer = bytearray(1 << 20)
+    buffer = bytearray(1 << 20)  # shared: of several threads, only one may use other methods than call and exchange
 
-    def __init__(self, port):
-        self.socket = socket.create_connection(("127.0.0.1", port), timeout=TIMEOUT_SECONDS)
+    def __init__(self, port, timeout=TIMEOUT_SECONDS, tls=None):
+        """`timeout` is in seconds, and `tls` an SSLContext."""
+        self.socket = socket.create_connection(("127.0.0.1", port), timeout=timeout)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        if tls:
+            self.socket = tls.wrap_socket(self.socket)
 
     def __enter__(self):
         return self
@@ -41,6 +44,21 @@ class Connection:
         self.socket.sendall(command(*words))
         with self.socket.makefile("rb") as stream:
             return read_reply(stream)
+
+    def info(self, field):
+        """A field of INFO, as text."""
+        return re.search(rf"^{field}:(\S*)", self.call("INFO"), re.M)[1]
+
+    def exchange(self, request):
+        """Sends encoded or inline commands, and returns all their replies unparsed, including errors."""
+        self.socket.sendall(request + b"*2\r\n$4\r\nECHO\r\n" + END_OF_BATCH)
+        replies = bytearray()
+        while not replies.endswith(END_OF_BATCH):
+            part = self.socket.recv(1 << 20)
+            if not part:
+                raise ConnectionError("the server has closed the connection")
+            replies += part
+        return replies[:-len(END_OF_BATCH)]
 
     def ask(self, request):
         """Sends encoded commands, and awaits their replies without parsing them.

@@ -55,7 +55,7 @@ class Server:
 
     def info(self, field):
         """A field of INFO, as text."""
-        return re.search(rf"^{field}:(\S*)", self.client.call("INFO"), re.M)[1]
+        return self.client.info(field)
 
     def cpu(self):
         """The user and system time of all threads in seconds, from the clock of clock_getcpuclockid(3)."""
@@ -101,4 +101,4 @@ def until(description, condition):
             if result := condition():
                 return result
         time.sleep(0.05)
-    raise Failure(f"waited in vain for {description}")
+    raise Failure(f"timed out waiting for {description}")
