@@ -3,7 +3,7 @@ package io.miniredis.standalone;
 import io.miniredis.server.command.Commands;
 import io.miniredis.server.persistence.AofCheck;
 import io.miniredis.server.persistence.RdbCheck;
-import io.miniredis.server.persistence.RedisAofCheck;
+import io.miniredis.server.engine.CommandTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,9 +60,8 @@ final class FileChecks {
       return false;
     }
     Path file = Path.of(args.get(args.size() - 1));
-    return asRedis
-        ? new RedisAofCheck(task, System.out::println, FileChecks::confirms).check(file)
-        : AofCheck.check(file, Commands.table(), task, System.out::println);
+    CommandTable commands = asRedis ? null : Commands.table();
+    return new AofCheck(task, commands, System.out::println, FileChecks::confirms).check(file);
   }
 
   private static AofCheck.@Nullable Task aofTask(List<String> args, boolean asRedis) {

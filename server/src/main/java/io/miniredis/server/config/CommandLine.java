@@ -103,8 +103,8 @@ public record CommandLine(
       check-backup       verifies backups, and that those of a cluster have all slots (exit status 1)
       check-rdb FILE     describes a snapshot and where it is damaged (exit status 1)
       check-aof FILE     the same for an append-only file, or for all files of a manifest;
-                         --fix writes the intact part of a damaged file to FILE.fixed
-      redis-check-aof    in place of check-aof: as Redis's program, whose --fix truncates the file
+                         --fix truncates a damaged file, and keeps the rest in FILE.tail.1
+      redis-check-aof    as check-aof, but accepts commands and types that this server lacks
 
     Examples:
       mini-redis

@@ -1,10 +1,12 @@
 package io.miniredis.server.persistence;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.command.Commands;
+import io.miniredis.server.engine.CommandTable;
+import org.jspecify.annotations.Nullable;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,107 +14,132 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
+/** The results and the lines are those of redis-check-aof 8.8. */
 class AofCheckTest {
   private static final String SET = "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n1\r\n";
-  private static final String DEL = "*2\r\n$3\r\nDEL\r\n$1\r\na\r\n";
+  private static final String SNAPSHOT = "REDIS0010\u00ff" + "\0".repeat(8);
 
   @TempDir Path directory;
   private final List<String> lines = new ArrayList<>();
 
-  private boolean check(Path file, boolean fixes) {
-    return AofCheck.check(
-        file, Commands.table(), fixes ? AofCheck.Task.fix() : AofCheck.Task.check(), lines::add);
+  /** Writes a file: S is a command, U an unknown one, R a snapshot, a digit a timestamp. */
+  private Path file(String name, String parts) throws IOException {
+    String text =
+        parts
+            .replaceAll("[0-9]", "#t$0\r\n")
+            .replace("U", "*1\r\n$2\r\nzz\r\n")
+            .replace("S", SET)
+            .replace("R", SNAPSHOT)
+            .replace("#t", "#TS:");
+    return Files.writeString(directory.resolve(name), text, ISO_8859_1);
   }
 
-  private Path file(String name, String text) throws IOException {
-    return Files.writeString(directory.resolve(name), text, StandardCharsets.ISO_8859_1);
+  private boolean run(String option, Path file) {
+    return run(option, file, null);
   }
 
-  @Test
-  void describesTheContents() throws Exception {
-    assertThat(check(file("x.aof", SET + SET + DEL), false)).isTrue();
-    assertThat(lines).contains("  SET: 2", "  DEL: 1", "The file is valid.");
+  private boolean run(String option, Path file, @Nullable CommandTable commands) {
+    AofCheck.Task task =
+        switch (option) {
+          case "check" -> AofCheck.Task.check();
+          case "yes", "no" -> AofCheck.Task.fix();
+          default -> AofCheck.Task.truncate(Long.parseLong(option));
+        };
+    return new AofCheck(task, commands, lines::add, prompt -> option.equals("yes")).check(file);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"*3\r\n$3\r\nSET\r\n$1", "nonsense", "*1\r\n$7\r\nNOTHING\r\n"})
-  void reportsDamageAndCopiesTheIntactPart(String damage) throws Exception {
-    Path file = file("x.aof", SET + DEL + damage);
-    assertThat(check(file, false)).isFalse();
-    int good = (SET + DEL).length();
-    assertThat(lines).anySatisfy(line -> assertThat(line).contains("DAMAGED", "byte " + good));
-    assertThat(check(file, true)).isFalse();
-    assertThat(Files.readString(file)).isEqualTo(SET + DEL + damage);
-    Path fixed = directory.resolve("x.aof.fixed");
-    assertThat(Files.readString(fixed)).isEqualTo(SET + DEL);
-    assertThat(check(fixed, false)).isTrue();
-
-    assertThat(check(file("x.aof", SET + damage), true)).as("a second incident").isFalse();
-    assertThat(Files.readString(fixed)).isEqualTo(SET);
-    assertThat(Files.readString(directory.resolve("x.aof.fixed.1"))).isEqualTo(SET + DEL);
-  }
-
-  private boolean truncate(Path file, long seconds) {
-    return AofCheck.check(file, Commands.table(), AofCheck.Task.truncate(seconds), lines::add);
-  }
-
-  @Test
-  void truncatesAtATimestamp() throws Exception {
-    String early = "#TS:100\r\n" + SET;
-    Path file = file("x.aof", early + "#TS:200\r\n" + DEL);
-    assertThat(truncate(file, 200)).isTrue();
-    assertThat(lines).last().asString().contains("Nothing in", "later than 200");
-    assertThat(truncate(file, 99)).isFalse();
-    assertThat(lines).last().asString().contains("has nothing before 99");
-    assertThat(truncate(file, 150)).isTrue();
-    assertThat(lines).last().asString().contains("x.aof.truncated (" + early.length() + " bytes)");
-    assertThat(Files.readString(directory.resolve("x.aof.truncated"))).isEqualTo(early);
-    assertThat(Files.readString(file)).contains("DEL");
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ''   | check | true  | ''   | is empty
+          S    | yes   | true  | S    | size=27, ok_up_to=27, ok_up_to_line=8, diff=0
+          SU   | yes   | true  | SU   | is valid
+          S*   | check | false | S*   | is not valid. Use the --fix option to try fixing it.
+          S*   | no    | false | S*   | Aborting...
+          S*   | yes   | true  | S    | from 28 bytes, with 1 bytes, to 27 bytes
+          SxS  | yes   | true  | S    | Successfully truncated AOF
+          RS*  | yes   | true  | RS   | RDB preamble is OK, proceeding with AOF tail...
+          2S4S | 1     | false | 2S4S | has nothing before timestamp 1, aborting...
+          2S4S | 3     | true  | 2S   | to timestamp 3
+          2S4S | 4     | true  | 2S4S | Truncate nothing in AOF
+          """)
+  void oneFile(String before, String option, boolean succeeds, String after, String line)
+      throws IOException {
+    Path file = file("x.aof", before);
+    assertThat(run(option, file)).isEqualTo(succeeds);
+    assertThat(file).hasSameBinaryContentAs(file("expected", after));
+    assertThat(String.join("\n", lines)).contains(line);
   }
 
   @Test
-  void onlyTheLastFileOfAManifestCanBeTruncated() throws Exception {
-    file("x.1.incr.aof", "#TS:100\r\n" + SET + "#TS:200\r\n" + SET);
-    file("x.2.incr.aof", "#TS:200\r\n" + SET + "#TS:300\r\n" + SET);
+  void withTheCommandsOfAServerItCountsThemAndRemovesAnUnknownOne() throws IOException {
+    Path file = file("x.aof", "SSU");
+
+    assertThat(run("check", file, Commands.table())).isFalse();
+    assertThat(lines).contains("  SET: 2").anyMatch(line -> line.contains("error at byte 54"));
+
+    assertThat(run("yes", file, Commands.table())).isTrue();
+    assertThat(file).hasSameBinaryContentAs(file("expected", "SS"));
+    assertThat(directory.resolve("x.aof.tail.1")).hasSameBinaryContentAs(file("tail", "U"));
+  }
+
+  @Test
+  void onlyRedisCheckAofTruncatesIfTheTailCannotBeKept() throws IOException {
+    Path file = file("x".repeat(255), "S*"); // no file system allows the longer name of the tail
+
+    assertThat(run("yes", file, Commands.table())).isFalse();
+    assertThat(lines).last().asString().contains("was not truncated");
+    assertThat(file).hasSize(SET.length() + 1);
+
+    assertThat(run("yes", file)).isTrue();
+    assertThat(file).hasSize(SET.length());
+  }
+
+  @Test
+  void onlyTheLastFileOfAManifestIsTruncatedToATimestamp() throws IOException {
+    Path manifest = Files.writeString(directory.resolve("list"), "file one seq 1 type i\nfile two seq 2 type i\n");
+    Path one = file("one", "1S3S");
+    Path two = file("two", "3S5S");
+
+    assertThat(run("2", manifest)).isFalse();
+    assertThat(lines).anyMatch(line -> line.contains("it is not the last file"));
+    assertThat(run("4", manifest)).isTrue();
+    assertThat(one).hasSameBinaryContentAs(file("expected", "1S3S"));
+    assertThat(two).hasSameBinaryContentAs(file("expected", "3S"));
+  }
+
+  @Test
+  void missingFilesInvalidManifestsAndDamagedSnapshotsFail() throws IOException {
+    assertThat(run("check", directory.resolve("none.aof"))).isFalse();
+    assertThat(run("check", file("x.manifest", "what"))).isFalse();
+    assertThat(run("check", directory)).isFalse();
+    assertThat(run("check", Files.writeString(directory.resolve("x.aof"), "REDIS0010\0"))).isFalse();
+  }
+
+  @Test
+  void onlyTheLastFileOfAManifestIsRepairedAndEachTailIsKept() throws IOException {
     Path manifest =
-        file("x.manifest", "file x.1.incr.aof seq 1 type i\nfile x.2.incr.aof seq 2 type i\n");
-    assertThat(truncate(manifest, 150)).isFalse();
-    assertThat(lines)
-        .anySatisfy(line -> assertThat(line).contains("x.1.incr.aof", "it is not the last file"));
-    assertThat(truncate(manifest, 250)).isTrue();
-    assertThat(lines).last().asString().contains("x.2.incr.aof.truncated");
-  }
+        Files.writeString(
+            directory.resolve("list"),
+            "file b.rdb seq 1 type b\nfile one seq 1 type i\nfile two seq 2 type i\n");
+    file("b.rdb", "R");
+    file("one", "S*");
+    file("two", "S");
+    assertThat(run("yes", manifest)).isFalse();
+    assertThat(lines).endsWith("Failed to truncate AOF one because it is not the last file");
 
-  @Test
-  void aFileMayBeginWithASnapshot() throws Exception {
-    String empty = "REDIS0010\u00ff" + "\0".repeat(8);
-    assertThat(check(file("x.aof", empty + SET), false)).isTrue();
-    assertThat(lines).contains("The snapshot is valid.", "  SET: 1");
-    assertThat(check(file("y.aof", empty + SET + "*"), true)).isFalse();
-    assertThat(Files.size(directory.resolve("y.aof.fixed"))).isEqualTo(18 + SET.length());
-    assertThat(check(file("z.aof", "REDIS0010\u0000"), false)).isFalse();
-  }
-
-  @Test
-  void aManifestStandsForAllItsFiles() throws Exception {
-    file("x.1.incr.aof", SET);
-    file("x.2.incr.aof", SET + "*1");
-    Path manifest =
-        file("x.manifest", "file x.1.incr.aof seq 1 type i\nfile x.2.incr.aof seq 2 type i\n");
-    assertThat(check(manifest, false)).isFalse();
-    assertThat(lines)
-        .anySatisfy(line -> assertThat(line).startsWith("DAMAGED").contains("x.2.incr.aof"));
-    file("x.2.incr.aof", SET);
-    assertThat(check(manifest, false)).isTrue();
-  }
-
-  @Test
-  void missingFilesAndInvalidManifestsAreReported() throws Exception {
-    assertThat(check(directory.resolve("none.aof"), false)).isFalse();
-    assertThat(check(file("x.manifest", "what"), false)).isFalse();
-    assertThat(check(directory, false)).isFalse();
-    assertThat(lines).hasSize(3);
+    file("one", "S");
+    for (String damage : List.of("first", "second")) {
+      file("two", "S" + damage);
+      assertThat(run("yes", manifest)).isTrue();
+      assertThat(lines).endsWith("All AOF files and manifest are valid");
+    }
+    assertThat(directory.resolve("two")).hasSize(SET.length());
+    assertThat(directory.resolve("two.tail.1")).content(ISO_8859_1).isEqualTo("first");
+    assertThat(directory.resolve("two.tail.2")).content(ISO_8859_1).isEqualTo("second");
   }
 }

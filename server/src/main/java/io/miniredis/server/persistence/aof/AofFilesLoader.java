@@ -24,7 +24,7 @@ final class AofFilesLoader {
   private static final String SNAPSHOT = ".rdb";
   private static final String UNEXPECTED_END =
       "Unexpected end of file reading the append only file, which ends with an incomplete"
-          + " command. check-aof --fix writes a file without it";
+          + " command. check-aof --fix removes it";
 
   private final Engine engine;
   private final Disk disk;
@@ -149,7 +149,7 @@ final class AofFilesLoader {
   private static String badFormat(String problem) {
     return "Bad file format reading the append only file: "
         + problem
-        + ". check-aof --fix writes a file with the intact part";
+        + ". check-aof --fix truncates the file to its intact part";
   }
 
   private static DataException refusal(Path file, AofDamage damage, long size) {
