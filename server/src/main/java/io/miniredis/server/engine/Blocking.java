@@ -147,11 +147,6 @@ public final class Blocking {
     request.onTimeout = timeoutReply;
   }
 
-  /** Blocks the client for a time, without keys, and then replies. */
-  public void forTime(long timeoutMillis, TimeoutReply timeoutReply) {
-    onKeys(0, 0, StringValue.TYPE).until(timeoutMillis, timeoutReply);
-  }
-
   /** Also runs the blocked command again after this time, at least 1 ms. */
   public void runAgainAfter(long millis) {
     request.againMillis = Math.max(1, millis);

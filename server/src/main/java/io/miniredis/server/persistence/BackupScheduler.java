@@ -432,9 +432,9 @@ public final class BackupScheduler {
         }
       } catch (DataException e) {
         damaged.add(path);
-        LOG.error("{}. That backup does not count: delete it", FileErrors.describe(e));
+        LOG.error("{}. This backup is damaged and will be ignored: delete it", FileErrors.describe(e));
       } catch (IOException e) {
-        LOG.warn("A backup cannot be read, and does not count: {}", FileErrors.describe(e));
+        LOG.warn("Ignoring the backup {}, which cannot be read: {}", path, FileErrors.describe(e));
       }
     }
     newest = first;

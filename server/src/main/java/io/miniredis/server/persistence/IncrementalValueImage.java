@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Serializes a large value in steps. An element is serialized early if it is about to change
  * (copy-on-write).
  */
-final class IncrementalValueImage implements Snapshot.Large {
+final class IncrementalValueImage implements Snapshot.Incremental {
   private static final int GROUPS_PER_STEP = 2;
   private static final int STEPS = 512;
 
@@ -42,11 +42,6 @@ final class IncrementalValueImage implements Snapshot.Large {
     return current != null && current.elements.ownsElements()
         ? Long.MAX_VALUE
         : buffer.output().borrowedBytes() + taken.output().borrowedBytes();
-  }
-
-  @Override
-  public boolean isShared() {
-    return false;
   }
 
   @Override

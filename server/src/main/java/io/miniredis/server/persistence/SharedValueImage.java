@@ -29,25 +29,4 @@ final class SharedValueImage implements Snapshot.Large {
       SnapshotBuffer.write(current, new RdbWriter(out)); // a writer keeps views of its last value
     }
   }
-
-  @Override
-  public boolean isShared() {
-    return true;
-  }
-
-  @Override
-  public boolean advance(long limit) {
-    throw new UnsupportedOperationException("a shared value is written at once");
-  }
-
-  @Override
-  public SnapshotBuffer take() {
-    throw new UnsupportedOperationException("a shared value is written at once");
-  }
-
-  /** Irrelevant here, since the value is read without a lock. */
-  @Override
-  public boolean hasMoved() {
-    return false;
-  }
 }

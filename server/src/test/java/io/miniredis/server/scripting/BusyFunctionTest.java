@@ -110,12 +110,11 @@ class BusyFunctionTest {
   void loadingHasATimeLimit() {
     TestClient loading = server.client();
     loading.write("FUNCTION", "LOAD", "#!lua name=x\nwhile true do end");
-    String reply = null;
-    while (reply == null) {
+    Await.until("loading times out", () -> {
       server.advance(Duration.ofMillis(100));
-      reply = loading.hasInput() ? loading.read() : null;
-    }
-    assertThat(reply).isEqualTo("-ERR Error registering functions: ERR FUNCTION LOAD timeout");
+      return loading.hasInput();
+    });
+    assertThat(loading.read()).isEqualTo("-ERR Error registering functions: ERR FUNCTION LOAD timeout");
     assertThat(client.send("FCALL", "again", "0")).contains("bad argument #1 to 'resume'");
   }
 }

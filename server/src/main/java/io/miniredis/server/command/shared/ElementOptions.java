@@ -17,13 +17,19 @@ public final class ElementOptions {
 
   private static final CommandError NO_TIME = CommandError.of("ERR missing expire time");
 
+  private enum Condition {
+    UNCONDITIONAL,
+    ALL_EXIST,
+    NONE_EXISTS
+  }
+
   private final Call call;
   private final ExpiringElement element;
   private final boolean sets;
   private final ElementsArgument names;
   private boolean expirySeen;
   private long expiry;
-  private int condition;
+  private Condition condition = Condition.UNCONDITIONAL;
 
   private ElementOptions(Call call, ExpiringElement element, boolean sets) {
     this.call = call;
@@ -70,9 +76,9 @@ public final class ElementOptions {
    * @param step the number of arguments of an element
    */
   public boolean isMet(@Nullable ExpiringCollection<?> elements, int step) {
-    for (int i = names.first(); condition != 0 && i < names.end(); i += step) {
+    for (int i = names.first(); isConditional() && i < names.end(); i += step) {
       boolean exists = elements != null && elements.contains(call.arg(i), call.now());
-      if (exists != condition > 0) {
+      if (condition == Condition.ALL_EXIST ? !exists : exists) {
         return false;
       }
     }
@@ -81,7 +87,7 @@ public final class ElementOptions {
 
   /** Whether it matters if the elements exist. */
   public boolean isConditional() {
-    return condition != 0;
+    return condition != Condition.UNCONDITIONAL;
   }
 
   private ElementOptions parse(int step) {
@@ -96,7 +102,7 @@ public final class ElementOptions {
         }
         i = names.parse(call, i, step, element.invalidNumber);
       } else if (sets && (word.is(element.ifNone) || word.is(element.ifAll))) {
-        if (condition != 0) {
+        if (isConditional()) {
           throw CommandError.of(
               String.format(
                   Locale.ROOT,
@@ -104,7 +110,7 @@ public final class ElementOptions {
                   element.ifAll,
                   element.ifNone));
         }
-        condition = word.is(element.ifNone) ? -1 : 1;
+        condition = word.is(element.ifNone) ? Condition.NONE_EXISTS : Condition.ALL_EXIST;
         i++;
       } else {
         throw CommandError.of("ERR unknown argument: " + word);

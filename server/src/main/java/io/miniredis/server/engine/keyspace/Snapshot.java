@@ -44,13 +44,16 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
   }
 
   /**
-   * A large value as it was when this was made, which is read step by step while commands continue
-   * changing it. The methods are called under the lock that guards its changes.
+   * A large value as it was when saving began. Unless it is {@link Incremental}, it is shared with
+   * the keyspace (copy-on-write), and the sink writes it as a whole, without a lock.
    */
-  public interface Large {
-    /** Whether it can be read without a lock: then the sink writes it as a whole. */
-    boolean isShared();
+  public interface Large {}
 
+  /**
+   * A large value that is read step by step while commands continue changing it. The methods are
+   * called under the lock that guards its changes.
+   */
+  public interface Incremental extends Large {
     /** Reads until there are about the given bytes; returns whether it is complete. */
     boolean advance(long bytes);
 
@@ -66,7 +69,7 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
     /** Writes the images, and clears them, as they may be used again. */
     void write(int database, I images) throws IOException;
 
-    /** Writes a large value that is {@linkplain Large#isShared shared}. */
+    /** Writes a large value that is not {@link Incremental}. */
     default void write(int database, Large shared) throws IOException {
       throw new UnsupportedOperationException("a large value of a kind that was not asked for");
     }
@@ -264,7 +267,7 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
 
   private void write(Sink<I> sink, SnapshotShard part, Large large, KeptValue kept)
       throws IOException {
-    if (large.isShared()) {
+    if (!(large instanceof Incremental value)) {
       memory.checkRunning();
       sink.write(part.database(), large);
       return;
@@ -274,12 +277,12 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
       Images some;
       long pause;
       part.shard().yieldLock();
-      long locked = lock(part, large);
+      long locked = lock(part, value);
       try {
         long begin = System.nanoTime();
-        complete = large.advance(STEP_BYTES);
+        complete = value.advance(STEP_BYTES);
         pause = part.shard().isContended() ? System.nanoTime() - begin : 0;
-        some = large.take();
+        some = value.take();
       } finally {
         shards.unlock(locked);
       }
@@ -292,10 +295,10 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
   }
 
   /** Locks the shard in which a large value can change, or all if it may have moved. */
-  private long lock(SnapshotShard part, Large large) {
+  private long lock(SnapshotShard part, Incremental value) {
     long own = part.shardSet();
     shards.lock(own);
-    if (!large.hasMoved()) {
+    if (!value.hasMoved()) {
       return own;
     }
     shards.unlock(own);

@@ -81,30 +81,10 @@ final class KeySums implements Snapshot.Images {
         sums.add(current);
       }
     }
-
-    @Override
-    public boolean isShared() {
-      return true;
-    }
-
-    @Override
-    public boolean advance(long bytes) {
-      throw new UnsupportedOperationException("a shared value is hashed at once");
-    }
-
-    @Override
-    public Snapshot.Images take() {
-      throw new UnsupportedOperationException("a shared value is hashed at once");
-    }
-
-    @Override
-    public boolean hasMoved() {
-      return false;
-    }
   }
 
   /** A large value that is hashed in steps; an element early if it is about to change. */
-  private static final class Walked implements Snapshot.Large {
+  private static final class Walked implements Snapshot.Incremental {
     private record Walk(SnapshotIterator elements, Hasher hasher, Hasher taken) {}
 
     private final String type;
@@ -128,11 +108,6 @@ final class KeySums implements Snapshot.Images {
       return current.elements.ownsElements()
           ? Long.MAX_VALUE
           : current.hasher.deferredBytes() + current.taken.deferredBytes();
-    }
-
-    @Override
-    public boolean isShared() {
-      return false;
     }
 
     @Override
