@@ -67,43 +67,46 @@ final class DataDirectory {
   private final Path aofDirectory;
   private final String aofLock;
   final Path snapshotFile;
-  final @Nullable SnapshotHead snapshot;
-  final @Nullable StoredAof aof;
-  private final @Nullable SnapshotHead base;
+  final StoredData data;
   private final List<StrayFile> strays;
-  private final boolean isSnapshotAhead; // of an append-only file of the same version
-  private final boolean isAofCut;
 
-  DataDirectory(Config config, Disk disk, DataFileLocks locks, ValueLimits limits)
-      throws IOException {
+  private DataDirectory(Config config, Disk disk, DataFileLocks locks, StoredData data, List<StrayFile> strays) {
     this.config = config;
     this.disk = disk;
     this.locks = locks;
+    this.data = data;
+    this.strays = strays;
     snapshotFile = locks.snapshot();
     directory = locks.directory();
     raft = directory.resolve("raft");
+    aofDirectory = aofDirectory(config, directory);
+    aofLock = DataFileLocks.appendOnlyName(config.get(Settings.APPENDDIRNAME), config.get(Settings.APPENDFILENAME));
+  }
+
+  /**
+   * Finds the data files, and reads their headers.
+   *
+   * @throws DataException if a restore was interrupted
+   */
+  static DataDirectory scan(Config config, Disk disk, DataFileLocks locks, ValueLimits limits) throws IOException {
+    Path directory = locks.directory();
     if (disk.exists(directory.resolve(PendingRestore.INCOMPLETE))) {
       throw new DataException(
           directory.resolve(PendingRestore.INCOMPLETE),
           "mini-redis restore was interrupted. Run it again");
     }
-    aofDirectory = directory.resolve(config.get(Settings.APPENDDIRNAME)).normalize();
+    Path aofDirectory = aofDirectory(config, directory);
     String aofName = config.get(Settings.APPENDFILENAME);
-    aofLock = DataFileLocks.appendOnlyName(config.get(Settings.APPENDDIRNAME), aofName);
-    snapshot = disk.exists(snapshotFile) ? SnapshotHead.read(disk, snapshotFile, limits) : null;
-    aof = StoredAof.find(disk, aofDirectory, aofName);
+    StoredAof aof = StoredAof.find(disk, aofDirectory, aofName);
+    StoredData data = StoredData.read(disk, locks.snapshot(), aof, limits);
     List<Path> parts = aof == null ? List.of() : aof.parts();
-    base = parts.isEmpty() ? null : SnapshotHead.read(disk, parts.get(0), limits);
-    isSnapshotAhead =
-        snapshot != null
-            && !snapshot.isEmpty()
-            && aof != null
-            && base != null
-            && base.version() == snapshot.version()
-            && aof.appendedBytes(disk) < snapshot.appendedBytes();
-    isAofCut = isSnapshotAhead && aof != null && aof.showsCut(disk);
     Path backups = directory.resolve(config.get(Settings.BACKUPDIRNAME));
-    strays = new StrayFile.Search(disk, snapshotFile, aofDirectory, aofName, backups, parts).run();
+    List<StrayFile> strays = new StrayFile.Search(disk, locks.snapshot(), aofDirectory, aofName, backups, parts).run();
+    return new DataDirectory(config, disk, locks, data, strays);
+  }
+
+  private static Path aofDirectory(Config config, Path directory) {
+    return directory.resolve(config.get(Settings.APPENDDIRNAME)).normalize();
   }
 
   /**
@@ -130,16 +133,16 @@ final class DataDirectory {
       return Source.PRELOAD_FILE;
     }
     requireLinkTargets();
-    checkStrays(!appends && snapshot != null, appends);
-    if (appends && aof != null) {
-      requireCurrentAppendOnlyFile(aof);
-      warnOfLaterSnapshot(aof);
+    checkStrays(!appends && data.snapshot() != null, appends);
+    if (appends && data.aof() != null) {
+      requireCurrentAppendOnlyFile(data.aof());
+      warnOfLaterSnapshot(data.aof());
       return Source.APPEND_ONLY_FILE;
     }
-    if (aof != null && hasAppendOnlyData() && !isInUse(aofLock)) {
-      if (snapshot == null) {
+    if (data.aof() != null && data.hasAppendOnlyData() && !isInUse(aofLock)) {
+      if (data.snapshot() == null) {
         throw new DataException(
-            aof.path(),
+            data.aof().path(),
             "this append-only file has data, but appendonly is off and there is no snapshot. To"
                 + " load it, set appendonly yes; to start empty, move it out of "
                 + directory);
@@ -148,9 +151,9 @@ final class DataDirectory {
           "Loading {} and ignoring the append-only file {}, because appendonly is off. If that file"
               + " has the newer data, restart with appendonly yes before anything is written",
           snapshotFile,
-          aof.path());
+          data.aof().path());
     }
-    return snapshot == null ? Source.NOTHING : Source.SNAPSHOT;
+    return data.snapshot() == null ? Source.NOTHING : Source.SNAPSHOT;
   }
 
   /**
@@ -167,16 +170,16 @@ final class DataDirectory {
     if (isNew || strays.stream().anyMatch(stray -> stray.kind() == StrayFile.Kind.MISPLACED)) {
       checkStrays(false, true);
     }
-    boolean isAofInUse = hasAppendOnlyData() && isInUse(aofLock);
+    boolean isAofInUse = data.hasAppendOnlyData() && isInUse(aofLock);
     if (isNew
         && (isAofInUse
-            || (hasSnapshotData() && isInUse(String.valueOf(snapshotFile.getFileName()))))) {
+            || (data.hasSnapshotData() && isInUse(String.valueOf(snapshotFile.getFileName()))))) {
       throw new DataException(
           isAofInUse ? aofDirectory : snapshotFile,
           "another server is still writing this. Stop it, so that its last writes are imported too");
     }
     if (isNew && !PendingRestore.isIn(disk, directory)) {
-      chooseForFounder(appends);
+      chooseForBootstrap(appends);
     }
   }
 
@@ -185,17 +188,17 @@ final class DataDirectory {
    *
    * @throws DataException if the snapshot and the append-only file may each have the newer data
    */
-  Source forFounder(boolean appends) throws DataException {
-    Source source = chooseForFounder(appends);
-    if (source == Source.APPEND_ONLY_FILE && aof != null) {
-      warnOfLaterSnapshot(aof);
+  Source forBootstrap(boolean appends) throws DataException {
+    Source source = chooseForBootstrap(appends);
+    if (source == Source.APPEND_ONLY_FILE && data.aof() != null) {
+      warnOfLaterSnapshot(data.aof());
     }
     return source;
   }
 
-  private Source chooseForFounder(boolean appends) throws DataException {
+  private Source chooseForBootstrap(boolean appends) throws DataException {
     if (PendingRestore.isIn(disk, directory)) {
-      if (preloads() || hasSnapshotData() || hasAppendOnlyData()) {
+      if (preloads() || data.hasSnapshotData() || data.hasAppendOnlyData()) {
         throw new DataException(
             directory.resolve(PendingRestore.DIRECTORY),
             "there is other data beside this restored backup. Keep only one of them in "
@@ -206,19 +209,19 @@ final class DataDirectory {
     if (preloads()) {
       return Source.PRELOAD_FILE;
     }
-    if (aof == null || !hasAppendOnlyData()) {
-      return hasSnapshotData() ? Source.SNAPSHOT : Source.NOTHING;
+    if (data.aof() == null || !data.hasAppendOnlyData()) {
+      return data.hasSnapshotData() ? Source.SNAPSHOT : Source.NOTHING;
     }
-    if (snapshot == null || snapshot.isEmpty()) {
+    if (data.snapshot() == null || data.snapshot().isEmpty()) {
       return Source.APPEND_ONLY_FILE;
     }
-    if (isSnapshotNewer() && (!appends || !snapshot.group().isEmpty())) {
+    if (data.isSnapshotNewer() && (!appends || !data.snapshot().group().isEmpty())) {
       return Source.SNAPSHOT;
     }
-    requireCurrentAppendOnlyFile(aof);
-    if (!appends && !snapshot.hasVersion()) {
+    requireCurrentAppendOnlyFile(data.aof());
+    if (!appends && !data.snapshot().hasVersion()) {
       throw new DataException(
-          aof.path(),
+          data.aof().path(),
           "either this append-only file or "
               + snapshotFile
               + " may have the newer data. To import the append-only file, set appendonly yes; to"
@@ -239,19 +242,6 @@ final class DataDirectory {
         || !disk.list(raft.resolve("snapshots")).isEmpty();
   }
 
-  boolean hasSnapshotData() {
-    return snapshot != null && !snapshot.isEmpty();
-  }
-
-  boolean hasAppendOnlyData() {
-    if (aof == null) {
-      return false;
-    }
-    boolean hasBaseData =
-        base != null && !base.isEmpty() && aof.parts().get(0).toString().endsWith(".rdb");
-    return !aof.isAsCreated() || hasBaseData;
-  }
-
   /** A link to a volume that is not mounted looks like a missing file. */
   private void requireLinkTargets() throws DataException {
     for (Path path : List.of(snapshotFile, aofDirectory, raft)) {
@@ -267,14 +257,14 @@ final class DataDirectory {
    * @param needsAof whether a snapshot is no substitute for an append-only file
    */
   private void checkStrays(boolean onlyWarns, boolean needsAof) throws DataException {
-    boolean hasOwn = aof != null || (snapshot != null && !needsAof);
+    boolean hasOwn = data.aof() != null || (data.snapshot() != null && !needsAof);
     for (StrayFile stray : strays) {
       boolean fails =
           !onlyWarns
               && (stray.kind() == StrayFile.Kind.MISPLACED
                   || (stray.kind() == StrayFile.Kind.OTHER_NAME && !hasOwn));
       boolean matters =
-          stray.kind() != StrayFile.Kind.SET_ASIDE || (aof == null && snapshot == null);
+          stray.kind() != StrayFile.Kind.SET_ASIDE || (data.aof() == null && data.snapshot() == null);
       if (!matters || isInUse(stray.lock())) {
         continue;
       }
@@ -292,12 +282,12 @@ final class DataDirectory {
   }
 
   private void requireCurrentAppendOnlyFile(StoredAof stored) throws DataException {
-    if (snapshot == null || stored.parts().isEmpty()) {
+    if (data.snapshot() == null || stored.parts().isEmpty()) {
       return;
     }
     boolean hidesSnapshot =
-        hasSnapshotData() && !hasAppendOnlyData() && snapshot.version() != appendOnlyVersion();
-    if (hidesSnapshot || isSnapshotNewer()) {
+        data.hasSnapshotData() && !data.hasAppendOnlyData() && data.snapshot().version() != data.appendOnlyVersion();
+    if (hidesSnapshot || data.isSnapshotNewer()) {
       throw new DataException(
           snapshotFile,
           (hidesSnapshot
@@ -313,17 +303,17 @@ final class DataDirectory {
   }
 
   private void warnOfLaterSnapshot(StoredAof stored) {
-    if (isSnapshotAhead) {
+    if (data.isSnapshotAhead()) {
       LOG.warn(
           "The append-only file {} has lost its end, so {} may have newer data. To load that"
               + " instead, see docs/guides/recovery.md",
           stored.path(),
           snapshotFile);
     }
-    if (snapshot != null
+    if (data.snapshot() != null
         && !stored.parts().isEmpty()
-        && !snapshot.hasVersion()
-        && snapshot.createdMillis() > appendOnlyVersion()) {
+        && !data.snapshot().hasVersion()
+        && data.snapshot().createdMillis() > data.appendOnlyVersion()) {
       LOG.warn(
           "Loading the append-only file {}, although {} was written later. If appendonly was off"
               + " then, the snapshot has the newer data: stop the server with SHUTDOWN NOSAVE, and"
@@ -333,17 +323,12 @@ final class DataDirectory {
     }
   }
 
-  private boolean isSnapshotNewer() {
-    return (isSnapshotAhead && !isAofCut)
-        || (snapshot != null && versionOf(Source.SNAPSHOT) > appendOnlyVersion());
-  }
-
   /**
    * After a repaired append-only file was loaded: renames a snapshot that has changes which the
    * repair removed, since the next save would replace it.
    */
   void keepSnapshotThatIsAhead() throws IOException {
-    if (isSnapshotAhead) {
+    if (data.isSnapshotAhead()) {
       Path aside =
           AofTail.unusedName(
               disk, snapshotFile.resolveSibling(snapshotFile.getFileName() + ".newer"));
@@ -353,47 +338,4 @@ final class DataDirectory {
     }
   }
 
-  /** The {@linkplain DataVersions version} of a source; 0 if it is unknown. */
-  long versionOf(Source source) {
-    boolean isBaseOurs = base != null && base.hasVersion();
-    if (source == Source.APPEND_ONLY_FILE && base != null && isBaseOurs) {
-      return base.version();
-    }
-    if (source != Source.SNAPSHOT || snapshot == null) {
-      return 0;
-    }
-    if (snapshot.hasVersion()) {
-      return snapshot.version();
-    }
-    // Redis also saves beside its own append-only file, so the time counts only against ours.
-    return isBaseOurs && !needsNewBase() ? snapshot.createdMillis() : 0;
-  }
-
-  /**
-   * Whether Redis has continued our append-only file and saved beside it. The version of the base
-   * is then too low: without a rewrite, the next start would take that snapshot to be newer.
-   */
-  boolean needsNewBase() {
-    return aof != null
-        && !aof.isOurs()
-        && base != null
-        && base.hasVersion()
-        && snapshot != null
-        && !snapshot.hasVersion();
-  }
-
-  /** The highest version that a file here has, or may be taken to have. */
-  long highestVersion() {
-    long ofSnapshot = snapshot == null ? 0 : Math.max(snapshot.version(), snapshot.createdMillis());
-    return Math.max(ofSnapshot, appendOnlyVersion());
-  }
-
-  /** A file of Redis has no version, so the time of its last change stands in. */
-  private long appendOnlyVersion() {
-    if (base != null && base.hasVersion()) {
-      return base.version();
-    }
-    List<Path> parts = aof == null ? List.of() : aof.parts();
-    return parts.stream().mapToLong(part -> part.toFile().lastModified()).max().orElse(0);
-  }
 }

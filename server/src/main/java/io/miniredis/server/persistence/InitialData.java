@@ -57,11 +57,11 @@ public final class InitialData {
     this.disk = disk;
     found.checkForMember(appends);
     hasRaftLog = found.hasRaftLog();
-    if (found.snapshot != null && found.hasSnapshotData()) {
-      add(Source.SNAPSHOT, found.snapshotFile, List.of(found.snapshotFile), found.snapshot.group());
+    if (found.data.snapshot() != null && found.data.hasSnapshotData()) {
+      add(Source.SNAPSHOT, found.snapshotFile, List.of(found.snapshotFile), found.data.snapshot().group());
     }
-    if (found.aof != null && found.hasAppendOnlyData()) {
-      add(Source.APPEND_ONLY_FILE, found.aof.path(), found.aof.parts(), "");
+    if (found.data.aof() != null && found.data.hasAppendOnlyData()) {
+      add(Source.APPEND_ONLY_FILE, found.data.aof().path(), found.data.aof().parts(), "");
     }
     Path preload = persistence.backups().preloadFile();
     if (preload != null) {
@@ -77,7 +77,7 @@ public final class InitialData {
           restore.backup().manifest().origin().lineage());
     }
     try {
-      source = found.forFounder(appends);
+      source = found.forBootstrap(appends);
     } catch (DataException e) {
       problem = String.valueOf(e.getMessage()); // it matters only if the group is not founded yet
     }

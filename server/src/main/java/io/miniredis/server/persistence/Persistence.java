@@ -168,7 +168,7 @@ public final class Persistence {
         engine,
         this,
         disk,
-        new DataDirectory(engine.config(), disk, locks, engine.limits()),
+        DataDirectory.scan(engine.config(), disk, locks, engine.limits()),
         appendsAtStart);
   }
 
@@ -258,7 +258,7 @@ public final class Persistence {
     appendOnly = aof;
     engine.loading().begin(engine.clock().millis());
     try {
-      DataDirectory found = new DataDirectory(engine.config(), disk, locks, engine.limits());
+      DataDirectory found = DataDirectory.scan(engine.config(), disk, locks, engine.limits());
       DataDirectory.Source source = found.forServer(appendsAtStart);
       try {
         load(source, aof);
@@ -268,7 +268,7 @@ public final class Persistence {
       if (source == DataDirectory.Source.APPEND_ONLY_FILE) {
         found.keepSnapshotThatIsAhead();
       }
-      versions.loaded(found.highestVersion(), found.versionOf(source), engine.changes());
+      versions.loaded(found.data.highestVersion(), found.data.versionOf(source), engine.changes());
       if (source == DataDirectory.Source.PRELOAD_FILE) {
         versions.replaced();
       }
@@ -277,7 +277,7 @@ public final class Persistence {
       }
       if (!aof.isWanted()) { // the setting may have changed while loading
         aof.end();
-      } else if ((!aof.isOn() || found.needsNewBase()) && stage.get() != Stage.ENDED) {
+      } else if ((!aof.isOn() || found.data.needsNewBase()) && stage.get() != Stage.ENDED) {
         rewriteNow();
       }
       backups.enable(disk, jobs, bases());
