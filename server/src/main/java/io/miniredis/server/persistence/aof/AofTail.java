@@ -9,15 +9,21 @@ import java.nio.file.Path;
 /** The bytes of an append-only file from an offset on, which a start or a repair removes. */
 public record AofTail(Disk disk, Path file, long offset) {
   private static final int BUFFER = 64 << 10;
+  private static final int MAX_NUMBER = 10_000;
 
-  /** Returns the first of NAME.1, NAME.2, ... that does not exist. */
-  public static Path unusedName(Disk disk, Path name) {
-    for (int number = 1; ; number++) {
+  /**
+   * Returns the first of NAME.1, NAME.2, ... that does not exist.
+   *
+   * @throws IOException if there is none. A name that is too long to be looked up counts as taken
+   */
+  public static Path unusedName(Disk disk, Path name) throws IOException {
+    for (int number = 1; number <= MAX_NUMBER; number++) {
       Path numbered = name.resolveSibling(name.getFileName() + "." + number);
       if (!disk.exists(numbered)) {
         return numbered;
       }
     }
+    throw new IOException("no file named " + name + ".N can be created");
   }
 
   /** Whether an end of this file has been kept aside. */
