@@ -31,7 +31,7 @@ def launcher(build):
 
 
 def redis_tool(options, name):
-    """The program that lies beside redis-server, such as redis-benchmark for "benchmark"."""
+    """The program next to redis-server, such as redis-benchmark for "benchmark"."""
     server = pathlib.Path(shutil.which(options.redis) or options.redis).absolute()
     tool = server.with_name(server.name.replace("server", name))
     if not tool.exists():
@@ -57,7 +57,7 @@ def benchmarks_jar():
 
 
 def embedded_jar(build):
-    """The embedded jar of a clone, or the one that lies in the folder of an installation."""
+    """The embedded jar of a clone, or the one in the folder of an installation."""
     for folder in build / "distribution/embedded/target", build:
         for jar in folder.glob("mini-redis-embedded*.jar"):
             if not jar.stem.endswith(("-sources", "-javadoc", "-tests")):

@@ -5,7 +5,7 @@ Each server has a replica of its own kind on this machine. The master has keys o
   master has sent its snapshot. The receiver is redis-cli --rdb, since a replica that loads would compete for the cores.
 - Load: redis-benchmark overwrites the keys as fast as it can, from 50 connections, without and with a replica. The
   lag is the difference of both offsets, sampled ten times a second, and expressed as the time that the master needs
-  for so many bytes. The catch-up time begins when the load ends.
+  for this many bytes. The catch-up time begins when the load ends.
 - The move: the steps of docs/guides/migrating.md, from CLIENT PAUSE on Redis to the first write that a replication group of three commits.
 """
 import concurrent.futures, contextlib, itertools, pathlib, shutil, tempfile, time

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The classpath of Embed.java. It is no module of the build, which so needs no model. -->
+<!-- The classpath of Embed.java. It is not a module of the build, so the build needs no model. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.miniredis</groupId>

@@ -3,7 +3,7 @@
     xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
     xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <!-- For its versions. This is no module of the build: benchmarks/run asks it for a class path. -->
+  <!-- For its versions. This is not a module of the build: benchmarks/run asks it for a class path. -->
   <parent>
     <groupId>io.miniredis</groupId>
     <artifactId>mini-redis-parent</artifactId>

@@ -25,7 +25,7 @@ case $1 in
           set -- "$@" --dir "$PWD"
         fi
         [ -z "${REDISGEARS_ARGS-}" ] || echo 'REDISGEARS_ARGS has no effect: that module is not built in' >&2
-        set -f # the variables are split into words, but are no patterns for files
+        set -f # the variables are split into words, but not expanded as globs
         # shellcheck disable=SC2086
         set -- "$@" \
           ${REDISEARCH_ARGS:+--loadmodule redisearch.so $REDISEARCH_ARGS} \

@@ -24,7 +24,7 @@ stopping, grace_over = asyncio.Event(), asyncio.Event()
 
 
 async def handle(payload: bytes) -> None:
-    """Does the work, and must not block the event loop: here it waits so many seconds."""
+    """Does the work, and must not block the event loop: here it waits for the given number of seconds."""
     await asyncio.sleep(float(payload))
 
 

@@ -18,7 +18,7 @@ function event(emitter, name, test = () => true) {
   });
 }
 
-/** Resolves when so many of the worker's jobs have ended that way. */
+/** Resolves when the given number of the worker's jobs have ended that way. */
 function times(emitter, name, count) {
   let seen = 0;
   return event(emitter, name, () => ++seen === count);

@@ -317,7 +317,7 @@ public final class Async {
   }
 
   /**
-   * Waits until the condition {@code when} holds, or {@code time} has passed. A timeout is no
+   * Waits until the condition {@code when} holds, or {@code time} has passed. A timeout is not an
    * error.
    */
   public static <F extends Future<?>> WaitResult<F> wait(

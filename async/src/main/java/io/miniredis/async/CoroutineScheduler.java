@@ -88,7 +88,7 @@ final class CoroutineScheduler {
 
   /**
    * Ends a started task of a closed loop: its {@code finally} blocks run. A task that awaits again
-   * nevertheless stays suspended for ever.
+   * nevertheless stays suspended forever.
    */
   void unwind(ParkableThread from, Task<?> task) {
     Worker worker = task.worker;

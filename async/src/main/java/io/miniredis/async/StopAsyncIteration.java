@@ -1,6 +1,6 @@
 package io.miniredis.async;
 
-/** Signals the end of an {@link AsyncIterator}. It is no failure and has no stack trace. */
+/** Signals the end of an {@link AsyncIterator}. It is not a failure and has no stack trace. */
 public final class StopAsyncIteration extends Exception {
   private static final long serialVersionUID = 1;
 

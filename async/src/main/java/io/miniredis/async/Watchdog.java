@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Logs the stack of a coroutine or callback that blocks its loop, while it does: one that waits for
- * a lock may wait for ever, if the owner of the lock is another coroutine. It also logs when other
+ * a lock may wait forever, if the owner of the lock is another coroutine. It also logs when other
  * virtual threads keep all processors from the loop.
  *
  * <p>It runs on the thread that called {@code run}, and reads the loop's progress without a lock.

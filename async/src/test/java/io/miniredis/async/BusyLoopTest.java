@@ -31,7 +31,7 @@ class BusyLoopTest {
         .contains("the other thread ran");
   }
 
-  /** Runs a loop while a virtual thread calculates for ever. */
+  /** Runs a loop while a virtual thread calculates forever. */
   static final class BesideACalculation {
     private BesideACalculation() {}
 

@@ -111,7 +111,7 @@ class MainProgramTest {
   @Test
   void exitInACoroutineEndsTheProgramAtOnce() throws Exception {
     Launcher.Result result = ChildJvm.of(Exiting.class).tryRun();
-    // The shutdown hook would log this after waiting in vain.
+    // The shutdown hook would log this after a timeout.
     assertThat(result.output()).doesNotContain("has not exited yet");
     assertThat(result.status()).isEqualTo(3);
   }

@@ -86,7 +86,7 @@ final class MemoryQuota {
   }
 
   /**
-   * Notes that functions are no longer kept. It visits only their own values, so dropping all
+   * Records that functions are no longer kept. It visits only their own values, so dropping all
    * functions one by one takes linear time.
    */
   void dropped(Collection<LuaFunction> functions) {

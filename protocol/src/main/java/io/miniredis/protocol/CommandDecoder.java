@@ -372,7 +372,7 @@ public final class CommandDecoder {
   }
 
   /**
-   * Gives up a command that {@link #isWithinArguments}, and resets this decoder.
+   * Abandons a command that {@link #isWithinArguments}, and resets this decoder.
    *
    * @param received the bytes of the command so far, from its first one
    * @return the skipper for the bytes that follow

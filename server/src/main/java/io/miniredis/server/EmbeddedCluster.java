@@ -65,7 +65,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A method that changes the cluster returns when all nodes know the change, and so do {@link
  * MiniRedis#takeDown} and {@link MiniRedis#bringUp} of a node. One thread at a time may call these,
  * while any number of clients work. They throw {@link IllegalArgumentException} for a server that
- * is no node of this cluster.
+ * is not a node of this cluster.
  *
  * <p>Cluster mode is <b>experimental</b>: a minor release may change how the nodes behave.
  */
@@ -360,7 +360,7 @@ public final class EmbeddedCluster implements AutoCloseable {
    *
    * @param first the first slot, from 0
    * @param last the last slot, included; at most 16383
-   * @throws IllegalStateException if the target is no master, or a slot has none
+   * @throws IllegalStateException if the target is not a master, or a slot has none
    */
   public void moveSlots(int first, int last, MiniRedis target) {
     move(SlotSet.range(first, last), node(indexOf(target)));

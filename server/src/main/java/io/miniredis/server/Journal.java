@@ -140,7 +140,7 @@ public final class Journal {
   }
 
   /**
-   * Asserts that exactly so many commands match a pattern.
+   * Asserts that exactly this many commands match a pattern.
    *
    * @throws AssertionError also if the journal has {@linkplain #dropped dropped} commands
    */

@@ -377,8 +377,8 @@ public sealed interface MiniRedis extends AutoCloseable permits EmbeddedServer, 
 
     /**
      * Also listens for TLS, on a free port unless {@link #tlsPort} names one. The certificate is
-     * made on the spot, for localhost, 127.0.0.1 and ::1; clients need none. They connect to {@link
-     * MiniRedis#tlsUri}, with {@link MiniRedis#sslContext}.
+     * generated at run time, for localhost, 127.0.0.1 and ::1; clients need none. They connect to
+     * {@link MiniRedis#tlsUri}, with {@link MiniRedis#sslContext}.
      */
     public Builder tls() {
       tls = true;

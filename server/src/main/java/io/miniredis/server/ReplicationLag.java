@@ -56,8 +56,8 @@ public final class ReplicationLag {
    * Applies all writes that the master has answered so far, and waits for that. A pause or a delay
    * holds again afterwards.
    *
-   * @throws IllegalStateException if the server is no replica any more, or has not got the writes
-   *     within a minute; the message has the reason why the link is down
+   * @throws IllegalStateException if the server is no longer a replica, or has not received the
+   *     writes within a minute; the message has the reason why the link is down
    */
   public void catchUp() {
     StreamDelay delay = replica.delay();

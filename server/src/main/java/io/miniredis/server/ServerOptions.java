@@ -133,8 +133,8 @@ public abstract sealed class ServerOptions<B extends ServerOptions<B>>
   }
 
   /**
-   * Keeps a {@link Journal} of so many commands; 0 for none, which is the default. The setting
-   * {@code journal-max-bytes} bounds its size.
+   * Keeps a {@link Journal} of up to this many commands; 0 for none, which is the default. The
+   * setting {@code journal-max-bytes} bounds its size.
    */
   public B journal(int maxCommands) {
     return config("journal-max-len", Integer.toString(maxCommands));
@@ -177,7 +177,7 @@ public abstract sealed class ServerOptions<B extends ServerOptions<B>>
   /**
    * As {@link #heapLimit(long)}, with a unit of redis.conf: {@code "64mb"}, {@code "1gb"}.
    *
-   * @throws IllegalArgumentException also if the text is no size
+   * @throws IllegalArgumentException also if the text is not a valid size
    */
   public B heapLimit(String size) {
     long bytes = SettingNumbers.bytes(size);

@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * The state of a {@linkplain MiniRedis#snapshot server}, a {@linkplain
  * EmbeddedReplicationGroup#snapshot replication group} or a {@linkplain EmbeddedCluster#snapshot
- * cluster} at one moment. It is immutable and can be restored any number of times. It lies in the
- * program's heap, and outlives its server.
+ * cluster} at one moment. It is immutable and can be restored any number of times. It is kept on
+ * the heap, and outlives its server.
  *
  * <p>It has the keys of all types with their consumer groups and jobs, search indexes with their
  * aliases and dictionaries, functions, cached scripts, users and settings. Times are relative: a

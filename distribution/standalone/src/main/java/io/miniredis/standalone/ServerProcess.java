@@ -115,7 +115,9 @@ final class ServerProcess {
     }
   }
 
-  /** Logs a warning of the start. Whoever waits for a daemon sees it despite a log file. */
+  /**
+   * Logs a warning of the start. The process that waits for a daemon sees it even with a log file.
+   */
   private void warnCaller(String warning) {
     log.warn(warning);
     if (Daemon.isThisProcess() && !config.path(Settings.LOGFILE).isEmpty()) {

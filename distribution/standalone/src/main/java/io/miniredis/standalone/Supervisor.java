@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The service manager that waits for this process (setting {@code supervised}): systemd, by the
- * protocol of sd_notify(3). A manager that cannot be told of the start would wait in vain, so the
+ * protocol of sd_notify(3). A manager that cannot be told of the start would wait forever, so the
  * start fails.
  *
  * @param socket the value of NOTIFY_SOCKET; empty if there is no manager

@@ -36,7 +36,7 @@ final class EventLoopLag {
     try {
       loop.execute(this::arrived);
     } catch (RejectedExecutionException e) {
-      // the loop has ended: the task waits for ever, and so the loop counts as stuck
+      // the loop has ended: the task waits forever, and so the loop counts as stuck
     }
   }
 

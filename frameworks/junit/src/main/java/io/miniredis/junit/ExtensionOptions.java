@@ -90,7 +90,7 @@ public abstract sealed class ExtensionOptions<B extends ExtensionOptions<B>>
     return option(options -> options.journal());
   }
 
-  /** Keeps a {@link Journal} of so many commands; 0 turns it off. */
+  /** Keeps a {@link Journal} of up to this many commands; 0 turns it off. */
   public B journal(int maxCommands) {
     return option(options -> options.journal(maxCommands));
   }

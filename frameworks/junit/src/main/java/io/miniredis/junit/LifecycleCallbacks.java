@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
  * <p>A class or a test begins before its instance is constructed, since constructors and field
  * initializers create clients. With {@code PER_CLASS} that is before {@code beforeAll}, and
  * otherwise before {@code beforeEach}. These two callbacks remain for an extension in an instance
- * field, and for JUnit before 5.12, which tells a constructor's callback nothing of the test.
+ * field, and for JUnit before 5.12, which does not pass the test to a constructor's callback.
  */
 abstract class LifecycleCallbacks
     implements TestInstancePreConstructCallback,

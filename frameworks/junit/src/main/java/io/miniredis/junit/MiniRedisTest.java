@@ -48,7 +48,7 @@ public @interface MiniRedisTest {
   /** The port to listen on; 0 for a free one. A port that is taken fails the class. */
   int port() default 0;
 
-  /** Whether the server also listens for TLS, with a certificate that is made on the spot. */
+  /** Whether the server also listens for TLS, with a generated certificate. */
   boolean tls() default false;
 
   /**

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * @param value the value, with placeholders such as {@code {uri}}
  */
 record PropertyTemplate(String name, String value) {
-  /** Spring's own placeholders and expressions are none of ours. */
+  /** Spring's own placeholders and expressions are left to Spring. */
   private static final Pattern PLACEHOLDER = Pattern.compile("(?<![$#])\\{([a-zA-Z]+)}");
 
   /**

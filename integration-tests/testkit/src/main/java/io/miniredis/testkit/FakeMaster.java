@@ -9,7 +9,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Sends each replica the same bytes, whatever it asks, and then repeats others for ever. */
+/** Sends each replica the same bytes, whatever it asks, and then repeats others forever. */
 public final class FakeMaster implements AutoCloseable {
   /** The replies to a replica up to its PSYNC. */
   public static final String HANDSHAKE = "+PONG\r\n+OK\r\n+OK\r\n+OK\r\n";

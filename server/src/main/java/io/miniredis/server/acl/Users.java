@@ -275,7 +275,7 @@ public final class Users {
     return new User(DEFAULT, all).toLine();
   }
 
-  /** Notes that the configuration has a line for the default user. */
+  /** Records that the configuration has a line for the default user. */
   void defaultIsDefined() {
     isDefaultDefined = true;
   }

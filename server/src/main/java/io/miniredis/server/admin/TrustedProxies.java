@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 
 /**
  * Finds the address of a browser behind proxies. Each proxy appends its peer to {@code
- * X-Forwarded-For}, and the browser may have sent any beginning. So the list is read from its end,
- * up to the first address that is no trusted proxy.
+ * X-Forwarded-For}, and the browser can forge the start of the list. So the list is read from its
+ * end, up to the first address that is not a trusted proxy.
  */
 final class TrustedProxies {
   private static final Pattern WITH_PORT = Pattern.compile("([\\d.]+):\\d+|\\[(.*)](?::\\d+)?");

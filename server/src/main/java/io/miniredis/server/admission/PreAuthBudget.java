@@ -277,7 +277,7 @@ public final class PreAuthBudget {
       enforce();
     }
 
-    /** Ends the reservation, of which so many bytes stay in use. */
+    /** Releases the reservation, except for the given bytes, which stay in use. */
     public void endReservation(long keptBytes) {
       synchronized (PreAuthBudget.this) {
         unreserve();

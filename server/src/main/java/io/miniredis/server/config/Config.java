@@ -249,7 +249,7 @@ public final class Config {
     rewrite(false);
   }
 
-  /** As {@link #rewrite()}; {@code withDefaults} writes every setting anew. */
+  /** As {@link #rewrite()}; {@code withDefaults} rewrites every setting. */
   public void rewrite(boolean withDefaults) {
     if (file == null) {
       throw new ConfigException("ERR The server is running without a config file");

@@ -51,7 +51,7 @@ final class ConfigRewriter {
    * @param old the current contents, empty if the file does not exist
    * @param users the lines that define users; null keeps those of the file
    * @param secretsFromFiles the settings that {@code _FILE} variables set
-   * @param withDefaults whether every setting is written anew
+   * @param withDefaults whether every setting is rewritten
    */
   static byte[] rewrite(
       Path file,

@@ -225,7 +225,7 @@ public final class BlockedClientRunner {
       }
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
       LOG.error("Closing blocked client {}, which cannot be served", blockedClient.session.id(), e);
-      sessionRegistry.kill(blockedClient.session); // it would stay blocked for ever
+      sessionRegistry.kill(blockedClient.session); // it would stay blocked forever
     } finally {
       finish();
     }

@@ -270,7 +270,7 @@ public final class Call extends Arguments {
    * As {@link #offload(Callable)}, for a command that {@link #mayWait} and chooses when and where
    * its work runs. A command that has changed data before must ask {@link #isResumed} first.
    *
-   * @param executor must run the work sooner or later, or throw
+   * @param executor must eventually run the work, or throw
    * @param ifAbandoned runs if the client leaves, or if the command is refused when it runs again;
    *     null for work that goes on
    */
@@ -756,7 +756,9 @@ public final class Call extends Arguments {
     changed(arg, event, propagation.changed ? 0 : 1);
   }
 
-  /** Announces a change that counts so many times for save points: once for each element or key. */
+  /**
+   * Announces a change, with the count that it adds towards save points: one per element or key.
+   */
   public void changed(int arg, KeyspaceEvent event, long count) {
     announce(arg, event, count);
     if (arg != packed) { // a string is accounted for when it is set
@@ -769,7 +771,7 @@ public final class Call extends Arguments {
     changed(arg, event, subkeys, propagation.changed ? 0 : 1);
   }
 
-  /** Announces changed fields, which count so many times for save points. */
+  /** Announces changed fields, with the count that they add towards save points. */
   public void changed(int arg, KeyspaceEvent event, Subkeys subkeys, long count) {
     announce(arg, event, count);
     if (subkeys != Subkeys.IGNORED) {

@@ -72,8 +72,8 @@ public final class CallMemory {
   }
 
   /**
-   * Admits data that a command adds although it is no write that grows: a script, a user, a
-   * consumer.
+   * Admits data that a command adds although it is not flagged as a write that grows: a script, a
+   * user, a consumer.
    *
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */

@@ -94,7 +94,7 @@ public final class ClusterGate {
     waits = false;
     checked = false;
     if (runsQueued(session, row.spec)) {
-      return null; // a redirection of EXEC is no EXECABORT: the second check replies
+      return null; // a redirection of EXEC is not an EXECABORT: the second check replies
     }
     examine(session, row, call);
     String refusal = admit(session);

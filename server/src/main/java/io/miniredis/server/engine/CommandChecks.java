@@ -240,7 +240,10 @@ public final class CommandChecks {
     return delayed;
   }
 
-  /** Holds a write back if a snapshot that has priority lacks the room to copy so many bytes. */
+  /**
+   * Holds a write back if a snapshot that has priority lacks the room to copy the given number of
+   * bytes.
+   */
   boolean holdsChangeOf(Session session, long bytes) {
     return pausedCommands.holdWhile(
         session, HoldReason.SNAPSHOT, () -> snapshots.holdsChangeOf(bytes));

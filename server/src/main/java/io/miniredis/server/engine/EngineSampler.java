@@ -50,7 +50,7 @@ record EngineSampler(
     return address.endsWith(":0") && address.matches("([\\d.]+|\\[.*]):0");
   }
 
-  /** Whoever watches the load sends these all the time. They would hide that of a quiet server. */
+  /** Monitoring tools send these constantly. They would hide that of a quiet server. */
   private static boolean isMonitoring(String command) {
     return Stream.of("hello", "info", "client|", "slowlog|", "latency|", "config|", "cluster|")
         .anyMatch(command::startsWith);

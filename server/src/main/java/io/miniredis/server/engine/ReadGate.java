@@ -42,8 +42,8 @@ public final class ReadGate {
   }
 
   /**
-   * Waits a few seconds at most until a member of a group has all acknowledged writes. The caller
-   * is no event loop, and holds no locks of shards. A single server passes at once.
+   * Waits a few seconds at most until a member of a group has all acknowledged writes. Must not be
+   * called on an event loop, or with a shard locked. A single server passes at once.
    */
   public @Nullable String awaitCurrent() {
     ClusterRouting group = cluster.get();

@@ -17,7 +17,7 @@ public interface ScriptCommands {
   /** Begins the commands of another script. */
   void beginScript();
 
-  /** The time in microseconds since the epoch. It stands still while a script runs. */
+  /** The time in microseconds since the epoch. It is frozen while a script runs. */
   long micros();
 
   /** Whether memory was exhausted when the running script began. */

@@ -109,7 +109,7 @@ public interface FaultScope {
    */
   Fault cutReplyAfter(int bytes);
 
-  /** Sends the reply in pieces of so many bytes, each with its own write. */
+  /** Sends the reply in chunks of the given size in bytes, each with its own write. */
   Fault replyInPieces(int bytes);
 
   /** Sends the reply in pieces, with a pause between them by the server's clock. */

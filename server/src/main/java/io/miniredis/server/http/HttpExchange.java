@@ -11,7 +11,7 @@ import java.util.List;
  * writes closes the connection.
  */
 public interface HttpExchange extends AutoCloseable {
-  /** The bytes of a body that can be read without blocking, if it has so many. */
+  /** The bytes of a body that can be read without blocking, if it is that long. */
   int BUFFERED_BODY_BYTES = 16 * 1024;
 
   String method();

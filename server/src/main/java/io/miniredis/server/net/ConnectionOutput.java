@@ -300,7 +300,7 @@ final class ConnectionOutput {
         : (writes + handler.waitingWrites()) * WRITE_OVERHEAD + handler.chunkBytes();
   }
 
-  /** TLS queues the writes for a slow peer, and tells only their bytes. So this is an estimate. */
+  /** TLS queues the writes for a slow peer, and reports only their size. So this is an estimate. */
   private long writesInTls() {
     long bytes = secure ? pendingDirect() : 0;
     if (bytes == 0) {

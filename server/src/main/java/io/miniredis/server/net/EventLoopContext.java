@@ -70,7 +70,7 @@ final class EventLoopContext {
     return new AdaptiveRecvByteBufAllocator(MIN_READ, MIN_READ, MAX_READ).maxMessagesPerRead(1);
   }
 
-  /** Notes that the loop works for a client, until {@link #endWork} or the next flush. */
+  /** Records that the loop works for a client, until {@link #endWork} or the next flush. */
   void beginWork() {
     if (balancer != null && load.isIdle()) {
       load.begin(balancer.nanos());
@@ -120,7 +120,7 @@ final class EventLoopContext {
     return bytes <= READ_BUFFER ? readBuffer : new byte[bytes];
   }
 
-  /** Whether so many bytes fit into the loop's own buffer. */
+  /** Whether this many bytes fit into the loop's own buffer. */
   static boolean hasRoomFor(int bytes) {
     return bytes <= READ_BUFFER;
   }

@@ -107,7 +107,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
   private @Nullable Request decodeHead() throws ProtocolException {
     int from = input.readerIndex();
-    if (input.isReadable()) { // a client of TLS or RESP would wait for ever
+    if (input.isReadable()) { // a client of TLS or RESP would wait forever
       HttpRequestHead.require(Character.isLetter(input.getByte(from)), "not an HTTP request");
     }
     for (; scanned + Integer.BYTES <= input.readableBytes(); scanned++) {

@@ -91,7 +91,7 @@ final class HttpRequestBody extends InputStream {
     return next == Next.NOTHING && remaining == 0;
   }
 
-  /** Notes that no more input will come. */
+  /** Records that no more input will come. */
   synchronized void abort() {
     aborted = true;
     notifyAll();

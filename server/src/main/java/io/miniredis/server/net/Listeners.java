@@ -159,7 +159,7 @@ final class Listeners {
     }
   }
 
-  /** Gives up the ports from which the server has moved. */
+  /** Releases the ports that the server no longer uses. */
   void endReservations() {
     reservations.forEach(PortReservation::close);
   }

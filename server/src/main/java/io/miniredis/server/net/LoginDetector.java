@@ -3,8 +3,9 @@ package io.miniredis.server.net;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Tells from a server's replies whether its client has authenticated. Until then each reply is one
- * line: an error, or {@code +RESET}. The {@code +OK} of QUIT counts as a login, but is the last.
+ * Detects from a server's replies whether its client has authenticated. Until then each reply is
+ * one line: an error, or {@code +RESET}. The {@code +OK} of QUIT counts as a login, but is the
+ * last.
  */
 final class LoginDetector {
   private static final String RESET = "+R";

@@ -68,7 +68,7 @@ final class LoopBalancer {
     long now = clock.nanos();
     double elapsed = (double) (now - sampled);
     if (elapsed <= 0) {
-      return; // a test's clock stands still
+      return; // a test's clock may be frozen
     }
     sampled = now;
     double busiest = 0;

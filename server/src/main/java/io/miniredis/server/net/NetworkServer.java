@@ -498,7 +498,7 @@ public final class NetworkServer implements AutoCloseable {
     }
   }
 
-  /** As {@link Accepted}, for a channel that is no socket. */
+  /** As {@link Accepted}, for a channel that is not a socket. */
   private final class AcceptedConsole extends ChannelInitializer<Channel> {
     @Override
     protected void initChannel(Channel channel) {

@@ -60,7 +60,7 @@ final class OpenFileLimit {
     return files;
   }
 
-  /** The number of unauthenticated connections that fit beside so many clients. */
+  /** The number of unauthenticated connections that fit alongside the given number of clients. */
   long unauthenticatedBeside(int clients) {
     return Math.min(Integer.MAX_VALUE, Math.max(0, maxClients - clients))
         + MIN_UNAUTHENTICATED / perClient;

@@ -26,7 +26,7 @@ public final class PortReservation implements AutoCloseable {
 
   private final List<Socket> sockets = new ArrayList<>();
 
-  /** Reserves ports that were just closed; 0 is none. A port that stays in use is left out. */
+  /** Reserves ports that were just closed; 0 is ignored. A port that stays in use is left out. */
   public PortReservation(int... ports) {
     long deadline = System.nanoTime() + MAX_WAIT_NANOS;
     for (int port : ports) {

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.LongAdder;
  * round submits one more task to every loop, after all others. If no other task was submitted
  * meanwhile, the loops are idle.
  *
- * <p>The number of rounds is limited, since busy clients can cause tasks for ever; their commands
+ * <p>The number of rounds is limited, since busy clients can cause tasks forever; their commands
  * are concurrent with the caller anyway.
  */
 final class QuiescenceBarrier {

@@ -221,8 +221,8 @@ public final class BackupScheduler {
   // ---- one backup
 
   /**
-   * Writes a backup now, after a running one, and returns its directory once it is verified. The
-   * caller is no event loop, and holds no locks of shards.
+   * Writes a backup now, after a running one, and returns its directory once it is verified. Must
+   * not be called on an event loop, or with a shard locked.
    *
    * @throws CommandError if the server has no place for backups
    */
@@ -382,7 +382,7 @@ public final class BackupScheduler {
 
   // ---- the directory
 
-  /** A group that has lost its log and begun anew must not push out the backups of its data. */
+  /** A group that has lost its log and started over must not push out the backups of its data. */
   private void deleteOldest(BackupDirectory directory, String lineage) throws IOException {
     List<Path> intact = new ArrayList<>();
     for (Path path : scan(directory)) {
@@ -432,7 +432,8 @@ public final class BackupScheduler {
         }
       } catch (DataException e) {
         damaged.add(path);
-        LOG.error("{}. This backup is damaged and will be ignored: delete it", FileErrors.describe(e));
+        LOG.error(
+            "{}. This backup is damaged and will be ignored: delete it", FileErrors.describe(e));
       } catch (IOException e) {
         LOG.warn("Ignoring the backup {}, which cannot be read: {}", path, FileErrors.describe(e));
       }

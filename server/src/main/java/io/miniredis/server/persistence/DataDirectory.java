@@ -18,12 +18,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What a start finds in {@code dir}, and the one place that decides what it loads. A start loads
- * the data that lies there, or fails with a line that names the file and what to do. It never
+ * the data that it finds there, or fails with a line that names the file and what to do. It never
  * serves an empty or older state beside it, and it changes no file to decide.
  *
  * <pre>
- * on disk                    server or replica,  server or replica,  member without
- *                            appendonly no       appendonly yes      a founded group
+ * on disk                    server or replica,  server or replica,  new member, before
+ *                            appendonly no       appendonly yes      bootstrap
  * nothing                    empty               empty               empty
  * snapshot                   snapshot            snapshot            snapshot
  * append-only file           FAILS               append-only file    append-only file
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link InitialData} has the files that the group must then know.
  * </ol>
  *
- * <p>A member founds its group with a {@link PendingRestore}, if it has no other data.
+ * <p>A member bootstraps its group from a {@link PendingRestore}, if it has no other data.
  *
  * <p>{@code preload-file} is the operator's choice, and overrides all but a Raft log. Files without
  * any data do not count, nor do those that another running server has locked.
@@ -70,7 +70,8 @@ final class DataDirectory {
   final StoredData data;
   private final List<StrayFile> strays;
 
-  private DataDirectory(Config config, Disk disk, DataFileLocks locks, StoredData data, List<StrayFile> strays) {
+  private DataDirectory(
+      Config config, Disk disk, DataFileLocks locks, StoredData data, List<StrayFile> strays) {
     this.config = config;
     this.disk = disk;
     this.locks = locks;
@@ -80,7 +81,9 @@ final class DataDirectory {
     directory = locks.directory();
     raft = directory.resolve("raft");
     aofDirectory = aofDirectory(config, directory);
-    aofLock = DataFileLocks.appendOnlyName(config.get(Settings.APPENDDIRNAME), config.get(Settings.APPENDFILENAME));
+    aofLock =
+        DataFileLocks.appendOnlyName(
+            config.get(Settings.APPENDDIRNAME), config.get(Settings.APPENDFILENAME));
   }
 
   /**
@@ -88,7 +91,8 @@ final class DataDirectory {
    *
    * @throws DataException if a restore was interrupted
    */
-  static DataDirectory scan(Config config, Disk disk, DataFileLocks locks, ValueLimits limits) throws IOException {
+  static DataDirectory scan(Config config, Disk disk, DataFileLocks locks, ValueLimits limits)
+      throws IOException {
     Path directory = locks.directory();
     if (disk.exists(directory.resolve(PendingRestore.INCOMPLETE))) {
       throw new DataException(
@@ -101,7 +105,8 @@ final class DataDirectory {
     StoredData data = StoredData.read(disk, locks.snapshot(), aof, limits);
     List<Path> parts = aof == null ? List.of() : aof.parts();
     Path backups = directory.resolve(config.get(Settings.BACKUPDIRNAME));
-    List<StrayFile> strays = new StrayFile.Search(disk, locks.snapshot(), aofDirectory, aofName, backups, parts).run();
+    List<StrayFile> strays =
+        new StrayFile.Search(disk, locks.snapshot(), aofDirectory, aofName, backups, parts).run();
     return new DataDirectory(config, disk, locks, data, strays);
   }
 
@@ -112,7 +117,7 @@ final class DataDirectory {
   /**
    * Decides for a single server, which may be a replica, and logs what it leaves out.
    *
-   * @throws DataException if it would start without data that lies here
+   * @throws DataException if it would start without data that is in this directory
    */
   Source forServer(boolean appends) throws IOException {
     if (hasRaftLog()) {
@@ -157,9 +162,9 @@ final class DataDirectory {
   }
 
   /**
-   * Checks the directory of a member, whether or not its group is founded.
+   * Checks the directory of a member, whether or not its group is bootstrapped.
    *
-   * @throws DataException if it has data that no founder could load
+   * @throws DataException if it has data that a bootstrap could not load
    */
   void checkForMember(boolean appends) throws IOException {
     if (preloads()) {
@@ -184,7 +189,7 @@ final class DataDirectory {
   }
 
   /**
-   * Decides for a member whose group is not founded yet.
+   * Decides for a member whose group is not bootstrapped yet.
    *
    * @throws DataException if the snapshot and the append-only file may each have the newer data
    */
@@ -264,7 +269,8 @@ final class DataDirectory {
               && (stray.kind() == StrayFile.Kind.MISPLACED
                   || (stray.kind() == StrayFile.Kind.OTHER_NAME && !hasOwn));
       boolean matters =
-          stray.kind() != StrayFile.Kind.SET_ASIDE || (data.aof() == null && data.snapshot() == null);
+          stray.kind() != StrayFile.Kind.SET_ASIDE
+              || (data.aof() == null && data.snapshot() == null);
       if (!matters || isInUse(stray.lock())) {
         continue;
       }
@@ -286,7 +292,9 @@ final class DataDirectory {
       return;
     }
     boolean hidesSnapshot =
-        data.hasSnapshotData() && !data.hasAppendOnlyData() && data.snapshot().version() != data.appendOnlyVersion();
+        data.hasSnapshotData()
+            && !data.hasAppendOnlyData()
+            && data.snapshot().version() != data.appendOnlyVersion();
     if (hidesSnapshot || data.isSnapshotNewer()) {
       throw new DataException(
           snapshotFile,
@@ -337,5 +345,4 @@ final class DataDirectory {
       LOG.warn("Keeping the snapshot as {}", aside);
     }
   }
-
 }

@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
  *
  * <p>The times of the files cannot tell: a copy loses them, and every shutdown writes a snapshot
  * after the last append. A version is a time in milliseconds, so that the files of different
- * servers compare too, but it never falls below one that lies in the directory.
+ * servers compare too, but it never falls below one found in the directory.
  *
  * <p>For the thread that starts the server, and then for one {@linkplain PersistenceJobs job} at a
  * time.

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The data files that a member of a replication group or a shard has found beside its Raft log, at
- * its start. A new group imports one of them. A founded group must know them all: it has begun with
- * them, or written them itself.
+ * its start. A new group imports one of them. A bootstrapped group must know them all: it started
+ * from them, or wrote them itself.
  */
 public final class InitialData {
   private static final Logger LOG = LoggerFactory.getLogger(InitialData.class);
@@ -58,7 +58,11 @@ public final class InitialData {
     found.checkForMember(appends);
     hasRaftLog = found.hasRaftLog();
     if (found.data.snapshot() != null && found.data.hasSnapshotData()) {
-      add(Source.SNAPSHOT, found.snapshotFile, List.of(found.snapshotFile), found.data.snapshot().group());
+      add(
+          Source.SNAPSHOT,
+          found.snapshotFile,
+          List.of(found.snapshotFile),
+          found.data.snapshot().group());
     }
     if (found.data.aof() != null && found.data.hasAppendOnlyData()) {
       add(Source.APPEND_ONLY_FILE, found.data.aof().path(), found.data.aof().parts(), "");
@@ -79,7 +83,8 @@ public final class InitialData {
     try {
       source = found.forBootstrap(appends);
     } catch (DataException e) {
-      problem = String.valueOf(e.getMessage()); // it matters only if the group is not founded yet
+      problem =
+          String.valueOf(e.getMessage()); // it matters only if the group is not bootstrapped yet
     }
   }
 

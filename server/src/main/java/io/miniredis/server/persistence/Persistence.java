@@ -411,8 +411,8 @@ public final class Persistence {
 
   /**
    * Keeps the changes that a failing disk does not take from filling the heap. For a replica, which
-   * cannot refuse its master's writes: beyond a limit they are dropped, and the file is written
-   * anew when the disk works. The caller must not hold locks of shards.
+   * cannot refuse its master's writes: beyond a limit they are dropped, and the file is rewritten
+   * once the disk recovers. The caller must not hold locks of shards.
    *
    * @return false if there are too many, and a running job keeps them from being dropped for now
    */
@@ -687,7 +687,7 @@ public final class Persistence {
    * more. While the server is still {@linkplain #start starting} this does nothing: {@code start}
    * then cleans up.
    *
-   * @param patienceMillis how long the disk may stall before it is given up
+   * @param patienceMillis how long the disk may stall before the wait is abandoned
    * @return whether all data is written; failures are logged
    */
   public boolean end(long patienceMillis) {
@@ -743,7 +743,7 @@ public final class Persistence {
    * Writes the final snapshot, and cancels a running background job.
    *
    * @param patienceMillis how long the disk may stall, or a running command delay the snapshot,
-   *     before it is given up
+   *     before the snapshot is aborted
    * @return the result; a failure is logged
    */
   public FinalSaveResult saveAtEnd(long patienceMillis) {

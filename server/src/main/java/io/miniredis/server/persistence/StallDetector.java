@@ -18,7 +18,7 @@ record StallDetector(Disk disk) {
    * Runs work on a thread of its own, and waits for it, even if interrupted.
    *
    * @param loss the error to log if the work does not complete
-   * @param patienceMillis how long the disk may make no progress before it is given up
+   * @param patienceMillis how long the disk may make no progress before it counts as stalled
    */
   FinalSaveResult runWithTimeout(BooleanSupplier work, String loss, long patienceMillis) {
     FutureTask<Boolean> task = new FutureTask<>(work::getAsBoolean);

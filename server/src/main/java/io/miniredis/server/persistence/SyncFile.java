@@ -67,7 +67,8 @@ public final class SyncFile implements AutoCloseable {
   }
 
   /**
-   * Checks that so many bytes fit, so that a file which is bound to fail does not fill the disk.
+   * Checks that the given number of bytes fits, so that a file which is bound to fail does not fill
+   * the disk.
    */
   public void requireRoom(long bytes) throws StorageException {
     long usable = directory.toFile().getUsableSpace();

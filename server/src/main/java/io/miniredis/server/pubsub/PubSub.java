@@ -89,7 +89,7 @@ public final class PubSub {
     eventGate = gate;
   }
 
-  /** Reports that a gate holds so much that publishers should pause, or that this has ended. */
+  /** Reports that a gate holds enough data that publishers should pause, or that this has ended. */
   public void gateCongested(boolean congested) {
     if (congested) {
       backpressure.loopCongested();

@@ -74,7 +74,7 @@ final class MasterStream implements AutoCloseable {
   /**
    * Returns the whole units among the first bytes; they may be none.
    *
-   * @throws UnusableDataException at bytes that are no command of this server, once the units
+   * @throws UnusableDataException at bytes that are not a command of this server, once the units
    *     before them are consumed
    */
   ByteBuffer units(int limit) throws UnusableDataException {

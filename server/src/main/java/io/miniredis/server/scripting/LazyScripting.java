@@ -86,7 +86,8 @@ public final class LazyScripting implements FunctionStore {
   }
 
   /**
-   * Caches a script from a log. Its clients can load it again, so a lack of memory is no failure.
+   * Caches a script from a log. Its clients can load it again, so a lack of memory is not a
+   * failure.
    */
   public void addIfPossible(byte[] source) {
     try {

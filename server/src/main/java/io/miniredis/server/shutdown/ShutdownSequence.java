@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  * callers wait for its outcome. An interrupt loses no data.
  *
  * <p>{@code shutdown-timeout} limits the wait for replicas, and then the other steps together: a
- * script or a command may take a third of it, and the disk may stall for the rest. A slow disk that
- * makes progress is not given up, since that would lose intact data.
+ * script or a command may take a third of it, and the disk may stall for the rest. It keeps waiting
+ * for a slow disk that makes progress, since stopping would lose intact data.
  */
 public final class ShutdownSequence {
   private static final Logger LOG = LoggerFactory.getLogger(ShutdownSequence.class);
@@ -71,7 +71,7 @@ public final class ShutdownSequence {
             engine.sessionRegistry(), engine.pausedCommands(), engine.busy(), network.eventLoops());
   }
 
-  /** Has an action run when everything else has ended. */
+  /** Registers an action that runs after everything else has stopped. */
   public void endWith(Runnable action) {
     Runnable earlier = last;
     last =
@@ -92,7 +92,7 @@ public final class ShutdownSequence {
   }
 
   /**
-   * The wait for replicas. Whoever removes it from {@link #waiting} decides how it ends.
+   * The wait for replicas. The thread that removes it from {@link #waiting} decides how it ends.
    *
    * @param outcome of its shutdown
    */

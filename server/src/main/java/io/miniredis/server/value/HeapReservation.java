@@ -28,7 +28,7 @@ public final class HeapReservation {
     return new HeapReservation(bytes -> {});
   }
 
-  /** Lets so many bytes pass without a reservation, also when the server is full. */
+  /** Allows this many bytes without a reservation, also when the server is full. */
   public HeapReservation withFree(long bytes) {
     free = bytes;
     return this;

@@ -21,10 +21,10 @@ public final class ValueLimits {
 
   public volatile int listCompressDepth;
 
-  /** Maximum bytes of a stream's block; 0 is no limit. */
+  /** Maximum bytes of a stream's block; 0 means no limit. */
   public volatile long streamNodeMaxBytes = 4096;
 
-  /** Maximum entries of a stream's block; 0 is no limit. */
+  /** Maximum entries of a stream's block; 0 means no limit. */
   public volatile long streamNodeMaxEntries = 100;
 
   /** Seconds for which a stream remembers a producer's message by default. */

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A start loads the data that lies in its directory, or fails with a line that names the file. */
+/** A start loads the data in its directory, or fails with a line that names the file. */
 class DataDirectoryTest {
   private static final String AOF = "appendonly yes";
   private static final String NO_AOF = "appendonly no";

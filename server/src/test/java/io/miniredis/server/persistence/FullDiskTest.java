@@ -71,7 +71,9 @@ class FullDiskTest {
     return reply;
   }
 
-  /** Starts with data for which no second base fits, and leaves room for so many bytes. */
+  /**
+   * Starts with data for which no second base fits, and leaves room for the given number of bytes.
+   */
   private void startWithRoom(int bytes) throws IOException {
     persistence.start();
     Random random = new Random(1);

@@ -15,7 +15,7 @@ class HangingDiskTest {
 
   private final HangingDisk disk = new HangingDisk();
 
-  /** The work that was given up goes on then, and takes locks. */
+  /** The abandoned work then resumes, and takes locks. */
   private void releaseDisk() {
     disk.release();
     Await.until(

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 
 /**
  * Counts failed jobs by the first line of their error. Lines that differ only in ids are one group.
- * Short numbers are no ids, since they tell a status 404 from a 500.
+ * Short numbers are not IDs, since they distinguish status 404 from 500.
  *
  * <p>The memory is bounded. When there are too many groups, those of a single job are forgotten, so
  * a frequent error is found also among many unique ones, and its count may then be slightly low.

@@ -15,7 +15,7 @@ record MonitorEntry(long millis, int database, String client, List<String> comma
   private static final Pattern HEAD =
       Pattern.compile("(\\d+)\\.(\\d{3})\\d* \\[(\\d+) (.*?)] (?=\")");
 
-  /** Parses a line, which may be cut. Returns null if it is no line of MONITOR. */
+  /** Parses a line, which may be cut. Returns null if it is not a MONITOR line. */
   static @Nullable MonitorEntry parse(String line) {
     Matcher head = HEAD.matcher(line);
     if (!head.lookingAt()) {

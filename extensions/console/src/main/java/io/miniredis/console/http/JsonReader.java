@@ -25,7 +25,7 @@ final class JsonReader {
   /**
    * Parses one value.
    *
-   * @throws Refusal if the text is no JSON, has a fraction, or is too deep or too long
+   * @throws Refusal if the text is not JSON, has a fraction, or is too deep or too long
    */
   static @Nullable Object parse(String text) {
     JsonReader reader = new JsonReader(text.strip());

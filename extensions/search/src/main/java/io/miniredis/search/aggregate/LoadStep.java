@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param paths the field or JSON path of each property
  * @param all whether it is {@code LOAD *}
- * @param sortValue whether it loads in place of a sort value, for which one JSON scalar is no array
+ * @param sortValue whether it loads in place of a sort value, for which one JSON scalar is not an
+ *     array
  */
 record LoadStep(Map<String, String> paths, boolean all, boolean sortValue) implements Step {
   static LoadStep of(String property) {

@@ -75,7 +75,7 @@ public final class Pipeline {
   private long pageBytes;
   private long totalAtFirstRow;
 
-  /** So many rows, which come first in a ranking. */
+  /** The given number of top-ranked rows. */
   public record FirstRows(Ranking ranking, long count) {}
 
   /** The query at the beginning of a pipeline. */

@@ -31,7 +31,7 @@ public final class Row {
    */
   private static final long MAX_WORK = 64 << 20;
 
-  /** A large document may be read so many times beyond that. */
+  /** A large document may be read this many more times. */
   private static final int READS_OF_DOCUMENT = 16;
 
   private static final int WORK_PER_STEP = 4;

@@ -24,7 +24,7 @@ public final class SearchOptions {
     return args.integer(0, Long.MAX_VALUE, SearchError.PARSE_ARGS.of(error));
   }
 
-  /** The error for the next argument, which is no option of a query. */
+  /** The error for the next argument, which is not a query option. */
   public static CommandError unknown(OptionReader args) {
     int position = args.consumed() + 1;
     return SearchError.ARG_UNRECOGNIZED.of(

@@ -36,7 +36,7 @@ public interface SearchSettings {
   Setting<Integer> SEARCH_BM25STD_TANH_FACTOR =
       SEARCH.integer("search-bm25std-tanh-factor", 4, 1, 10_000).with(EFFECTIVE);
 
-  /** Milliseconds that a query without TIMEOUT may take; 0 is no limit. */
+  /** Milliseconds that a query without TIMEOUT may take; 0 means no limit. */
   Setting<Long> SEARCH_TIMEOUT = SEARCH.number("search-timeout", 500, 0).with(EFFECTIVE);
 
   /** Reply at a timeout: the results so far, or an error. */

@@ -80,7 +80,7 @@ final class HeldQuery implements Callable<HeldQuery> {
     return new HeldQuery(resumed, index, timeoutMillis, start);
   }
 
-  /** Lets a worker follow the expiries, of which there are many. The query begins anew then. */
+  /** Lets a worker follow the expiries, of which there are many. The query then restarts. */
   HeldQuery expiring() {
     work = deadline -> index.expire(now, deadline::spend);
     return this;
@@ -195,7 +195,7 @@ final class HeldQuery implements Callable<HeldQuery> {
     } catch (UnfinishedIndexException e) {
       needsBuild = true;
     } catch (CancellationException e) {
-      // The command begins anew, if it is still there.
+      // The command restarts, if it is still there.
     } catch (Deadline.Exceeded e) {
       throw SearchError.TIMEOUT.of(Deadline.MESSAGE);
     } catch (OutOfMemoryError e) {
@@ -217,7 +217,7 @@ final class HeldQuery implements Callable<HeldQuery> {
 
   // ---- delivery
 
-  /** Replies for the resumed command; false if the query must wait or begin anew. */
+  /** Replies for the resumed command; false if the query must wait or restart. */
   boolean deliver(Call resumed) {
     try {
       if (failure != null) {

@@ -88,7 +88,7 @@ public final class QueryContext {
   }
 
   /**
-   * Notes that the result is only a part.
+   * Records that the result is only a part.
    *
    * @throws io.miniredis.server.engine.spec.CommandError if timeouts are errors
    */

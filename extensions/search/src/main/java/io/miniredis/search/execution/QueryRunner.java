@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The command has all shards locked, so its view has every acknowledged write and splits no
  * transaction. The query begins in place, and most queries end there. After about a millisecond of
- * work it begins anew on a worker, with the same view. The command is held back meanwhile, which
- * keeps the order of its pipeline. Then it passes all checks again, and delivers the reply as its
- * own: so that waits for the commit in a cluster.
+ * work it restarts on a worker, with the same view. The command is held back meanwhile, which keeps
+ * the order of its pipeline. Then it passes all checks again, and delivers the reply as its own: so
+ * that waits for the commit in a cluster.
  *
  * <p>A transaction or script cannot be held back. Its query stays in place, and also finishes a
  * build that it needs. The timeout bounds both.

@@ -52,7 +52,7 @@ final class Scorer {
     explains = options.explainsScores;
   }
 
-  /** The score of the document at which the iterator stands. */
+  /** The score of the iterator's current document. */
   double score(QueryIterator root, IndexedDocument document) throws IOException {
     steps.clear();
     return switch (formula) {
@@ -317,7 +317,7 @@ final class Scorer {
     return score;
   }
 
-  /** Replaces so many explanations on top of the stack by their parent. */
+  /** Replaces the given number of explanations on top of the stack with their parent. */
   private void explain(int children, String form, Object... values) {
     List<ScoreExplanation> top = steps.subList(steps.size() - children, steps.size());
     ScoreExplanation parent =

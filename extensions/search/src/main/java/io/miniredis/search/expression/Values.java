@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * byte[]} counts as its string.
  */
 public final class Values {
-  /** The null value. It differs from a missing property, for which Java's null stands. */
+  /** The null value. It differs from a missing property, which is represented by Java's null. */
   public static final Object NULL = new Object();
 
   /** The heap size of an entry in a map or set, with a number or the header of a string. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The definitions in a snapshot: a sequence of records, each a kind, a name and arguments. A record
- * is a count and so many strings, each with its length; numbers have 32 bits, big-endian.
+ * is a count followed by that many strings, each with its length; numbers have 32 bits, big-endian.
  */
 final class DefinitionCodec {
   /** A record whose arguments are texts or bytes. */

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 
-/** The dictionaries of FT.DICTADD. A dictionary is no key, and exists while it has terms. */
+/** The dictionaries of FT.DICTADD. A dictionary is not a key, and exists while it has terms. */
 public final class Dictionaries {
   /** A node of a tree, and a string without its characters. */
   private static final long ENTRY_BYTES = 88;

@@ -61,7 +61,7 @@ public abstract sealed class DocumentSource permits HashSource, JsonSource {
    * Loads a field of the schema by its name, or else a hash field or a JSON path.
    *
    * @param dialect from 3 on, a JSON path gives the text of an array of all matches, not the first
-   * @return a String, a Double, a JsonText, a byte[] if it is no text, or null if it is missing
+   * @return a String, a Double, a JsonText, a byte[] if it is not text, or null if it is missing
    */
   public abstract @Nullable Object get(String nameOrPath, int dialect);
 
@@ -131,7 +131,7 @@ public abstract sealed class DocumentSource permits HashSource, JsonSource {
     return nameOrPath == null ? null : get(nameOrPath, 1);
   }
 
-  /** Whether a field or path has one match that is no array. */
+  /** Whether a field or path has one match that is not an array. */
   public boolean isScalar(String name) {
     return true;
   }

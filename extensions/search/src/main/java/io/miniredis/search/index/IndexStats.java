@@ -38,7 +38,7 @@ public final class IndexStats {
   /**
    * Counts a document that could not be indexed.
    *
-   * @param field null if the cause lies in none of the schema
+   * @param field null if the cause is not a field of the schema
    */
   synchronized void failed(@Nullable Field field, Throwable cause, byte[] key) {
     String name = Utf8.decode(key);

@@ -75,7 +75,7 @@ final class Indexer {
   /**
    * The next state of a key.
    *
-   * @param analyzer null if the key is no document
+   * @param analyzer null if the key is not a document
    */
   private record Update(Slice key, long expiry, @Nullable DocumentAnalyzer analyzer) {}
 

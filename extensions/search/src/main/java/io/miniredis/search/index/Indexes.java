@@ -38,7 +38,10 @@ public final class Indexes implements Extension.State {
   /** The only database that has indexes, as in Redis. */
   public static final int DATABASE = 0;
 
-  /** Databases with so many keys are indexed at once after SWAPDB, and not by the next query. */
+  /**
+   * Databases with up to this many keys are indexed immediately after SWAPDB, and not by the next
+   * query.
+   */
   private static final int MANY_KEYS = 1000;
 
   private final Engine engine;

@@ -53,7 +53,9 @@ public final class InvertedIndex {
 
   static final String ID = "id";
 
-  /** The size of a full buffer. A write that waits for a flush waits for so much work. */
+  /**
+   * The size of a full buffer. Bounds the work that a write may have to wait for during a flush.
+   */
   static final long FLUSH_BYTES = 2 << 20;
 
   private static final int FLUSH_DOCUMENTS = 256;
@@ -61,7 +63,7 @@ public final class InvertedIndex {
   private static final int FLUSH_DELETIONS = 1024;
   private static final int FLUSHES_PER_EMPTYING = 16;
 
-  /** So many queries without a write flush a buffer that is not full: segments are faster. */
+  /** After this many queries without a write, the buffer is flushed early: segments are faster. */
   private static final int FLUSH_VIEWS = 64;
 
   private static final double MIN_MERGE_MB = 0.01;

@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  * moment.
  *
  * <p>Searches share {@link #lock}, and each change takes it alone. A snapshot takes {@link
- * #changing} instead: the index stands still while it is written, and searches go on. The holders
- * of both locks take no other one.
+ * #changing} instead: the index does not change while it is written, and searches continue. The
+ * holders of both locks take no other one.
  */
 final class VectorGraph {
   private static final Logger LOG = LoggerFactory.getLogger(VectorGraph.class);
@@ -322,7 +322,7 @@ final class VectorGraph {
     return deletedBytes.get() + (file == null ? 0 : file.bytes());
   }
 
-  /** Notes that the backlog has the vectors of all keys. */
+  /** Records that the backlog has the vectors of all keys. */
   void documentsAreComplete() {
     hasDocuments = true;
     wake();

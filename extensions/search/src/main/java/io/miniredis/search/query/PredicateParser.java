@@ -62,7 +62,7 @@ final class PredicateParser {
     return field;
   }
 
-  /** Makes a node. In dialect 1, a wrong field is no error but matches nothing. */
+  /** Makes a node. In dialect 1, a wrong field is not an error, but matches nothing. */
   private QueryNode on(QueryToken name, FieldType type, Function<Field, QueryNode> node) {
     Field field = definition.field(Tokenizer.unescape(name.text()));
     boolean wrong = field == null || field.type() != type;

@@ -308,7 +308,7 @@ final class QueryLexer {
         kind == QueryNode.PatternKind.WILDCARD ? withPlainQuotes(text) : Tokenizer.unescape(text));
   }
 
-  /** The error for the next token. It quotes the last token up to there that is no symbol. */
+  /** The error for the next token. It quotes the last token up to there that is not a symbol. */
   CommandError syntaxError() {
     String near = "";
     for (QueryToken token : tokens.subList(0, Math.min(next + 1, tokens.size() - 1))) {

@@ -41,7 +41,7 @@ public final class VectorQuery {
     this.knn = knn;
   }
 
-  /** Takes an attribute; false if it is none of vector queries. */
+  /** Takes an attribute; false if it does not apply to vector queries. */
   public boolean acceptAttribute(String name, String value) {
     if (name.equalsIgnoreCase("yield_distance_as")) {
       yieldAs(value);

@@ -135,7 +135,7 @@ class IndexRightsTest extends SearchTestBase {
     }
   }
 
-  /** Writes the data anew, and puts the id of an open cursor into a command. */
+  /** Rewrites the data, and puts the id of an open cursor into a command. */
   private String withData(String command) {
     given(DATA.toArray(String[]::new));
     String page = send("FT.AGGREGATE bidx * WITHCURSOR COUNT 1");

@@ -77,7 +77,9 @@ final class JsonArguments {
     }
   }
 
-  /** Returns an editor, after reserving the memory to add so many bytes to each match. */
+  /**
+   * Returns an editor, after reserving the memory to add the given number of bytes to each match.
+   */
   static JsonEditor editor(Call call, JsonNode root, List<JsonMatch> matches, long growth) {
     long added = JsonNode.checkLength(matches.size() * growth);
     call.memory().reserve(added + (long) EDITOR_BYTES_PER_MATCH * matches.size());

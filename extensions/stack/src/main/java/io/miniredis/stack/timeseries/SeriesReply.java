@@ -36,7 +36,7 @@ final class SeriesReply {
     }
   }
 
-  /** Begins an entry with a name and so many fields. */
+  /** Begins an entry with a name and the given number of fields. */
   static void entry(ReplyWriter reply, String name, int fields) {
     if (reply.protocol() != 3) {
       reply.array(1L + fields);

@@ -9,7 +9,7 @@ import io.miniredis.stack.vectorset.value.VectorSetValue;
 import java.util.Arrays;
 
 /**
- * Replies with the names in a lexicographical range; a negative count is no limit.
+ * Replies with the names in a lexicographical range; a negative count means no limit.
  *
  * <p>Checked in this order: number of arguments, count, start, end, the key's type.
  */

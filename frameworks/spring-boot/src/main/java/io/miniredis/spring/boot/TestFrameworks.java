@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Tells whether a test framework is running in this JVM. Its classes prove nothing, since a test
+ * Detects whether a test framework is running in this JVM. Its classes prove nothing, since a test
  * library may have leaked into an application, so this looks for its runner on the stack of any
  * thread. That needs no hook in the framework, and works across class loaders.
  */

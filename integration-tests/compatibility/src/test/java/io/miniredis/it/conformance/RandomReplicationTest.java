@@ -51,7 +51,7 @@ class RandomReplicationTest {
   /** Scores of -0 become 0 in a snapshot, and distances differ from Redis's in their last bits. */
   private static final Pattern INEXACT = Pattern.compile("WEIGHTS.* 0( |$)|STOREDIST");
 
-  /** A corrupted command may have lost its NOWAIT or its timeout, and would block for ever. */
+  /** A corrupted command may have lost its NOWAIT or its timeout, and would block forever. */
   static final Pattern BLOCKS =
       Pattern.compile("^Q\\.GET (?!.* LEASE \\d+ NOWAIT$)|^BL(POP|MOVE) (?!.* 0\\.001$)");
 
@@ -59,7 +59,8 @@ class RandomReplicationTest {
   private static final Pattern LOST_BY_REDIS = Pattern.compile("^BITFIELD .*FAIL");
 
   /**
-   * If the scores of a skip list differ, chance decides a range of members, on each server anew.
+   * If the scores of a skip list differ, chance decides a range of members, independently on each
+   * server.
    */
   private static final Pattern CHANCE_IN_REDIS =
       Pattern.compile("^(?!.* ranked )(ZREMRANGEBYLEX|ZRANGESTORE .* BYLEX)");

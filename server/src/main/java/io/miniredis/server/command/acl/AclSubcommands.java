@@ -126,7 +126,9 @@ final class AclSubcommands {
           .secretReply()
           .docs("6.0.0", "O(1)", "Generates a random password.");
 
-  /** Replies with a random password of so many bits, 256 by default, in hexadecimal. */
+  /**
+   * Replies with a random password of the requested number of bits, 256 by default, in hexadecimal.
+   */
   static void password(Call call) {
     if (call.argc() > 3) {
       throw ContainerErrors.arguments(call);
@@ -157,9 +159,9 @@ final class AclSubcommands {
               "6.0.0", "O(N) where N is the number of users", "Loads the users from the ACL file.");
 
   /**
-   * Has the users be those of the file of the setting {@code aclfile}; if anything in it is wrong,
-   * nothing changes, and the error lists it all. Clients are ended whose user has gone, and those
-   * subscribed to channels that are not allowed any more. OK.
+   * Replaces the users with those in {@code aclfile}. If the file has errors, nothing changes, and
+   * the reply lists them all. Clients are ended whose user has gone, and those subscribed to
+   * channels that are not allowed any more. OK.
    */
   void load(Call call) {
     AclFile file = file();

@@ -9,7 +9,7 @@ import io.miniredis.server.value.array.ArrayValue;
 
 /**
  * Replies with an array of pairs, index and element, from one index to another, both included, in
- * descending order if the first is the greater one; with LIMIT, at most so many.
+ * descending order if the first is the greater one; LIMIT caps the number of pairs.
  *
  * <p>Checked in this order: indexes, number of arguments, option, limit, type of the value.
  */

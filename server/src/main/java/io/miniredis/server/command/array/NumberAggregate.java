@@ -44,7 +44,7 @@ final class NumberAggregate {
     hasInteger = true;
   }
 
-  /** Adds a number; null, for a text that is none, has no effect. */
+  /** Adds a number; null, which stands for a non-numeric text, has no effect. */
   void add(@Nullable LongDouble number) {
     if (number != null && number.isFinite()) {
       add(number.toBigDecimal());

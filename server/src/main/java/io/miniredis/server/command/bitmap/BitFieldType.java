@@ -6,7 +6,7 @@ import io.miniredis.server.value.bytes.Bits;
 import io.miniredis.server.value.bytes.Slice;
 
 /**
- * The type of a field of BITFIELD: an integer of so many bits.
+ * The type of a field of BITFIELD: an integer of a given width in bits.
  *
  * @param signed two's complement, of 1 to 64 bits; else 1 to 63 bits
  */

@@ -16,7 +16,7 @@ final class BitOffset {
   /**
    * An argument as the offset of a bit.
    *
-   * @throws CommandError if it is no number, negative, or past the longest string allowed
+   * @throws CommandError if it is not a number, negative, or past the longest string allowed
    */
   static long parse(Call call, int arg) {
     return check(call, call.longArg(arg, INVALID));

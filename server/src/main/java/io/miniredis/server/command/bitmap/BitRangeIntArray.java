@@ -11,8 +11,9 @@ import io.miniredis.server.value.bytes.Slice;
 
 /**
  * Replies with the offsets of the bits that are set in a range of a string, or of those that are
- * clear (ZEROS). The range is that of BITCOUNT. LIMIT ends the array after so many offsets; if the
- * range counts bytes, after the byte of the last one, so that the next page can begin at a byte.
+ * clear (ZEROS). The range is that of BITCOUNT. LIMIT ends the array after that many offsets; if
+ * the range counts bytes, after the byte of the last one, so that the next page can begin at a
+ * byte.
  *
  * <p>Checked in this order: the start, the end, the options in their order, the type.
  */

@@ -241,7 +241,7 @@ final class Migrate implements Command {
     call.reply().simple(SharedReplies.OK);
   }
 
-  /** The arguments of AUTH and AUTH2 are secret, wherever they stand. */
+  /** The arguments of AUTH and AUTH2 are secret, wherever they appear. */
   private static boolean isSecret(int index, Arguments args) {
     return index > FIRST_OPTION
         && (args.arg(index - 1).is("AUTH")

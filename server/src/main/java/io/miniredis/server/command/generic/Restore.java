@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Puts a value of DUMP under a key, from here or in a server of Redis up to 8.12 or Valkey up to
- * 9.2. The time to live is in milliseconds from now, or with ABSTTL since the epoch; 0 is none. A
- * time that has passed already leaves no key.
+ * 9.2. The time to live is in milliseconds from now, or with ABSTTL since the epoch; 0 means no
+ * expiry. A time that has passed already leaves no key.
  *
  * <p>Checked in this order: the options one by one with their numbers, IDLETIME and FREQ excluding
  * each other; that the key does not exist, unless REPLACE is given; the time to live; version and

@@ -103,7 +103,7 @@ record SortQuery(
     return new SortQuery(null, true, gets, descending, true, offset, count, storeKey);
   }
 
-  /** The index of the first element of the reply, of so many. */
+  /** The index of the first element of the reply, given the total number of elements. */
   int first(int size) {
     return (int) Math.min(Math.max(offset, 0), size);
   }

@@ -14,7 +14,7 @@ import io.miniredis.server.replication.ReplicaFeeds;
 /**
  * Waits until a number of replicas have acknowledged this client's writes, and replies with how
  * many have. It waits for all earlier writes, also those of other clients, until the timeout in
- * milliseconds (0: for ever). In a transaction it replies at once.
+ * milliseconds (0 means no timeout). In a transaction it replies at once.
  *
  * <p>Checked in this order: the number of replicas, the timeout.
  */

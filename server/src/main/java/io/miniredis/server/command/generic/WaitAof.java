@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Waits until this client's writes are fsynced here and on a number of replicas, and replies with
- * both numbers, also with one that it has not waited for. The timeout is in milliseconds (0: for
- * ever). In a transaction it replies at once.
+ * both numbers, also with one that it has not waited for. The timeout is in milliseconds (0 means
+ * no timeout). In a transaction it replies at once.
  *
  * <p>It waits for all earlier changes of the append-only file, also those of other clients. If the
  * file is switched off meanwhile, the reply is an error.

@@ -70,7 +70,7 @@ final class LatencySparkline {
     }
   }
 
-  /** The character in a row of a column that reaches so many steps into it. */
+  /** The character in a row of a column that fills the given number of steps of that row. */
   private static char mark(int height) {
     if (height <= 0) {
       return ' ';

@@ -12,8 +12,8 @@ import io.miniredis.server.value.list.ListValue;
 
 /**
  * LMPOP and BLMPOP: remove elements from the first of some lists that exists, and reply with its
- * key and an array of them. When none exists LMPOP replies with a nil array, and BLMPOP waits: so
- * many seconds, or forever if 0.
+ * key and an array of them. When none exists LMPOP replies with a nil array, and BLMPOP blocks
+ * until the timeout in seconds, or indefinitely if it is 0.
  *
  * <p>Checked in this order: number of keys, the end, options, the timeout, then key by key the type
  * of its value.

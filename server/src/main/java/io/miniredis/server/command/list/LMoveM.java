@@ -18,8 +18,8 @@ import io.miniredis.server.value.list.ListValue;
 /**
  * LMOVEM and BLMOVEM: move elements from one list to another, and reply with them in the order in
  * which they are in the destination. One by one (OBO), elements that move between equal ends are
- * reversed; in bulk they keep their order. With EXACTLY either so many elements move, or none: then
- * LMOVEM replies with nil, and BLMOVEM waits for more.
+ * reversed; in bulk they keep their order. With EXACTLY either that many elements move, or none:
+ * then LMOVEM replies with nil, and BLMOVEM waits for more.
  *
  * <p>Checked in this order, before anything changes: both ends, the timeout, the options, type of
  * the source, its length, type of the destination. Source and destination may be one list.

@@ -12,9 +12,9 @@ import io.miniredis.server.value.list.ListEnd;
 import io.miniredis.server.value.list.ListValue;
 
 /**
- * Replies with the index of an element, nil when it is absent; with COUNT an array of up to so many
- * indexes (0: all). RANK skips matches, and walks from the end if negative; MAXLEN bounds how many
- * elements are compared (0: all).
+ * Replies with the index of an element, nil when it is absent; with COUNT an array of up to that
+ * many indexes (0: all). RANK skips matches, and walks from the end if negative; MAXLEN bounds how
+ * many elements are compared (0: all).
  *
  * <p>Checked in this order: options from the first to the last, type of the value.
  */

@@ -89,7 +89,7 @@ final class FormerLimits {
         call -> "ERR Error in ACL SETUSER modifier '" + rule.apply(call) + "': Syntax error");
   }
 
-  /** The index of the id: the first word after the key that is no option or threshold. */
+  /** The index of the id: the first word after the key that is not an option or threshold. */
   private static int idOfXadd(Arguments call) {
     int i = 2;
     while (word(call, i).matches("(?i)NOMKSTREAM|MAXLEN|MINID|LIMIT")) {

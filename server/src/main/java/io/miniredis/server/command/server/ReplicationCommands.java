@@ -97,7 +97,7 @@ public final class ReplicationCommands {
    * Makes the server the replica of a master, or a master with {@code NO ONE}. It replies at once,
    * and synchronizes in the background. A master that becomes a replica fails its blocked clients.
    *
-   * <p>Checked in this order: that the server is no member of a group, the port.
+   * <p>Checked in this order: that the server is not a member of a group, the port.
    */
   private void replicaOf(Call call) {
     cluster.refuseWithSlots("ERR REPLICAOF not allowed in cluster mode.");

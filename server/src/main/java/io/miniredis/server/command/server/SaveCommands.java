@@ -8,7 +8,7 @@ import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.persistence.JobStart;
 import io.miniredis.server.persistence.Persistence;
 
-/** Commands that write snapshots and the append-only file anew. */
+/** Commands that write snapshots and rewrite the append-only file. */
 final class SaveCommands {
   static final CommandError ALREADY = CommandError.of("ERR Background save already in progress");
   private static final CommandError FAILED = CommandError.of("ERR");

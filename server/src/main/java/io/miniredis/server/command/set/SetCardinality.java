@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * SINTERCARD, SUNIONCARD and SDIFFCARD: reply with the size of the intersection, union or
- * difference of sets, counted up to a limit; 0 is no limit. APPROX estimates the size of a union
+ * difference of sets, counted up to a limit; 0 means no limit. APPROX estimates the size of a union
  * with a HyperLogLog, which needs less memory than the members.
  *
  * <p>Checked in this order: the number of keys, the options in turn, the types of all keys.

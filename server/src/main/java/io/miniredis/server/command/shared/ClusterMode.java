@@ -27,7 +27,7 @@ public final class ClusterMode {
   private volatile Consumer<ClusterNode> onJoin = joined -> {};
 
   /**
-   * @param single the role of the server while it is no member of a group
+   * @param single the role of the server while it is not a member of a group
    */
   public ClusterMode(ReplicationRole single) {
     this.single = single;

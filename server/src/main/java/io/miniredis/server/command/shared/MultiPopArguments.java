@@ -18,7 +18,8 @@ public final class MultiPopArguments {
    * The index of the argument after the keys, which names the end to pop from.
    *
    * @param numkeys the index of the argument with the number of keys that follow it
-   * @throws CommandError if the number of keys is none, not positive, or leaves no argument behind
+   * @throws CommandError if the number of keys is not a positive integer, or leaves no argument
+   *     behind
    */
   public static int afterKeys(Call call, int numkeys) {
     long keys = call.longArg(numkeys, 1, Long.MAX_VALUE, NUMKEYS);

@@ -11,7 +11,7 @@ public final class ProcessSampler {
 
   private ProcessStats cpu = new ProcessStats(0, 0);
   private long residentBytes;
-  private long readAt = System.nanoTime() - MAX_AGE_NANOS; // the engine's clock may stand still
+  private long readAt = System.nanoTime() - MAX_AGE_NANOS; // the engine's clock may be frozen
 
   private void refresh() {
     long now = System.nanoTime();

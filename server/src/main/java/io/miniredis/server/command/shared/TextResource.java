@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 
-/** Texts that lie beside the classes. */
+/** Text resources on the class path. */
 public final class TextResource {
   private TextResource() {}
 

@@ -19,7 +19,7 @@ public final class TimeoutArgument {
   /**
    * Parses a timeout in seconds, which may have a fraction.
    *
-   * @return milliseconds, rounded up; 0 is for ever
+   * @return milliseconds, rounded up; 0 means no timeout
    * @throws CommandError if it is not a number, negative, or out of range
    */
   public static long secondsArg(Call call, int arg) {
@@ -43,7 +43,7 @@ public final class TimeoutArgument {
   /**
    * Parses a timeout in whole milliseconds.
    *
-   * @return milliseconds; 0 is for ever
+   * @return milliseconds; 0 means no timeout
    * @throws CommandError if it is not an integer, negative, or out of range
    */
   public static long millisArg(Call call, int arg) {

@@ -52,7 +52,7 @@ abstract sealed class SortedSetInput {
   /** The unweighted score of the current element. */
   abstract double score();
 
-  /** The weighed score of the current element; 0 where that is no number. */
+  /** The weighted score of the current element; 0 if that is NaN. */
   final double weighed(Aggregate aggregate) {
     double w = aggregate.weigh(weight, score());
     return Double.isNaN(w) ? 0 : w;

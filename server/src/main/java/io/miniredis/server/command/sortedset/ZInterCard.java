@@ -9,8 +9,8 @@ import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 
 /**
- * Replies with the size of the intersection of sorted sets or sets, counted up to a limit; 0 is no
- * limit. See {@link SortedSetOperation}.
+ * Replies with the size of the intersection of sorted sets or sets, counted up to a limit; 0 means
+ * no limit. See {@link SortedSetOperation}.
  */
 final class ZInterCard implements Command {
   static final CommandSpec ZINTERCARD =

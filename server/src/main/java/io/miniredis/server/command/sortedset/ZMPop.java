@@ -14,8 +14,8 @@ import io.miniredis.server.value.sortedset.SortedSetValue;
 
 /**
  * ZMPOP and BZMPOP: remove elements from the first of some sorted sets that exists, and reply with
- * its key and an array of pairs. When none exists ZMPOP replies with a nil array, and BZMPOP waits:
- * so many seconds, or forever if 0.
+ * its key and an array of pairs. When none exists ZMPOP replies with a nil array, and BZMPOP blocks
+ * until the timeout in seconds, or indefinitely if it is 0.
  *
  * <p>Checked in this order: the number of keys, MIN or MAX, the options in their order, the
  * timeout, then key by key the type of its value.

@@ -39,7 +39,10 @@ final class StreamEntryReply {
     return written >= maxEntries || (written > 0 && reply.size() >= maxEnd) || lacksMemory(written);
   }
 
-  /** Whether a write has no room to deliver another entry after so many. A read is refused. */
+  /**
+   * Whether a write has no room to deliver another entry after those already delivered. A read is
+   * refused.
+   */
   boolean lacksMemory(long delivered) {
     lacksMemory |=
         delivered > 0
@@ -123,7 +126,7 @@ final class StreamEntryReply {
     }
   }
 
-  /** Writes an array of the next entries, {@code max} at most; 0 is no limit. */
+  /** Writes an array of the next entries, {@code max} at most; 0 means no limit. */
   void entries(@Nullable StreamCursor cursor, long max) {
     if (cursor == null) {
       reply.array(0);

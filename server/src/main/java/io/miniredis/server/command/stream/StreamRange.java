@@ -53,7 +53,7 @@ final class StreamRange {
     }
   }
 
-  /** The value of COUNT; -1 is no limit. */
+  /** The value of COUNT; -1 means no limit. */
   private static long count(Call call) {
     long count = -1;
     for (int i = OPTIONS; i < call.argc(); i += 2) {

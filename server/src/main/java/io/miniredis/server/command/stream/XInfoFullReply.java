@@ -15,7 +15,7 @@ final class XInfoFullReply {
   private final Call call;
   private final ReplyWriter reply;
   private final StreamEntryReply entries;
-  private final long max; // the maximal number of entries and of pending ones; 0 is no limit
+  private final long max; // the maximal number of entries and of pending ones; 0 means no limit
 
   private XInfoFullReply(Call call, long max) {
     this.call = call;

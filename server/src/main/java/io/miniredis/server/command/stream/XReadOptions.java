@@ -35,10 +35,10 @@ final class XReadOptions {
   private static final CommandError MAXCOUNT_BELOW_COUNT =
       CommandError.of("ERR MAXCOUNT must be greater than or equal to COUNT");
 
-  /** The timeout in milliseconds: 0 is for ever, -1 does not block. */
+  /** The timeout in milliseconds: 0 means no timeout, -1 does not block. */
   long block = -1;
 
-  /** The maximal number of entries of each stream; 0 is no limit. */
+  /** The maximal number of entries of each stream; 0 means no limit. */
   long count;
 
   /** The maximal number of entries of all streams together. */

@@ -15,7 +15,7 @@ import io.miniredis.server.value.table.PackedRecord;
  * absent.
  *
  * <p>Checked in this order: the options' syntax, that the key exists (else nil), the type, the
- * expiry's number and range. An expiry that lies in the past removes the key.
+ * expiry's number and range. An expiry in the past removes the key.
  */
 final class GetEx implements Command {
   static final CommandSpec GETEX =

@@ -16,7 +16,7 @@ import io.miniredis.server.value.table.PackedRecord;
 
 /**
  * Sets strings, all or none, if none of their keys exists (NX) or all do (XX), with one expiry for
- * all; replies 1, or 0 if nothing was set. An expiry that lies in the past removes the keys.
+ * all; replies 1, or 0 if nothing was set. An expiry in the past removes the keys.
  *
  * <p>Checked in this order: the number of keys, that there are as many pairs, the options' syntax,
  * the expiry's number and range, then the condition.

@@ -95,7 +95,7 @@ interface ClusterSettings {
   Setting<Boolean> CLUSTER_ALLOW_PUBSUBSHARD_WHEN_DOWN =
       CLUSTER.bool("cluster-allow-pubsubshard-when-down", true).with(EFFECTIVE);
 
-  /** Maximum bytes of the send buffer to another node; 0 is no limit. */
+  /** Maximum bytes of the send buffer to another node; 0 means no limit. */
   Setting<Long> CLUSTER_LINK_SENDBUF_LIMIT =
       CLUSTER.memory("cluster-link-sendbuf-limit", 0, 0).ignored("each link has a fixed limit");
 

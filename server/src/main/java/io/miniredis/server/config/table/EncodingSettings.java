@@ -65,11 +65,11 @@ public interface EncodingSettings {
   Setting<Long> HLL_SPARSE_MAX_BYTES =
       ENCODING.memory("hll-sparse-max-bytes", 3000, 0).with(EFFECTIVE);
 
-  /** Maximum bytes of a stream node; 0 is no limit. */
+  /** Maximum bytes of a stream node; 0 means no limit. */
   Setting<Long> STREAM_NODE_MAX_BYTES =
       ENCODING.memory("stream-node-max-bytes", 4096, 0).with(EFFECTIVE);
 
-  /** Maximum entries of a stream node; 0 is no limit. */
+  /** Maximum entries of a stream node; 0 means no limit. */
   Setting<Long> STREAM_NODE_MAX_ENTRIES =
       ENCODING.number("stream-node-max-entries", 100, 0).with(EFFECTIVE);
 

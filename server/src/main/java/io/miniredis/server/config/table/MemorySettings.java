@@ -9,7 +9,7 @@ import io.miniredis.server.config.type.SettingTypes;
 public interface MemorySettings {
   SettingTable MEMORY = new SettingTable("Memory and expiry");
 
-  /** Maximum bytes of data and client buffers; 0 is no limit. */
+  /** Maximum bytes of data and client buffers; 0 means no limit. */
   Setting<Long> MAXMEMORY = MEMORY.memory("maxmemory", 0, 0).with(EFFECTIVE);
 
   /** Which keys are evicted when maxmemory is reached. */
@@ -25,7 +25,7 @@ public interface MemorySettings {
       MEMORY.integer("maxmemory-eviction-tenacity", 10, 0, 100).with(EFFECTIVE);
 
   /**
-   * Maximum bytes, or share of maxmemory, of all clients; the largest are disconnected; 0 is no
+   * Maximum bytes, or share of maxmemory, of all clients; the largest are disconnected; 0 means no
    * limit.
    */
   Setting<Long> MAXMEMORY_CLIENTS =

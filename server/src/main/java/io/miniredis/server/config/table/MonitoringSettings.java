@@ -128,7 +128,7 @@ public interface MonitoringSettings {
               List.of("50", "99", "99.9"))
           .with(EFFECTIVE);
 
-  /** Port of the HTTP endpoint for /health, /live, /ready and /metrics; 0 is none. */
+  /** Port of the HTTP endpoint for /health, /live, /ready and /metrics; 0 disables it. */
   Setting<Integer> METRICS_PORT =
       OBSERVING.integer("metrics-port", 0, 0, 65535).with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
@@ -138,7 +138,7 @@ public interface MonitoringSettings {
           .text("metrics-bind", "127.0.0.1", "an address", SettingValidators::httpAddress)
           .with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
-  /** Port of the console in a browser; 0 is none. */
+  /** Port of the console in a browser; 0 disables it. */
   Setting<Integer> CONSOLE_PORT =
       OBSERVING.integer("console-port", 0, 0, 65535).with(IMMUTABLE, HIDDEN, EFFECTIVE);
 

@@ -16,7 +16,7 @@ import java.util.List;
 public interface NetworkSettings {
   SettingTable NETWORK = new SettingTable("Network and clients");
 
-  /** TCP port to listen on; 0 is none. */
+  /** TCP port to listen on; 0 disables it. */
   Setting<Integer> PORT = NETWORK.integer("port", 6379, 0, 65535).with(EFFECTIVE);
 
   /** Addresses to listen on; * and ::* are all, a leading minus ignores an unavailable address. */
@@ -43,7 +43,7 @@ public interface NetworkSettings {
   /** Seconds between TCP keep-alive probes; 0 sends none. */
   Setting<Integer> TCP_KEEPALIVE = NETWORK.count("tcp-keepalive", 300).with(EFFECTIVE);
 
-  /** Path of a Unix socket to listen on; empty is none. */
+  /** Path of a Unix socket to listen on; empty disables it. */
   Setting<String> UNIXSOCKET = NETWORK.text("unixsocket", "").with(IMMUTABLE, EFFECTIVE);
 
   /** Permissions of the Unix socket; 0 is the system's default. */
@@ -102,7 +102,7 @@ public interface NetworkSettings {
   Setting<Long> PROTO_MAX_BULK_LEN =
       NETWORK.memory("proto-max-bulk-len", 512L << 20, 1 << 20).with(EFFECTIVE);
 
-  /** Maximum keys tracked for client-side caching; 0 is no limit. */
+  /** Maximum keys tracked for client-side caching; 0 means no limit. */
   Setting<Long> TRACKING_TABLE_MAX_KEYS =
       NETWORK.number("tracking-table-max-keys", 1_000_000, 0).with(EFFECTIVE);
 

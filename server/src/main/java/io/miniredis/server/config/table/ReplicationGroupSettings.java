@@ -11,11 +11,11 @@ import io.miniredis.server.config.type.SettingValidators;
 interface ReplicationGroupSettings {
   SettingTable GROUP = new SettingTable("High availability");
 
-  /** Port on which every node of a replication group serves the leader's data; 0 is none. */
+  /** Port on which every node of a replication group serves the leader's data; 0 disables it. */
   Setting<Integer> LEADER_PORT =
       GROUP.integer("leader-port", 0, 0, 65535).with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
-  /** Port on which a node of a replication group answers as a Sentinel; 0 is none. */
+  /** Port on which a node of a replication group answers as a Sentinel; 0 disables it. */
   Setting<Integer> SENTINEL_PORT =
       GROUP.integer("sentinel-port", 0, 0, 65535).with(IMMUTABLE, HIDDEN, EFFECTIVE);
 

@@ -100,7 +100,7 @@ public interface ReplicationSettings {
   Setting<Integer> REPL_DISKLESS_SYNC_DELAY =
       REPLICATION.count("repl-diskless-sync-delay", 0).with(EFFECTIVE);
 
-  /** Replicas that end this wait early; 0 is none. */
+  /** Replicas that end this wait early; 0 disables this. */
   Setting<Integer> REPL_DISKLESS_SYNC_MAX_REPLICAS =
       REPLICATION.count("repl-diskless-sync-max-replicas", 0).with(EFFECTIVE);
 

@@ -10,7 +10,7 @@ import io.miniredis.server.config.type.ProtectedActionPolicy;
 public interface SecuritySettings {
   SettingTable SECURITY = new SettingTable("Security");
 
-  /** Password of the default user; empty is none. */
+  /** Password of the default user; empty means no password. */
   Setting<String> REQUIREPASS = SECURITY.text("requirepass", "").with(SECRET, EFFECTIVE);
 
   /** File with users and their ACL rules. */

@@ -16,7 +16,7 @@ public interface TestingSettings {
   Setting<Boolean> TLS_SELF_SIGNED =
       TESTING.bool("tls-self-signed", false).with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
-  /** Maximum commands in the journal of an embedded server; 0 is no journal. */
+  /** Maximum commands in the journal of an embedded server; 0 disables it. */
   Setting<Integer> JOURNAL_MAX_LEN =
       TESTING.count("journal-max-len", 0).with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
@@ -38,7 +38,7 @@ public interface TestingSettings {
   Setting<Boolean> EMULATED_STACK =
       TESTING.bool("emulated-stack", false).with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
-  /** Makes random choices and the order of unordered replies repeat; empty is none. */
+  /** Makes random choices and the order of unordered replies repeat; empty disables this. */
   Setting<String> RANDOM_SEED =
       TESTING
           .text("random-seed", "", "an integer", SettingValidators::seed)

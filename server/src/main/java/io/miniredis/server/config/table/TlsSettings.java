@@ -8,7 +8,7 @@ import static io.miniredis.server.config.table.Setting.Trait.SECRET;
 public interface TlsSettings {
   SettingTable TLS = new SettingTable("TLS");
 
-  /** TCP port for TLS, besides port; 0 is none. */
+  /** TCP port for TLS, besides port; 0 disables it. */
   Setting<Integer> TLS_PORT = TLS.integer("tls-port", 0, 0, 65535).with(EFFECTIVE);
 
   /** PEM file with the server's certificate chain. */
@@ -76,7 +76,7 @@ public interface TlsSettings {
   /** Let clients resume TLS sessions. */
   Setting<Boolean> TLS_SESSION_CACHING = TLS.bool("tls-session-caching", true).with(EFFECTIVE);
 
-  /** Maximum cached TLS sessions; 0 is no limit. */
+  /** Maximum cached TLS sessions; 0 means no limit. */
   Setting<Integer> TLS_SESSION_CACHE_SIZE =
       TLS.count("tls-session-cache-size", 20480).with(EFFECTIVE);
 

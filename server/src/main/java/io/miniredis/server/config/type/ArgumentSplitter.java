@@ -97,7 +97,7 @@ public final class ArgumentSplitter {
     return String.join(" ", words.stream().map(ArgumentSplitter::quoted).toList());
   }
 
-  /** Returns a word as it stands in a line, with quotes if necessary. */
+  /** Formats a word for a line, with quotes if necessary. */
   public static String quoted(String word) {
     if (!word.isEmpty() && word.codePoints().allMatch(ArgumentSplitter::isPlain)) {
       return word;

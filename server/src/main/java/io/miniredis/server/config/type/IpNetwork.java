@@ -43,7 +43,7 @@ public record IpNetwork(InetAddress base, int bits) {
     return words;
   }
 
-  /** Parses an address without asking the DNS; null if the text is none. */
+  /** Parses an address without a DNS lookup; null if the text is not an address. */
   public static @Nullable InetAddress address(String text) {
     try {
       if (IPV4.matcher(text).matches()) {

@@ -5,9 +5,9 @@ public record OutputBufferLimits(Limit normal, Limit replica, Limit pubsub) {
   /**
    * The limit of one class.
    *
-   * @param hard bytes at which a client is disconnected at once; 0 is no limit
+   * @param hard bytes at which a client is disconnected at once; 0 means no limit
    * @param soft bytes at which a client is disconnected after {@code softSeconds}
-   * @param softSeconds 0 with a {@code soft} of 0 is no limit
+   * @param softSeconds 0 with a {@code soft} of 0 means no limit
    */
   public record Limit(long hard, long soft, int softSeconds) {
     @Override

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Pairs of seconds and changes; an empty text is none. */
+/** Pairs of seconds and changes; an empty string means no save points. */
 public final class SavePointsType extends SettingType<List<SavePoint>> {
   @Override
   public boolean manyArguments() {

@@ -169,7 +169,7 @@ public final class SettingValidators {
     return hostAndPort;
   }
 
-  /** Checks options of SHUTDOWN, and sorts them; {@code default} is none. */
+  /** Checks options of SHUTDOWN, and sorts them; {@code default} means no options. */
   public static List<String> shutdownOptions(List<String> options) {
     List<String> given = options.stream().map(Case::lower).toList();
     if (given.isEmpty() || !SHUTDOWN_OPTIONS.containsAll(given)) {

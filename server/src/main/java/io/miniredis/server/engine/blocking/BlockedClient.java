@@ -49,7 +49,7 @@ public final class BlockedClient implements Session.BlockingState {
   final boolean hasTimeout;
 
   final List<WaitQueue.Node> places = new ArrayList<>(1);
-  TimerQueue.@Nullable TimerHandle deadline; // null if it waits for ever
+  TimerQueue.@Nullable TimerHandle deadline; // null if it waits forever
   TimerQueue.@Nullable TimerHandle again; // when its command runs again without a change
   volatile Runnable cancelExternalEvent = () -> {};
   private final AtomicBoolean settled = new AtomicBoolean();

@@ -285,7 +285,7 @@ public final class BlockedClients {
           .clientConnection()
           .answer(DetachedReply.of(reply), () -> {}); // nothing was taken
     } catch (OutOfMemoryError | StackOverflowError e) {
-      sessionRegistry.kill(blockedClient.session); // it would stay blocked for ever
+      sessionRegistry.kill(blockedClient.session); // it would stay blocked forever
       throw e;
     }
   }

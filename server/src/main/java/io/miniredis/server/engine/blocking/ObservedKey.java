@@ -138,8 +138,8 @@ public final class ObservedKey {
   }
 
   /**
-   * Notes that the key has expired. During CLIENT PAUSE its deletion comes later, and is no further
-   * change for the transactions that have begun to watch it meanwhile.
+   * Records that the key has expired. During CLIENT PAUSE its deletion comes later, and is no
+   * further change for the transactions that have begun to watch it meanwhile.
    */
   void expire() {
     if (!expired) {

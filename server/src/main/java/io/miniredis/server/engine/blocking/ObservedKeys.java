@@ -130,7 +130,7 @@ public final class ObservedKeys {
     }
   }
 
-  /** Notes that two databases are about to change places. All shards are locked. */
+  /** Called before two databases are swapped. All shards are locked. */
   public void swapping(int a, int b, long now) {
     for (ObservedShard part : parts) {
       if (!part.isEmpty()) {

@@ -166,7 +166,7 @@ public final class ObservedShard {
     }
   }
 
-  /** Has a transaction watch a key; false if it does already. */
+  /** Watches a key for a transaction; false if it is already watched. */
   boolean watch(DatabaseKey name, Transaction transaction) {
     ObservedKey observedKey = follow(name);
     boolean first = !observedKey.isWatched();
@@ -190,7 +190,7 @@ public final class ObservedShard {
   }
 
   /**
-   * Notes that a key was changed, created or deleted.
+   * Records that a key was changed, created or deleted.
    *
    * @param touched whether transactions that watch the key fail
    */
@@ -204,7 +204,7 @@ public final class ObservedShard {
     }
   }
 
-  /** Notes that an expired key was deleted. */
+  /** Records that an expired key was deleted. */
   public void expired(int database, Slice key, long hash) {
     ObservedKey observedKey = find(database, key.array(), key.offset(), key.length(), hash);
     if (observedKey != null) {

@@ -50,7 +50,7 @@ public final class WaitQueue {
         && value.serves(kind);
   }
 
-  /** Notes that the key's value was deleted or replaced. */
+  /** Records that the key's value was deleted or replaced. */
   void markValueLost() {
     for (Node place = wakingOnLoss > 0 ? first : null; place != null; place = place.after) {
       place.waiter.lost |= place.waiter.wakeOnValueLoss;

@@ -263,13 +263,13 @@ public final class Effects {
     return capacity > KEPT ? HeapSize.ofBytes(capacity) : 0;
   }
 
-  /** The heap that {@link #ensureRoom} allocates for so many more bytes. */
+  /** The heap that {@link #ensureRoom} allocates for the given number of additional bytes. */
   public long growthFor(long more) {
     long needed = length + more + EXEC.length;
     return needed <= bytes.length ? 0 : heapBytes(capacityFor(needed));
   }
 
-  /** Makes room for so many more bytes, before the change that they describe. */
+  /** Reserves space for additional bytes, before the change that they describe. */
   public void ensureRoom(long more) {
     if (growthFor(more) > 0) {
       replace(Arrays.copyOf(bytes, capacityFor(length + more + EXEC.length)));

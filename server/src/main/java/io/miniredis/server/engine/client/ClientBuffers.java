@@ -35,7 +35,7 @@ public final class ClientBuffers {
   }
 
   /**
-   * Notes that the client is closed for its unread replies. Its event loop and the cron may both
+   * Records that the client is closed for its unread replies. Its event loop and the cron may both
    * find that; only the first caller gets true, and logs and counts it.
    */
   public boolean markOverLimit() {

@@ -46,7 +46,10 @@ public final class ClientClusterState {
     this.gathers = gathers;
   }
 
-  /** Whether its last round of the read index began after so many bytes of input had arrived. */
+  /**
+   * Whether its last round of the read index began after the given number of bytes of input had
+   * arrived.
+   */
   public boolean hasReadRound(long inputBytes) {
     return readRound != 0 && inputBytes <= readRoundBytes;
   }

@@ -79,7 +79,7 @@ public interface ClientConnection {
   void execute(Runnable task);
 
   /**
-   * Sends a frame that is no reply: at once, or after the reply of the connection's running
+   * Sends a frame that is not a reply: at once, or after the reply of the connection's running
    * command. By the connection's own event loop alone.
    *
    * @param frame may be shared: not to be written to

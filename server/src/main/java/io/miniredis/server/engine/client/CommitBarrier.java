@@ -20,7 +20,7 @@ public interface CommitBarrier {
     return false;
   }
 
-  /** As {@link #await}, for a caller that is no event loop. */
+  /** As {@link #await}, for a caller that is not an event loop. */
   default CompletableFuture<Boolean> commit() {
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     await(Runnable::run, result::complete);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * part, as one bulk string in a format of the command. Then one node merges the parts.
  */
 public sealed interface GatherStep {
-  /** The command is no part of such a query, and covers the keys of this node. */
+  /** The command is not part of such a query, and covers the keys of this node. */
   GatherStep NONE = new None();
 
   /** See {@link #NONE}. */

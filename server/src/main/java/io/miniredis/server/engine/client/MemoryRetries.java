@@ -5,7 +5,7 @@ public final class MemoryRetries {
   final long command; // its number among the client's commands
   private int refusals;
   private int evictions;
-  private long refusedAt; // real time, since the clock of an embedded server may stand still
+  private long refusedAt; // real time, since the clock of an embedded server may be frozen
   private long heldAt;
   private boolean wasHeld;
 
@@ -28,7 +28,7 @@ public final class MemoryRetries {
     return System.nanoTime() - refusedAt;
   }
 
-  /** Notes that a snapshot holds it; returns the nanoseconds since that first happened. */
+  /** Records that a snapshot holds it; returns the nanoseconds since that first happened. */
   long countHold() {
     long now = System.nanoTime();
     if (!wasHeld) {

@@ -25,7 +25,7 @@ public final class OffloadedTask<T> extends FutureTask<T> {
     this.clientConnection = clientConnection;
   }
 
-  /** Gives the work to an executor, which must run it sooner or later, or throw. */
+  /** Gives the work to an executor, which must eventually run it, or throw. */
   public static <T> OffloadedTask<T> start(
       Callable<T> work,
       Executor executor,

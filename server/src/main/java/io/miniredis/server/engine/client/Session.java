@@ -475,7 +475,7 @@ public final class Session implements Subscriber {
     memoryRetriesOf(counters.commands()).countRefusal();
   }
 
-  /** Notes that a snapshot holds the next command; returns the nanoseconds since it first did. */
+  /** Records that a snapshot holds the next command; returns the nanoseconds since it first did. */
   public long countSnapshotHold() {
     return memoryRetriesOf(counters.commands() + 1).countHold();
   }
@@ -523,7 +523,7 @@ public final class Session implements Subscriber {
     holdReason = slowWork == null ? null : HoldReason.OFFLOADED_WORK;
   }
 
-  /** Gives up the slow work of a command whose client has left, or that was refused afterwards. */
+  /** Cancels the slow work of a command whose client has left, or that was refused afterwards. */
   public void abandonSlowWork() {
     OffloadedTask<?> work = slowWork;
     if (work != null) {

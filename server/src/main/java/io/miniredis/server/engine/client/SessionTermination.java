@@ -53,7 +53,7 @@ public final class SessionTermination {
   }
 
   /**
-   * Waits until it is complete, but not for ever: the sessions end all the same. Not for an event
+   * Waits until it is complete, but not forever: the sessions end all the same. Not for an event
    * loop.
    *
    * @return whether it is complete

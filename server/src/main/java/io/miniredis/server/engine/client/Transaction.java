@@ -44,7 +44,7 @@ public final class Transaction {
     return hasError;
   }
 
-  /** Notes that a command could not be queued. */
+  /** Records that a command could not be queued. */
   public void markAborted() {
     hasError = true;
   }
@@ -134,7 +134,7 @@ public final class Transaction {
     watchedShards |= shard;
   }
 
-  /** Notes that no key is watched any more; the caller has unwatched the keys. */
+  /** Records that no key is watched any more; the caller has unwatched the keys. */
   public void unwatched() {
     watched.clear();
     watchedShards = 0;

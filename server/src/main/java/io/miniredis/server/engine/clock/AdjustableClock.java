@@ -77,7 +77,7 @@ public final class AdjustableClock implements Clock {
     }
   }
 
-  /** Moves the clock forward by so many nanoseconds. */
+  /** Moves the clock forward by the given nanoseconds. */
   public void move(long nanos) {
     Shift s = shift;
     shift = (s == null ? new Shift(false, 0, 0, 0) : s).plus(nanos);

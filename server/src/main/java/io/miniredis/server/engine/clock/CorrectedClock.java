@@ -80,7 +80,10 @@ public final class CorrectedClock implements Clock {
     return anchor().correction;
   }
 
-  /** Sets the {@link #correction}, unless the source has made more than so many {@link #jumps}. */
+  /**
+   * Sets the {@link #correction}, unless the source has made more than the given number of {@link
+   * #jumps}.
+   */
   public void correct(long millis, long jumps) {
     anchor.updateAndGet(
         last ->

@@ -18,12 +18,12 @@ public final class Downtime {
     this.monotonicMillis = monotonicMillis;
   }
 
-  /** Notes that a downtime of unknown length has ended. */
+  /** Records that a downtime of unknown length has ended. */
   public void ended() {
     ended(MAX_MILLIS);
   }
 
-  /** Notes that a downtime of so many milliseconds has ended. */
+  /** Records the end of a downtime, with its length in milliseconds. */
   public void ended(long millis) {
     last = new Last(monotonicMillis.now(), Math.min(millis, MAX_MILLIS));
   }
@@ -39,7 +39,7 @@ public final class Downtime {
     return begin < l.end ? l.end + Math.min(l.millis, millis) : Long.MIN_VALUE;
   }
 
-  /** Forgets the last downtime, which lies in the future if the clock was set back. */
+  /** Forgets the last downtime, which would be in the future if the clock was set back. */
   public void forget() {
     last = NONE;
   }

@@ -47,7 +47,7 @@ public final class MonotonicMillis {
     lastStamp.set(0);
   }
 
-  /** Notes that a tick is part of a number that must stay unique, such as that of a delivery. */
+  /** Records that a tick is part of a number that must stay unique, such as that of a delivery. */
   public void stamp(long tick) {
     if (tick > lastStamp.get() && tick < LATEST) {
       lastStamp.accumulateAndGet(tick, Math::max);
@@ -67,7 +67,7 @@ public final class MonotonicMillis {
   }
 
   /**
-   * Notes that the clock is about to be advanced by so many nanoseconds. By one thread at a time.
+   * Records that the clock is about to advance by the given nanoseconds. By one thread at a time.
    */
   public void beginAdvance(long nanos) {
     long[] known = advances;
@@ -104,8 +104,8 @@ public final class MonotonicMillis {
   }
 
   /**
-   * The tick for a periodic check: in so many milliseconds, but not within an advance of the clock,
-   * which would otherwise stop at each period.
+   * The tick for a periodic check: after the given milliseconds, but not within an advance of the
+   * clock, which would otherwise stop at each period.
    */
   public long nextCheck(long millis) {
     return endOfAdvance(after(millis));
@@ -126,7 +126,7 @@ public final class MonotonicMillis {
     return base + Math.floorDiv(nanos, NANOS_PER_TICK);
   }
 
-  /** The tick by which so many milliseconds will have passed. */
+  /** The tick by which the given milliseconds will have passed. */
   public long after(long millis) {
     return after(clock.nanos(), millis);
   }

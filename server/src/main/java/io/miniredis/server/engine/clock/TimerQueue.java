@@ -95,7 +95,7 @@ public final class TimerQueue {
     } catch (RuntimeException e) {
       LOG.error("A timer task failed", e); // the other tasks are due all the same
     } catch (OutOfMemoryError | StackOverflowError e) {
-      LOG.error("A timer task failed and will be retried", e); // else a client might wait for ever
+      LOG.error("A timer task failed and will be retried", e); // else a client might wait forever
       add(due.nanos + RETRY_NANOS, due.task);
     }
   }
@@ -116,7 +116,7 @@ public final class TimerQueue {
   }
 
   /**
-   * Runs due tasks, but only so many in one call: thousands at once must not keep an event loop
+   * Runs due tasks, but a limited number per call: thousands at once must not keep an event loop
    * from its clients. The next call runs the rest.
    */
   public void runDue(long now) {

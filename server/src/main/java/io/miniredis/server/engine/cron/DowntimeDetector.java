@@ -24,7 +24,7 @@ public final class DowntimeDetector {
     this.downtime = downtime;
   }
 
-  /** Notes that the loop will run again after so many nanoseconds at the latest. */
+  /** Records that the loop will run again within the given nanoseconds. */
   public void expect(long nanos) {
     expecting = true;
     due = ticker.nanos() + nanos;

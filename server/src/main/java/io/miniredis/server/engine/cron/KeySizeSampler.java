@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * and the next request gets the result.
  */
 public final class KeySizeSampler {
-  /** So many keys are counted within about a millisecond. */
+  /** Counting this many keys takes about a millisecond. */
   static final int MAX_KEYS_AT_ONCE = 20_000;
 
   private static final long SLICE_NANOS = 200_000;

@@ -19,7 +19,7 @@ public final class KeySizes implements Databases.ValueVisitor {
 
   private final long[][] histograms = new long[NAMES.size()][Long.SIZE];
 
-  /** The number of values of a kind whose lengths have so many significant bits. */
+  /** The number of values of a kind whose lengths have the given number of significant bits. */
   public long count(int kind, int bits) {
     return histograms[kind][bits];
   }

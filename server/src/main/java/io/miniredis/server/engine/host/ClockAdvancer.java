@@ -41,7 +41,7 @@ public final class ClockAdvancer {
     this.settle = settle;
   }
 
-  /** Moves the clock forward by so many nanoseconds, not less than 0. For no event loop. */
+  /** Moves the clock forward by a non-negative number of nanoseconds. For no event loop. */
   public void advance(long nanos) {
     one.lock();
     boolean stopped = clock.isStopped();

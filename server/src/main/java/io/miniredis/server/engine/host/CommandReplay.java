@@ -87,7 +87,7 @@ public final class CommandReplay {
    * Takes the commands as a master's: they count in the statistics, and may lack memory here. A
    * master supplies data, so it may not administer this server, as with CONFIG SET or ACL.
    *
-   * @param skipsFailure gets the error of a command, and tells whether {@link #runAll} goes on
+   * @param skipsFailure gets the error of a command, and returns whether {@link #runAll} continues
    */
   public void followMaster(Predicate<String> skipsFailure) {
     this.skipsFailure = skipsFailure;

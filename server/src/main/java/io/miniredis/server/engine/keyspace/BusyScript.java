@@ -106,7 +106,7 @@ public final class BusyScript {
   }
 
   /**
-   * Notes that the running script is about to call a command that writes.
+   * Records that the running script is about to call a command that writes.
    *
    * @return false if the script was killed, and must not write any more
    */
@@ -115,7 +115,7 @@ public final class BusyScript {
   }
 
   /**
-   * Notes that the running script has exceeded the threshold.
+   * Records that the running script has exceeded the threshold.
    *
    * @param running the description of a function; null for a script
    */

@@ -168,7 +168,7 @@ public final class DatabaseShard {
     return bytes + table.heapBytes() + indexBytes();
   }
 
-  /** The part of {@link #heapBytes} that lies in arrays without references. */
+  /** The part of {@link #heapBytes} that is in primitive arrays. */
   long flatBytes() {
     return records.arena.used() + table.heapBytes() + expiries.heapBytes();
   }
@@ -456,7 +456,7 @@ public final class DatabaseShard {
     entry.linkedHash = hash;
   }
 
-  /** Notes that only a snapshot uses this table from now on. */
+  /** Records that only a snapshot uses this table from now on. */
   void abandon() {
     shard.uncount(heapBytes());
     Objects.requireNonNull(snapshot).keepFlushed(heapBytes());

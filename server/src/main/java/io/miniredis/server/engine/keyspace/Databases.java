@@ -189,7 +189,7 @@ public final class Databases {
     return sumOfAll(DatabaseShard::entryBytes);
   }
 
-  /** The part of {@link #heapBytes} that lies in arrays without references. Needs no lock. */
+  /** The part of {@link #heapBytes} that is in primitive arrays. Needs no lock. */
   public long flatBytes() {
     return sumOfAll(DatabaseShard::flatBytes);
   }

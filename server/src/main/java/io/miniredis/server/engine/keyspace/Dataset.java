@@ -138,9 +138,9 @@ public final class Dataset {
       this.access = access;
     }
 
-    /** Makes room for about so many keys in a database, if it is empty. */
+    /** Presizes an empty database for the expected number of keys. */
     public void expect(int database, long count) {
-      // Nearly every shard gets at least so many. More could double a table that had not grown.
+      // Nearly every shard gets at least this many. More could double a table that had not grown.
       double mean = (double) count / shards.count();
       int each = (int) Math.min(mean - 3 * Math.sqrt(mean), MAX_EXPECTED);
       for (Shard shard : shards.array()) {

@@ -40,7 +40,7 @@ public final class Flattener {
     this.records = keys.records;
   }
 
-  /** Notes that a key has got a value that is an object. */
+  /** Records that a key has got a value that is an object. */
   void add(int address) {
     if (records.objectCount() <= MANY_OBJECTS) {
       return;

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * resizes and scans as {@link RecordTable} does, but holds no references, so the garbage collector
  * never reads it.
  *
- * <p>The slots lie in segments of 1 MiB. A resize lets another thread allocate these, as page
- * faults take milliseconds. Then it moves the groups, a few with each change.
+ * <p>The slots are stored in segments of 1 MiB. A resize lets another thread allocate these, as
+ * page faults take milliseconds. Then it moves the groups, a few with each change.
  */
 public final class KeyTable {
   /** The address of a key that does not exist. */
@@ -151,7 +151,7 @@ public final class KeyTable {
     }
   }
 
-  /** Switches to the new slots. If there was no memory for them, a later change begins anew. */
+  /** Switches to the new slots. If there was no memory for them, a later change starts over. */
   private void beginMove(CompletableFuture<Slots> allocation) {
     next = null;
     progress = 0;
@@ -258,7 +258,7 @@ public final class KeyTable {
     int filled; // full and removed slots; there is always an empty one, where probes end
     private final byte[][] segments;
 
-    /** Allocates slots for so many keys. */
+    /** Allocates slots for the given number of keys. */
     Slots(int keys) {
       groups = groupsFor(keys);
       segments = new byte[MoreMath.ceilDiv(groups, GROUPS_PER_SEGMENT)][];

@@ -63,7 +63,7 @@ public final class LocalWrites {
     return heapBytes.get();
   }
 
-  /** Notes that a client has changed a key. */
+  /** Records that a client has changed a key. */
   public void changed(DatabaseShard keys, int database, Slice key) {
     exist = true;
     long hash = Hashing.hash(key);

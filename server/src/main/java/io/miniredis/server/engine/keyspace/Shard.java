@@ -213,14 +213,14 @@ public final class Shard {
     return databases[number];
   }
 
-  /** Notes that a value may change another key, of this hash. */
+  /** Records that a value may change another key, of this hash. */
   void link(long hash) {
     links++;
     linkedShards |=
         hash == Value.SEVERAL_LINKS ? -1L >>> (Long.SIZE - shards) : 1L << index(hash, shards - 1);
   }
 
-  /** Notes that so many linked values are gone. */
+  /** Records the removal of the given number of linked values. */
   void unlink(int values) {
     links -= values;
     linkedShards = links == 0 ? 0 : linkedShards;
@@ -268,7 +268,7 @@ public final class Shard {
     counted -= bytes;
   }
 
-  /** Checks the room of a snapshot once in a while: new data takes it away too. */
+  /** Checks the room of a snapshot periodically: new data takes it away too. */
   void wrote(SnapshotMemory running, long bytes) {
     written += bytes;
     if (written >= SnapshotMemory.STEP) {

@@ -57,7 +57,7 @@ public final class ShardTimer {
     scheduleAtNanos(next);
   }
 
-  /** Notes that it has fired, and is no longer scheduled. */
+  /** Records that it has fired, and is no longer scheduled. */
   public void fired() {
     TimerQueue.TimerHandle before = deadline;
     if (before != null) {

@@ -17,7 +17,7 @@ public final class Shards {
   private final int mask;
   private final long all;
 
-  /** Makes enough shards for so many event loops. */
+  /** Creates enough shards for the given number of event loops. */
   public Shards(
       int eventLoops,
       int databases,

@@ -143,7 +143,7 @@ public final class SnapshotMemory {
     values.values().forEach(kept -> kept.beforeClear(keys));
   }
 
-  /** Notes that a flush has left a table to the snapshot. */
+  /** Records that a flush has left a table to the snapshot. */
   void flushed(DatabaseShard keys) {
     values.values().forEach(kept -> kept.flushed(keys));
   }

@@ -192,7 +192,7 @@ public final class CommandSpec {
    * Begins the specification of a command; {@link #string} and the like do so for their group.
    *
    * @param name in capitals; a subcommand has its container's name in front: {@code CONFIG GET}
-   * @param arity the number of arguments with all words of the name; negative: at least so many
+   * @param arity the number of arguments with all words of the name; -N means at least N
    * @param usage the arguments after the name, in the notation of Redis's command pages
    */
   public static Builder command(CommandGroup group, String name, int arity, String usage) {
@@ -295,7 +295,7 @@ public final class CommandSpec {
     return writes && group == CommandGroup.QUEUE;
   }
 
-  /** The number of arguments with the name; negative: at least so many. */
+  /** The number of arguments with the name; -N means at least N. */
   public int arity() {
     return arity;
   }

@@ -157,7 +157,7 @@ public final class KeyFinder {
     }
   }
 
-  /** The number of values after the option at this argument; -1 if it is none. */
+  /** The number of values after the option at this argument; -1 if it is not an option. */
   private static int values(KeySpec key, Arguments args, int at) {
     List<KeySpec.Option> options = key.options();
     for (int i = 0; i < options.size(); i++) { // without an iterator

@@ -139,14 +139,14 @@ public record KeySpec(
         options);
   }
 
-  /** As the first of the options: so many arguments of any kind come before all others. */
+  /** As the first of the options: this many arguments of any kind come before all others. */
   public static Option leading(int arguments) {
     return new Option("", arguments);
   }
 
   /**
-   * Finds the keyword only where no value of these options stands, as a name may be equal to it; if
-   * another word comes first, there are no keys.
+   * Finds the keyword only where it is not the value of one of these options, as a name may be
+   * equal to it; if another word comes first, there are no keys.
    */
   public KeySpec afterOptions(Option... known) {
     return new KeySpec(
@@ -174,8 +174,8 @@ public record KeySpec(
   }
 
   /**
-   * Finds one key of an unknown place: it follows the last occurrence of this word, where no value
-   * of these options stands. Only COMMAND GETKEYS and the like know it.
+   * Finds one key of an unknown place: it follows the last occurrence of this word, where it is not
+   * the value of one of these options. Only COMMAND GETKEYS and the like know it.
    */
   public KeySpec lastAfter(String word, Option... known) {
     return new KeySpec(access, uses, begin, 0, word, find, 0, 0, 0, 0, 0, List.of(known));

@@ -177,7 +177,7 @@ public final class OptionReader {
     return found;
   }
 
-  /** Reads a count and so many arguments, and returns a reader of those. */
+  /** Reads a count and that many arguments, and returns a reader of those. */
   public OptionReader list(String option) {
     long count = integer(option, 0, Long.MAX_VALUE);
     if (count > remaining()) {

@@ -61,7 +61,7 @@ public final class CommandTimer {
     return nanos;
   }
 
-  /** The CPU time of a command that has just taken so many nanoseconds; 0 if it is not known. */
+  /** The CPU time of a command that has just taken the given nanoseconds; 0 if it is not known. */
   public long cpuNanos(long took) {
     return tracksCpu ? cpuTimeEstimator.estimate(took - offloadedNanos) : 0;
   }

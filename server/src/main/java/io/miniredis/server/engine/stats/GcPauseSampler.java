@@ -36,7 +36,7 @@ public final class GcPauseSampler {
     long now = clock.nanos();
     for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
       if (!collector.getName().endsWith("Cycles")) { // concurrent phases of ZGC and Shenandoah
-        // A pause takes no time on a clock that stands still.
+        // A pause takes no time on a frozen clock.
         recorder.took(EVENT, Math.min(meanPauseNanos(collector), now - lastNanos));
       }
     }

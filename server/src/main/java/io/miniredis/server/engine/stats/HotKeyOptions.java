@@ -7,7 +7,7 @@ package io.miniredis.server.engine.stats;
  * @param measuresTraffic whether to list keys by the bytes of their commands and replies
  * @param count the number of keys to list
  * @param seconds the duration; 0 is until HOTKEYS STOP
- * @param ratio one of so many commands is measured
+ * @param ratio one in this many commands is measured
  */
 public record HotKeyOptions(
     boolean measuresTime, boolean measuresTraffic, int count, int seconds, int ratio) {}

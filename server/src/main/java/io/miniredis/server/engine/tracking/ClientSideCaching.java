@@ -197,7 +197,7 @@ public final class ClientSideCaching {
     table.clear();
   }
 
-  /** Notes that a client has read a key, whose shard is locked. */
+  /** Records that a client has read a key, whose shard is locked. */
   public void remember(Session session, byte[] a, int offset, int length, long hash) {
     if (tables[shards.index(hash)].add(a, offset, length, hash, session.id())) {
       keys.incrementAndGet();
@@ -205,7 +205,7 @@ public final class ClientSideCaching {
   }
 
   /**
-   * Notes that a key has changed, whose shard is locked.
+   * Records that a key has changed, whose shard is locked.
    *
    * @param by the client that changed it, or null if none did
    */

@@ -37,7 +37,7 @@ final class TrackingTable {
     return items;
   }
 
-  /** Notes that a client has read a key; returns whether it is the key's first reader. */
+  /** Records that a client has read a key; returns whether it is the key's first reader. */
   boolean add(byte[] a, int offset, int length, long hash, long reader) {
     TrackedKey found = buckets[bucket(hash)];
     while (found != null && !found.is(a, offset, length, hash)) {

@@ -116,13 +116,13 @@ public final class PreAuthGuard extends ChannelDuplexHandler implements PreAuthB
     return sent >= FEW_BYTES / 2;
   }
 
-  /** Notes that the peer waits for the server: it has no deadline, and little of it is read. */
+  /** Records that the peer waits for the server: it has no deadline, and little of it is read. */
   public void suspend() {
     suspended = true;
     ticket.suspend();
   }
 
-  /** Notes that it is the peer's turn again. */
+  /** Records that it is the peer's turn again. */
   public void resume() {
     suspended = false;
     ticket.resume();

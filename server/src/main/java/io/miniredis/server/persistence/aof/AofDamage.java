@@ -69,7 +69,7 @@ public record AofDamage(Kind kind, long intactEnd, long offset, String problem) 
     return new AofDamage(Kind.CUT_OFF, end, end, "unexpected end of file");
   }
 
-  /** The damage of a file whose last unit has a name that is no command. */
+  /** The damage of a file whose last unit names an unknown command. */
   static AofDamage unknownCommand(SeekableByteChannel file, AofReader reader, String name)
       throws IOException {
     boolean hasChecksum = reader.isInBatch() || new Rest(file, reader.offset()).checksumAt >= 0;
@@ -202,7 +202,7 @@ public record AofDamage(Kind kind, long intactEnd, long offset, String problem) 
     return StandardCharsets.ISO_8859_1.decode(read(file, at, length)).toString();
   }
 
-  /** Reads so many bytes, or fewer at the end of the file. */
+  /** Reads the given number of bytes, or fewer at the end of the file. */
   private static ByteBuffer read(SeekableByteChannel file, long at, int length) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(length);
     file.position(at);

@@ -442,12 +442,14 @@ final class AofReader {
     verified = base + end;
   }
 
-  /** Formats the first line of a batch with so many further bytes before its checksum. */
+  /**
+   * Formats the first line of a batch with the given number of further bytes before its checksum.
+   */
   static String headerLine(int length) {
     return HEADER + HexFormat.of().toHexDigits(length) + "\r\n";
   }
 
-  /** Formats the lines which say that so many bytes of the file are fsynced. */
+  /** Formats the lines that record how many bytes of the file are fsynced. */
   static String fsyncMark(long bytes) {
     String line = FSYNC_MARK + HexFormat.of().toHexDigits(bytes, FSYNC_MARK_DIGITS) + "\r\n";
     return line

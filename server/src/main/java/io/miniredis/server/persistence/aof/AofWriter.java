@@ -348,7 +348,7 @@ final class AofWriter implements ChangeLog.Follower {
     long wanted = appended;
     wantedDurable = wanted;
     wake();
-    long begin = System.nanoTime(); // a test's clock may stand still
+    long begin = System.nanoTime(); // a test's clock may be frozen
     while (durable < wanted
         && failure() == null
         && !closing
@@ -416,7 +416,7 @@ final class AofWriter implements ChangeLog.Follower {
     return ++lastFile;
   }
 
-  /** Gives up the files before the one of this number: a durable base contains their changes. */
+  /** Drops the files before the one of this number: a durable base contains their changes. */
   void dropFilesBefore(long number) {
     firstNeededFile = number;
     wakeUp();
@@ -743,7 +743,7 @@ final class AofWriter implements ChangeLog.Follower {
 
   /**
    * Notes in the file how many of its bytes are fsynced. No change depends on that, so a full disk
-   * is no error. Returns whether the mark was written.
+   * is not an error. Returns whether the mark was written.
    */
   private boolean writeFsyncMark(long synced) {
     Output mark = Output.of(AofReader.fsyncMark(synced), null);

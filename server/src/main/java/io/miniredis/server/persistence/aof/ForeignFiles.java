@@ -33,7 +33,7 @@ final class ForeignFiles {
     unfinished.add(file);
   }
 
-  /** Notes that the manifest lists the files of the rewrite. */
+  /** Records that the manifest lists the files of the rewrite. */
   void rewritten() {
     unfinished.clear();
   }

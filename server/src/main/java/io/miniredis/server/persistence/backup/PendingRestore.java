@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The copy of a backup that {@code mini-redis restore} has left in a member's directory. The member
- * founds a new group with it.
+ * bootstraps a new group from it.
  *
  * @param id of that run of the program. A group that has begun with an earlier restore of the same
  *     backup is not the result of this one

@@ -29,7 +29,7 @@ public final class SnapshotDecoding implements RdbVisitor {
   private int databases;
 
   /**
-   * @param fits whether the heap has room for a value of so many bytes
+   * @param fits whether the heap has room for a value of a given size in bytes
    */
   public SnapshotDecoding(LongPredicate fits, BooleanSupplier isCancelled) {
     this.fits = fits;

@@ -72,7 +72,7 @@ public final class DumpPayload {
 
   /**
    * Returns the payload's data, or null if its version is too new or its checksum wrong. A checksum
-   * of 0 is none: Redis 8.10 writes such payloads into its append-only file.
+   * of 0 means no checksum: Redis 8.10 writes such payloads into its append-only file.
    */
   public static @Nullable RdbInput open(Slice payload) {
     int length = payload.length() - FOOTER;

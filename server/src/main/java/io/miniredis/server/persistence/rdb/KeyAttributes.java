@@ -12,7 +12,7 @@ final class KeyAttributes {
 
   private KeyAttributes() {}
 
-  /** Skips an attribute. Returns its name, or null if the opcode is none of an attribute. */
+  /** Skips an attribute. Returns its name, or null if the opcode is not that of an attribute. */
   static @Nullable String skip(int code, RdbInput in) throws IOException {
     if (in.isOfValkey()) {
       return null;

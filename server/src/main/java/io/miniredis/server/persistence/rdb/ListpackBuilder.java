@@ -91,7 +91,7 @@ final class ListpackBuilder {
     count++;
   }
 
-  /** Adds so many elements that are encoded already. */
+  /** Adds the given number of already encoded elements. */
   void addEncoded(Slice elements, int elementCount) {
     if (sink != null) {
       sink.write(elements);

@@ -46,7 +46,7 @@ public final class Lzf {
   private final int[] places = new int[1 << HASH_BITS];
   private int base = 1;
 
-  /** Whether a block of this length can decompress to so many bytes at all. */
+  /** Whether a block of this length can decompress to the given size at all. */
   public static boolean isPossible(long blockLength, long length) {
     return length / MAX_GAIN <= blockLength;
   }

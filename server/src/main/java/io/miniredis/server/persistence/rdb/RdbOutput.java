@@ -80,8 +80,8 @@ public final class RdbOutput {
   }
 
   /**
-   * Keeps references to strings of so many bytes or more, instead of copies. Their bytes must not
-   * change. Only {@link #encodeInto} reads such an output.
+   * Keeps references to strings of at least the given length, instead of copies. Their bytes must
+   * not change. Only {@link #encodeInto} reads such an output.
    */
   void borrowStrings(int shortest) {
     shortestBorrowed = shortest;

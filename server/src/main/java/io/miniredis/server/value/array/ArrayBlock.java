@@ -188,7 +188,7 @@ final class ArrayBlock {
     return bytes << Byte.SIZE | length << 1;
   }
 
-  @SuppressWarnings("NullAway") // null for an element that is no long text
+  @SuppressWarnings("NullAway") // null for an element that is not a long string
   private void dropText(int place) {
     if (words[place] == LONG_TEXT) {
       textBytes -= HeapSize.ofBytes(texts[place].length);
@@ -196,7 +196,7 @@ final class ArrayBlock {
     }
   }
 
-  @SuppressWarnings("NullAway") // null for an element that is no long text
+  @SuppressWarnings("NullAway") // null for an element that is not a long string
   private void insert(int place, char offset) {
     if (size == offsets.length) {
       resize(Math.min(SIZE, size + (size >> 1) + 1));

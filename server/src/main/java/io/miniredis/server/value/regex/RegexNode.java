@@ -6,7 +6,7 @@ import java.util.function.IntPredicate;
 
 /** A part of a regular expression. */
 sealed interface RegexNode {
-  /** A maximum of {@link Repetition} that is none. */
+  /** The maximum of an unbounded {@link Repetition}. */
   int UNLIMITED = -1;
 
   /** One byte or character of a set. */

@@ -40,7 +40,7 @@ public abstract class SortedSetCursor {
 
   /**
    * Applies LIMIT: skips {@code offset} elements, and ends after {@code count} more. A negative
-   * count is no limit; with a negative offset, nothing remains.
+   * count means no limit; with a negative offset, nothing remains.
    */
   public final void limit(long offset, long count) {
     int skipped = offset < 0 ? remaining : (int) Math.min(offset, remaining);

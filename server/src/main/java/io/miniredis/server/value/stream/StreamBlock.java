@@ -153,7 +153,7 @@ final class StreamBlock extends SortedRun {
     return (long) Listpack.EMPTY + Listpack.sizeOf(live) + Listpack.sizeOf(deleted) + used;
   }
 
-  /** The index after so many elements. */
+  /** The index after skipping the given number of elements. */
   int skip(int from, int elements) {
     int at = from;
     for (int i = 0; i < elements; i++) {
@@ -205,7 +205,7 @@ final class StreamBlock extends SortedRun {
     count += elements + 1;
   }
 
-  /** Appends the flags and id of an entry, with room for so many further bytes. */
+  /** Appends the flags and id of an entry, with room for the given number of further bytes. */
   private void appendHead(int flags, long entryMs, long entrySeq, int more) {
     int size = Listpack.sizeOf(flags) + Listpack.sizeOf(entryMs - ms);
     makeRoom(Math.addExact(size + Listpack.sizeOf(entrySeq - seq), more));

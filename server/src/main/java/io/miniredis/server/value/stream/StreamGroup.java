@@ -190,8 +190,8 @@ public final class StreamGroup extends SortedNameList.Named {
   }
 
   /**
-   * Creates a holder of pending entries whose consumers are not known yet. It is no consumer of the
-   * group, and must be {@linkplain #dropPlaceholder dropped} when it is empty.
+   * Creates a holder of pending entries whose consumers are not known yet. It is not a consumer of
+   * the group, and must be {@linkplain #dropPlaceholder dropped} when it is empty.
    */
   public StreamConsumer createPlaceholder() {
     return new StreamConsumer(new byte[0], this, 0, account);
@@ -331,7 +331,7 @@ public final class StreamGroup extends SortedNameList.Named {
    * the order of their release, then the longest idle. Deleted entries are left out. The first call
    * examines all pending entries; from then on they are kept in order.
    *
-   * @param max the maximum number of entries; 0 is no limit
+   * @param max the maximum number of entries; 0 means no limit
    */
   public List<PendingEntry> idle(long now, long millis, long max) {
     List<PendingEntry> found = new ArrayList<>();

@@ -324,7 +324,7 @@ public final class StreamValue extends Value {
    *
    * @param approximate only removes whole blocks, and never too many entries; exact unless the
    *     policy is {@link ReferencePolicy#KEEPREF}
-   * @param limit the maximum number of entries to remove, in whole blocks; 0 is no limit
+   * @param limit the maximum number of entries to remove, in whole blocks; 0 means no limit
    * @return the number of removed entries
    */
   public long trimToSize(long maxSize, boolean approximate, long limit, ReferencePolicy policy) {

@@ -34,7 +34,10 @@ public final class CopyOnWriteMark {
     }
   }
 
-  /** Whether a value must copy so many bytes before it changes them. They are counted then. */
+  /**
+   * Whether a value must copy the given number of bytes before it changes them. They are counted
+   * then.
+   */
   public boolean needsCopy(long bytes) {
     keep(bytes);
     return !isOver();

@@ -36,7 +36,9 @@ public final class TableSnapshotIterator implements SnapshotIterator {
     this.visitor = visitor;
   }
 
-  /** Shortens the steps, for elements that each take as long as so many usual ones. */
+  /**
+   * Shortens the steps, for elements that each take as long as the given number of ordinary ones.
+   */
   public TableSnapshotIterator weighing(int elements) {
     weight = elements;
     return this;

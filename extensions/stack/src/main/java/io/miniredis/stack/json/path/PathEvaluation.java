@@ -23,7 +23,7 @@ public final class PathEvaluation {
   private static final long BASE_STEPS = 50_000_000;
   private static final int STEPS_PER_BYTE = 16;
 
-  /** So many paths of a command each add the steps for the size of the document. */
+  /** At most this many paths of a command each get a step budget for the size of the document. */
   private static final int FULL_PATHS = 16;
 
   /** Each path adds enough for a few lookups, so any number of simple paths fits. */

@@ -16,7 +16,7 @@ import java.util.Map;
 /** Parses JSON (RFC 8259), with Redis's error messages. The last of two equal names wins. */
 public final class JsonParser {
   private static final int END = -1;
-  private static final int EXACT_DIGITS = 15; // so many survive the way through a double
+  private static final int EXACT_DIGITS = 15; // this many survive a round trip through a double
   private static final int LONG_DIGITS = 18;
 
   /** A name and a value in the map that collects the members of an object. */

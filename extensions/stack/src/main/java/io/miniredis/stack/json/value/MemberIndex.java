@@ -40,7 +40,7 @@ final class MemberIndex {
     return (int) ((entry >>> 32) % buckets.length);
   }
 
-  /** Whether the buckets are short enough for so many names. */
+  /** Whether the buckets are short enough for the given number of names. */
   boolean suits(int size) {
     return size <= 4L * BUCKET_SIZE * buckets.length;
   }

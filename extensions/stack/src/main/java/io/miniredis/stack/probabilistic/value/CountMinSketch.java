@@ -54,7 +54,7 @@ public final class CountMinSketch extends ProbabilisticValue {
     return total;
   }
 
-  /** Counts an item so many times, not a negative number, and returns its new estimate. */
+  /** Adds a non-negative increment to an item's count, and returns its new estimate. */
   public long add(Slice item, long increment) {
     long estimate = MAX_COUNT;
     for (int row = depth() - 1; row >= 0; row--) {

@@ -90,7 +90,7 @@ public final class TopK extends ProbabilisticValue {
     return decay;
   }
 
-  /** Counts an item so many times. Returns the item that it expels from the top, if any. */
+  /** Adds an increment to an item's count. Returns the item that it expels from the top, if any. */
   public @Nullable Slice add(Slice item, int increment) {
     int fingerprint = fingerprint(item);
     long count = 0;

@@ -8,7 +8,7 @@ final class DecodedChunk {
   final long[] timestamps;
   final double[] values;
 
-  /** Makes room for so many samples. */
+  /** Ensures capacity for the given number of samples. */
   DecodedChunk(int size) {
     timestamps = new long[size];
     values = new double[size];

@@ -6,7 +6,9 @@ package io.miniredis.stack.timeseries.value;
  * differ from the previous one. A sample that repeats both takes two bits.
  */
 final class GorillaCodec {
-  /** The widths of a change of the interval. So many ones as the index precede it. */
+  /**
+   * The widths of a change of the interval. The index is the number of one bits that precede it.
+   */
   private static final int[] WIDTHS = {0, 7, 12, 20, 32, 64};
 
   private static final int WINDOW_FIELD = 6; // bits for a shift, or for a width

@@ -9,7 +9,9 @@ package io.miniredis.stack.timeseries.value;
  * zero, and the bits of the window that differ.
  */
 final class RedisGorilla {
-  /** The widths of a change of the interval. So many ones as the index precede it. */
+  /**
+   * The widths of a change of the interval. The index is the number of one bits that precede it.
+   */
   private static final int[] WIDTHS = {0, 5, 8, 11, 15, 32, 64};
 
   private static final int MAX_ONES = WIDTHS.length - 1;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * replaced, so copies share them.
  */
 final class SampleStore {
-  /** A backfill collects so many samples in a chunk of their own. */
+  /** A backfill buffers this many samples in a separate chunk. */
   private static final int SAMPLES_PER_BATCH = 64;
 
   final List<SampleChunk> chunks = new ArrayList<>(1);

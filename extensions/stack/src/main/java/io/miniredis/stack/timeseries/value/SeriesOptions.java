@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param retention the greatest age of a sample in milliseconds, relative to the last; 0 is any
  * @param chunkSize the bytes at which a chunk is full
  * @param duplicatePolicy null in a series of Redis Stack that follows {@code ts-duplicate-policy}
- * @param ignoredMillis a sample that is at most so much later than the last one is ignored ...
- * @param ignoredDifference ... if its value differs by at most so much
+ * @param ignoredMillis a sample that is at most this much later than the last one is ignored ...
+ * @param ignoredDifference ... if its value differs by at most this much
  */
 public record SeriesOptions(
     long retention,

@@ -9,7 +9,7 @@ public final class SeriesView {
     boolean accepts(long timestamp, double value);
   }
 
-  /** The last number before a time and the first one from then on. NaN is no number. */
+  /** The last number before a time and the first one from then on. NaN is not a number. */
   record Neighbors(@Nullable Sample before, @Nullable Sample after) {
     boolean surround(long time) {
       return (before == null || before.timestamp() < time)
