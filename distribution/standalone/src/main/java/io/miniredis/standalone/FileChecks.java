@@ -1,9 +1,9 @@
 package io.miniredis.standalone;
 
 import io.miniredis.server.command.Commands;
+import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.persistence.AofCheck;
 import io.miniredis.server.persistence.RdbCheck;
-import io.miniredis.server.engine.CommandTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

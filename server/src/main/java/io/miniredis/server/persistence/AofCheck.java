@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code check-aof} and {@code redis-check-aof}: checks and repairs an append-only file, with the
- * prompts and the results of Redis's program, for scripts that rely on them. Unlike that program, it
- * verifies checksums, and keeps the removed bytes in a separate file.
+ * prompts and the results of Redis's program, for scripts that rely on them. Unlike that program,
+ * it verifies checksums, and keeps the removed bytes in a separate file.
  */
 public final class AofCheck {
   /**
@@ -66,7 +66,11 @@ public final class AofCheck {
    * @param lines receives the report line by line
    * @param confirms shows a prompt, and returns whether the user agrees
    */
-  public AofCheck(Task task, @Nullable CommandTable commands, Consumer<String> lines, Predicate<String> confirms) {
+  public AofCheck(
+      Task task,
+      @Nullable CommandTable commands,
+      Consumer<String> lines,
+      Predicate<String> confirms) {
     this.task = task;
     this.commands = commands;
     this.lines = lines;
@@ -262,7 +266,12 @@ public final class AofCheck {
       fate = "are in " + tail.keepAside();
     } catch (IOException e) {
       if (commands != null) {
-        throw new IOException(file + " was not truncated, because the removed bytes cannot be kept: " + e.getMessage() + ". redis-check-aof truncates it without keeping them", e);
+        throw new IOException(
+            file
+                + " was not truncated, because the removed bytes cannot be kept: "
+                + e.getMessage()
+                + ". redis-check-aof truncates it without keeping them",
+            e);
       }
       fate = "could not be kept: " + e.getMessage();
     }

@@ -128,7 +128,9 @@ public final class DataReplacer {
     try {
       engine.extensions().loaded(Map.of(), Map.of());
     } catch (IOException e) {
-      LOG.warn("Could not rebuild the search indexes after the failed load, so queries may miss keys. Drop and create the indexes again: {}", e.getMessage());
+      LOG.warn(
+          "Could not rebuild the search indexes after the failed load, so queries may miss keys. Drop and create the indexes again: {}",
+          e.getMessage());
     }
   }
 }

@@ -1,35 +1,38 @@
 package io.miniredis.server.persistence;
 
-import io.miniredis.server.config.Config;
-import io.miniredis.server.config.table.Settings;
-import io.miniredis.server.persistence.aof.AofTail;
+import io.miniredis.server.persistence.DataDirectory.Source;
 import io.miniredis.server.persistence.aof.StoredAof;
-import io.miniredis.server.persistence.backup.PendingRestore;
-import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.value.ValueLimits;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.miniredis.server.persistence.DataDirectory.Source;
 
 /**
  * The snapshot and the append-only file in a {@link DataDirectory}, and which of them is newer.
  *
  * @param base the first part of the append-only file
- * @param isSnapshotAhead whether the snapshot has changes that an append-only file of the same version lacks
+ * @param isSnapshotAhead whether the snapshot has changes that an append-only file of the same
+ *     version lacks
  * @param isAofCut whether that is because the append-only file was truncated on purpose
  */
-record StoredData(@Nullable SnapshotHead snapshot, @Nullable StoredAof aof, @Nullable SnapshotHead base, boolean isSnapshotAhead, boolean isAofCut) {
+record StoredData(
+    @Nullable SnapshotHead snapshot,
+    @Nullable StoredAof aof,
+    @Nullable SnapshotHead base,
+    boolean isSnapshotAhead,
+    boolean isAofCut) {
 
   /** Reads the headers of the files. */
-  static StoredData read(Disk disk, Path snapshotFile, @Nullable StoredAof aof, ValueLimits limits) throws IOException {
-    SnapshotHead snapshot = disk.exists(snapshotFile) ? SnapshotHead.read(disk, snapshotFile, limits) : null;
-    SnapshotHead base = aof == null || aof.parts().isEmpty() ? null : SnapshotHead.read(disk, aof.parts().get(0), limits);
+  static StoredData read(Disk disk, Path snapshotFile, @Nullable StoredAof aof, ValueLimits limits)
+      throws IOException {
+    SnapshotHead snapshot =
+        disk.exists(snapshotFile) ? SnapshotHead.read(disk, snapshotFile, limits) : null;
+    SnapshotHead base =
+        aof == null || aof.parts().isEmpty()
+            ? null
+            : SnapshotHead.read(disk, aof.parts().get(0), limits);
     boolean isSnapshotAhead =
         snapshot != null
             && !snapshot.isEmpty()

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.command.Commands;
 import io.miniredis.server.engine.CommandTable;
-import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,7 +101,9 @@ class AofCheckTest {
 
   @Test
   void onlyTheLastFileOfAManifestIsTruncatedToATimestamp() throws IOException {
-    Path manifest = Files.writeString(directory.resolve("list"), "file one seq 1 type i\nfile two seq 2 type i\n");
+    Path manifest =
+        Files.writeString(
+            directory.resolve("list"), "file one seq 1 type i\nfile two seq 2 type i\n");
     Path one = file("one", "1S3S");
     Path two = file("two", "3S5S");
 
@@ -117,7 +119,8 @@ class AofCheckTest {
     assertThat(run("check", directory.resolve("none.aof"))).isFalse();
     assertThat(run("check", file("x.manifest", "what"))).isFalse();
     assertThat(run("check", directory)).isFalse();
-    assertThat(run("check", Files.writeString(directory.resolve("x.aof"), "REDIS0010\0"))).isFalse();
+    assertThat(run("check", Files.writeString(directory.resolve("x.aof"), "REDIS0010\0")))
+        .isFalse();
   }
 
   @Test

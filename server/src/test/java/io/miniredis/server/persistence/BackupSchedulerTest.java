@@ -146,7 +146,10 @@ class BackupSchedulerTest {
     start(Duration.ZERO, "backup-interval 3600", "backup-keep 1");
 
     awaitBackups("02", "01");
-    assertThat(TestLogs.takeErrors()).singleElement().asString().contains("is damaged and will be ignored");
+    assertThat(TestLogs.takeErrors())
+        .singleElement()
+        .asString()
+        .contains("is damaged and will be ignored");
   }
 
   @ParameterizedTest

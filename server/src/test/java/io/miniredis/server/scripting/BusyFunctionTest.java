@@ -110,11 +110,14 @@ class BusyFunctionTest {
   void loadingHasATimeLimit() {
     TestClient loading = server.client();
     loading.write("FUNCTION", "LOAD", "#!lua name=x\nwhile true do end");
-    Await.until("loading times out", () -> {
-      server.advance(Duration.ofMillis(100));
-      return loading.hasInput();
-    });
-    assertThat(loading.read()).isEqualTo("-ERR Error registering functions: ERR FUNCTION LOAD timeout");
+    Await.until(
+        "loading times out",
+        () -> {
+          server.advance(Duration.ofMillis(100));
+          return loading.hasInput();
+        });
+    assertThat(loading.read())
+        .isEqualTo("-ERR Error registering functions: ERR FUNCTION LOAD timeout");
     assertThat(client.send("FCALL", "again", "0")).contains("bad argument #1 to 'resume'");
   }
 }
