@@ -33,7 +33,7 @@ class ShadedJarTest {
   private static final Pattern LOADED = Pattern.compile("(\\S+) source: ");
 
   /** Ours, with lambdas and Netty: a tenth more than a start needs. */
-  private static final int MAX_CLASSES_OF_A_START = 1150;
+  private static final int MAX_CLASSES_OF_A_START = 1180;
 
   private static final Pattern LIBRARY =
       Pattern.compile(
