@@ -70,6 +70,34 @@ abstract class FieldExtension extends LifecycleCallbacks implements ExecutionCon
     return List.of(provider);
   }
 
+  @Override
+  public void beforeEach(ExtensionContext context) {
+    super.beforeEach(context);
+    refuseSecondServer(context);
+  }
+
+  /** Checks again, because a lazy bean may have started the context's server during the test. */
+  @Override
+  public void afterEach(ExtensionContext context) {
+    super.afterEach(context);
+    if (context.getExecutionException().isEmpty()) {
+      refuseSecondServer(context);
+    }
+  }
+
+  private static void refuseSecondServer(ExtensionContext test) {
+    Class<?> testClass = test.getRequiredTestClass();
+    if (AnnotationDescriptor.hasSpringContext(testClass)
+        && ContextServerLookup.hasImplicitServer(test)) {
+      throw new ExtensionConfigurationException(
+          testClass.getName()
+              + ": the Spring application uses the server of mini-redis-spring-boot, not the server"
+              + " of this test's Mini-Redis extension. Use @MiniRedisTest instead of the extension,"
+              + " or set mini-redis.enabled=false and pass the extension's address with"
+              + " @DynamicPropertySource: see docs/guides/spring.md");
+    }
+  }
+
   /** An annotation has priority, since a field has its own methods. */
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {

@@ -3,6 +3,7 @@ package io.miniredis.spring.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
+import io.miniredis.junit.MiniRedisExtension;
 import io.miniredis.junit.MiniRedisTest;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.TestClient;
@@ -13,6 +14,7 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
@@ -20,6 +22,9 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.context.TestPropertySource;
 
 /** Runs Spring Boot tests concurrently, as far as their locks allow it. */
@@ -132,5 +137,48 @@ class TestRunsTest {
         .isEqualTo("missesItsFault()");
     assertThat(summary.getFailures().get(0).getException())
         .hasMessageContaining("'SETEX' never fired");
+  }
+
+  @SpringBootTest(classes = Empty.class, properties = "shop=with-a-field")
+  static class WithAField {
+    @RegisterExtension static final MiniRedisExtension redis = new MiniRedisExtension();
+
+    @Test
+    void usesRedis(@Autowired Environment environment) {
+      assertThat(environment.getProperty("spring.data.redis.port")).isNotNull();
+    }
+  }
+
+  @Test
+  void anExtensionWhoseServerTheApplicationDoesNotUseFailsTheTest() {
+    // The context's server starts during the first test, and before the second.
+    for (int i = 0; i < 2; i++) {
+      assertThat(run(WithAField.class).getFailures())
+          .singleElement()
+          .extracting(failure -> failure.getException().getMessage())
+          .asString()
+          .contains("Use @MiniRedisTest instead of the extension");
+    }
+  }
+
+  @SpringBootTest(classes = Empty.class, properties = "mini-redis.enabled=false")
+  static class WithAFieldOnly {
+    @RegisterExtension
+    static final MiniRedisExtension redis = MiniRedisExtension.builder().shared().build();
+
+    @DynamicPropertySource
+    static void properties(DynamicPropertyRegistry registry) {
+      registry.add("spring.data.redis.port", redis::port);
+    }
+
+    @Test
+    void usesRedis(@Autowired Environment environment) {
+      assertThat(environment.getProperty("spring.data.redis.port")).isEqualTo("" + redis.port());
+    }
+  }
+
+  @Test
+  void anExtensionCanServeTheApplicationInstead() {
+    assertPassed(1, run(WithAFieldOnly.class));
   }
 }
