@@ -143,6 +143,7 @@
     <smallrye-config.version>3.16.0</smallrye-config.version>
     <microprofile-config.version>3.1</microprofile-config.version>
     <micronaut.version>4.10.15</micronaut.version>
+    <micronaut-test.version>4.10.2</micronaut-test.version>
     <jakarta-inject.version>2.0.1</jakarta-inject.version>
     <!-- For the examples of the guides. -->
     <junit4.version>4.13.2</junit4.version>

@@ -57,6 +57,18 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>io.micronaut.test</groupId>
+      <artifactId>micronaut-test-core</artifactId>
+      <version>${micronaut-test.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>jakarta.inject</groupId>
       <artifactId>jakarta.inject-api</artifactId>
       <version>${jakarta-inject.version}</version>

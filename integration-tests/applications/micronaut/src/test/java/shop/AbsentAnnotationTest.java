@@ -18,4 +18,10 @@ class AbsentAnnotationTest {
 
     assertThat(server.execute("SCARD", "cart:anna").number()).isOne();
   }
+
+  /** Must fail. */
+  @Test
+  void withAFaultThatNeverFires() {
+    server.faults().on("SETEX").error("ERR never sent");
+  }
 }

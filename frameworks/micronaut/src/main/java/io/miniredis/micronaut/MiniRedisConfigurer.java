@@ -48,6 +48,7 @@ public final class MiniRedisConfigurer implements ApplicationContextConfigurer {
       MiniRedis server = MiniRedis.builder().journal().start();
       OWN_SERVERS.put(context, server);
       connect(context, () -> server, MiniRedisAddress.of(server));
+      FaultCheckListener.register(context, server);
     }
   }
 

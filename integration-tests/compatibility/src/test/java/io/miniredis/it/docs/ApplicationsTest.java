@@ -90,11 +90,14 @@ class ApplicationsTest {
 
     build.assertResults(
         14,
+        "AbsentAnnotationTest.withAFaultThatNeverFires",
         "FailingTest.withAReport",
         "FailingTest.withAFaultThatNeverFires",
         "FieldTest",
         "NestedAnnotationTest$Inner.wouldPass");
     assertCommonFailures(build);
+    assertThat(build.failures.get("AbsentAnnotationTest.withAFaultThatNeverFires"))
+        .contains("'SETEX' never fired");
     assertThat(build.failures.get("NestedAnnotationTest$Inner.wouldPass"))
         .contains("belongs on the class that starts the application");
     assertThat(build.output.lines().filter("stopped: PONG"::equals))
