@@ -41,6 +41,9 @@ final class ZipmapReader extends PackedArrayReader {
     }
     if (length == LONG_LENGTH) {
       length = intAt(at + 1);
+      if (length < LONG_LENGTH) {
+        throw corrupt("has a length of " + length + " in five bytes");
+      }
       at += 1 + Integer.BYTES;
     } else {
       at++;

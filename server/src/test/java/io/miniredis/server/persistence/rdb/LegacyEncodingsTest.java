@@ -135,13 +135,20 @@ class LegacyEncodingsTest {
             .bytes(2, 3)
             .raw("vwxxx")
             .bytes(254)
-            .le32(1)
-            .raw("g")
+            .le32(254)
+            .raw("g".repeat(254))
             .bytes(0, 0)
             .bytes(0xff)
             .toBytes();
     byte[] file = RdbBytes.file(3).key(9, "h").string(zipmap).end();
-    assertThat(RdbText.of(file)).containsExactly("h = listpack f:vw g:");
+    assertThat(RdbText.of(file)).singleElement().asString().contains("f:vw", "g".repeat(254) + ":");
+  }
+
+  @Test
+  void aZipmapWithAShortLengthInFiveBytesIsDamaged() {
+    byte[] zipmap = new RdbBytes().bytes(1, 254).le32(1).raw("g").bytes(0, 0, 0xff).toBytes();
+    byte[] file = RdbBytes.file(3).key(9, "h").string(zipmap).end();
+    assertThatThrownBy(() -> RdbText.of(file)).hasMessageContaining("a length of 1 in five bytes");
   }
 
   @Test
