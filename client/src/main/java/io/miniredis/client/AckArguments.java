@@ -31,13 +31,13 @@ final class AckArguments extends CommandArgs<byte[], byte[]> {
   @Override
   public void encode(ByteBuf out) {
     super.encode(out);
-    int most = DELIVERY.length;
+    int capacity = DELIVERY.length;
     for (LeasedJob job : jobs) {
-      most += JOB_BYTES + MAX_BYTES_PER_CHAR * job.raw.id().length();
+      capacity += JOB_BYTES + MAX_BYTES_PER_CHAR * job.raw.id().length();
     }
     // Written from the end, where the digits of a number begin.
-    byte[] resp = new byte[most];
-    int at = most;
+    byte[] resp = new byte[capacity];
+    int at = capacity;
     for (int i = jobs.size() - 1; i >= 0; i--) {
       int end = lineEnd(resp, at);
       at = digits(resp, end, jobs.get(i).raw.delivery());
@@ -48,7 +48,7 @@ final class AckArguments extends CommandArgs<byte[], byte[]> {
       byte[] id = jobs.get(i).raw.id().getBytes(StandardCharsets.UTF_8);
       at = header(resp, bytes(resp, lineEnd(resp, at), id), id.length);
     }
-    out.writeBytes(resp, at, most - at);
+    out.writeBytes(resp, at, capacity - at);
   }
 
   // Each of these writes before an index, and returns the index of its first byte.

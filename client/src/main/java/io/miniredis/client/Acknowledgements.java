@@ -37,7 +37,7 @@ final class Acknowledgements {
   }
 
   private static <R> Request<R> untilAnswered(Request<R> request) {
-    return request.persistent().within(Request.FOR_EVER);
+    return request.persistent().within(Request.FOREVER);
   }
 
   static Request<String> fail(byte[] key, String id, long delivery, FailOptions options) {

@@ -215,14 +215,14 @@ public final class AsyncQueue<T> {
   }
 
   /** See {@link Queue#getBatch(int)}. */
-  public CompletableFuture<List<Job<T>>> getBatch(int most) {
+  public CompletableFuture<List<Job<T>>> getBatch(int maxJobs) {
     return decoded(
-        pendingCalls.get(List.of(name), leaseMillis).take(atLeastOne(most)), this::decodeAll);
+        pendingCalls.get(List.of(name), leaseMillis).take(atLeastOne(maxJobs)), this::decodeAll);
   }
 
   /** See {@link Queue#getBatch(int, Duration)}. */
-  public CompletableFuture<List<Job<T>>> getBatch(int most, Duration timeout) {
-    return emptyAfter(getBatch(most), timeout);
+  public CompletableFuture<List<Job<T>>> getBatch(int maxJobs, Duration timeout) {
+    return emptyAfter(getBatch(maxJobs), timeout);
   }
 
   /** See {@link Queue#getNowait()}. */
@@ -238,8 +238,8 @@ public final class AsyncQueue<T> {
   }
 
   /** See {@link Queue#getBatchNowait}. */
-  public CompletableFuture<List<Job<T>>> getBatchNowait(int most) {
-    return decoded(takeNowait(atLeastOne(most)), this::decodeAll);
+  public CompletableFuture<List<Job<T>>> getBatchNowait(int maxJobs) {
+    return decoded(takeNowait(atLeastOne(maxJobs)), this::decodeAll);
   }
 
   /** Gets a job of one of {@code queues}, of which this is the first. */
@@ -264,9 +264,9 @@ public final class AsyncQueue<T> {
     return queues.stream().map(Queue::name).toList();
   }
 
-  private CompletableFuture<List<RawJob>> takeNowait(int most) {
+  private CompletableFuture<List<RawJob>> takeNowait(int maxJobs) {
     GetArguments arguments =
-        new GetArguments(GetArguments.shared(List.of(key), leaseMillis).add("NOWAIT"), most);
+        new GetArguments(GetArguments.shared(List.of(key), leaseMillis).add("NOWAIT"), maxJobs);
     return link.send(new Request<>(Keyword.GET, arguments, true, Replies::jobs));
   }
 
@@ -354,11 +354,11 @@ public final class AsyncQueue<T> {
     return future;
   }
 
-  private static int atLeastOne(int most) {
-    if (most < 1) {
-      throw new IllegalArgumentException("the number of jobs must be at least 1, was " + most);
+  private static int atLeastOne(int maxJobs) {
+    if (maxJobs < 1) {
+      throw new IllegalArgumentException("the number of jobs must be at least 1, was " + maxJobs);
     }
-    return most;
+    return maxJobs;
   }
 
   /** See {@link Queue#taskDone(Job)}. */

@@ -33,7 +33,7 @@ final class BlockingCommand<R> implements Request.Sender {
   private static final long TIMEOUT_GRID_MILLIS = 1000;
   private static final long TIMEOUT_MILLIS_PER_COMMAND = 30;
 
-  /** An attempt that has waited so long without an error counts as accepted. */
+  /** An attempt that has waited this long without an error counts as accepted. */
   private static final int TICKS_UNTIL_ACCEPTED = Ticks.of(500);
 
   private static final int TICKS_UNTIL_OVERDUE = Ticks.of(500);
@@ -95,13 +95,16 @@ final class BlockingCommand<R> implements Request.Sender {
   private void connect() {
     if (!request.result.isDone()) {
       Node node = context.topology().nodeOf(request);
-      context.pool().acquire(node).whenComplete((made, problem) -> connected(node, made, problem));
+      context
+          .pool()
+          .acquire(node)
+          .whenComplete((established, problem) -> connected(node, established, problem));
     }
   }
 
   private void connected(
-      Node node, @Nullable BlockingConnection made, @Nullable Throwable problem) {
-    if (made == null) {
+      Node node, @Nullable BlockingConnection established, @Nullable Throwable problem) {
+    if (established == null) {
       request.forgetAsk();
       context.topology().unreachable(node);
       notConnected(node, Connector.cause(problem == null ? new NullPointerException() : problem));
@@ -114,7 +117,7 @@ final class BlockingCommand<R> implements Request.Sender {
       send = !cancelled;
       again = trouble != null;
       if (send) {
-        connection = made;
+        connection = established;
         sent = true;
         failures = 0;
         beginAttempt();
@@ -123,13 +126,13 @@ final class BlockingCommand<R> implements Request.Sender {
       lock.unlock();
     }
     if (!send) {
-      context.pool().release(made);
+      context.pool().release(established);
       return;
     }
     if (again) {
       reconnected.run();
     }
-    made.send(request, this);
+    established.send(request, this);
   }
 
   private void beginAttempt() {

@@ -95,14 +95,14 @@ final class BlockingConnectionPool {
       connector
           .connect(node)
           .thenCompose(connection -> identify(node, connection))
-          .whenComplete((made, problem) -> opened(node, wanted, made, problem));
+          .whenComplete((established, problem) -> opened(node, wanted, established, problem));
     }
   }
 
   private void opened(
       Node node,
       CompletableFuture<BlockingConnection> wanted,
-      @Nullable BlockingConnection made,
+      @Nullable BlockingConnection established,
       @Nullable Throwable problem) {
     List<CompletableFuture<BlockingConnection>> failed = new ArrayList<>();
     lock.lock();
@@ -120,8 +120,8 @@ final class BlockingConnectionPool {
     }
     if (problem != null) {
       failed.forEach(each -> each.completeExceptionally(problem));
-    } else if (made != null) {
-      wanted.complete(made);
+    } else if (established != null) {
+      wanted.complete(established);
       openWanted(node);
     }
   }
@@ -141,7 +141,7 @@ final class BlockingConnectionPool {
         connector.delayedExecutor().after(IDENTIFY_NANOS, () -> connector.close(connection));
     BlockingConnection.send(connection, request, new BlockingConnection.FailLost());
     return request.result.whenComplete(
-        (made, problem) -> {
+        (established, problem) -> {
           stopTimer.run();
           if (problem != null) {
             connector.close(connection);

@@ -109,7 +109,7 @@ final class Connector implements AutoCloseable {
 
   /** The time limit for a reply, in nanoseconds. */
   long replyTimeoutNanos() {
-    return seeds.timeout().isZero() ? Request.FOR_EVER : seeds.timeout().toNanos();
+    return seeds.timeout().isZero() ? Request.FOREVER : seeds.timeout().toNanos();
   }
 
   /** Whether a node that has data has ever accepted a connection. */

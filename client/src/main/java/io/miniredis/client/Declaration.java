@@ -105,7 +105,7 @@ public final class Declaration implements AutoCloseable {
   }
 
   private <R> CompletableFuture<R> send(Request<R> request) {
-    return link.send(request.within(Request.FOR_EVER));
+    return link.send(request.within(Request.FOREVER));
   }
 
   /**

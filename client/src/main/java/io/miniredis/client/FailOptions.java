@@ -33,7 +33,7 @@ public final class FailOptions {
     return new FailOptions(delay, error, dead);
   }
 
-  /** Gives the job up at once, however many attempts are left. */
+  /** Makes the job dead at once, however many attempts are left. */
   public FailOptions deadNow() {
     return new FailOptions(delay, error, true);
   }
@@ -48,7 +48,7 @@ public final class FailOptions {
     return error;
   }
 
-  /** Whether the job is given up without further attempts. */
+  /** Whether the job becomes dead without further attempts. */
   public boolean dead() {
     return dead;
   }

@@ -10,7 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the jobs of a {@link Worker} with one Q.GET at a time. Retries it for ever when it fails.
+ * Fetches the jobs of a {@link Worker} with one Q.GET at a time. Retries it indefinitely when it
+ * fails.
  */
 final class Fetcher {
   private static final Logger LOG = LoggerFactory.getLogger(Fetcher.class);
@@ -53,9 +54,9 @@ final class Fetcher {
     this.pendingGets = pendingCalls.newGet(names, options.leaseMillis(), options.name());
   }
 
-  /** Fetches one to {@code most} jobs, unless a fetch is running already. */
-  void fetch(int most) {
-    if (most <= 0 || asked) {
+  /** Fetches one to {@code maxJobs} jobs, unless a fetch is running already. */
+  void fetch(int maxJobs) {
+    if (maxJobs <= 0 || asked) {
       return;
     }
     lock.lock();
@@ -67,12 +68,12 @@ final class Fetcher {
     } finally {
       lock.unlock();
     }
-    take(most);
+    take(maxJobs);
   }
 
-  private void take(int most) {
+  private void take(int maxJobs) {
     boolean wasIdle = idle.getAsBoolean(); // before the Q.GET: a later release is fetched
-    CompletableFuture<List<RawJob>> jobs = pendingGets.take(most);
+    CompletableFuture<List<RawJob>> jobs = pendingGets.take(maxJobs);
     boolean useless;
     lock.lock();
     try {
@@ -84,18 +85,15 @@ final class Fetcher {
     if (useless) {
       jobs.cancel(false);
     }
-    jobs.whenComplete((came, problem) -> answered(most, wasIdle, came, problem));
-  }
-
-  private void answered(
-      int most, boolean wasIdle, @Nullable List<RawJob> jobs, @Nullable Throwable problem) {
-    if (jobs == null) {
-      failed(
-          most, wasIdle, Connector.cause(problem == null ? new NullPointerException() : problem));
-      return;
-    }
-    free();
-    arrived.accept(jobs);
+    jobs.whenComplete(
+        (fetched, problem) -> {
+          if (problem == null) {
+            free();
+            arrived.accept(fetched);
+          } else {
+            failed(maxJobs, wasIdle, Connector.cause(problem));
+          }
+        });
   }
 
   private void free() {
@@ -110,7 +108,7 @@ final class Fetcher {
     }
   }
 
-  private void failed(int most, boolean wasIdle, Throwable problem) {
+  private void failed(int maxJobs, boolean wasIdle, Throwable problem) {
     long pause;
     lock.lock();
     try {
@@ -136,7 +134,7 @@ final class Fetcher {
       drained.run();
       return;
     }
-    delayedExecutor.after(pause, () -> take(most));
+    delayedExecutor.after(pause, () -> take(maxJobs));
   }
 
   /** Returns why no job can be fetched at present; null if nothing is known. */

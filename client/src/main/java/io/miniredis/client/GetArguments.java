@@ -13,15 +13,15 @@ import java.util.List;
  */
 final class GetArguments extends CommandArgs<byte[], byte[]> {
   private final CommandArgs<byte[], byte[]> shared;
-  private final int most;
+  private final int maxJobs;
 
   /**
    * @param shared from {@link #shared}, with any further options; it must not change any more
    */
-  GetArguments(CommandArgs<byte[], byte[]> shared, int most) {
+  GetArguments(CommandArgs<byte[], byte[]> shared, int maxJobs) {
     super(ByteArrayCodec.INSTANCE);
     this.shared = shared;
-    this.most = most;
+    this.maxJobs = maxJobs;
   }
 
   /**
@@ -47,7 +47,7 @@ final class GetArguments extends CommandArgs<byte[], byte[]> {
   @Override
   public void encode(ByteBuf out) {
     shared.encode(out);
-    String digits = Integer.toString(most);
+    String digits = Integer.toString(maxJobs);
     out.writeCharSequence(
         "$5\r\nCOUNT\r\n$" + digits.length() + "\r\n" + digits + "\r\n", StandardCharsets.US_ASCII);
   }

@@ -1,6 +1,8 @@
 package io.miniredis.client;
 
-/** The awaited job was cancelled, or dropped because nobody began it within its time to live. */
+/**
+ * The awaited job was cancelled, or dropped because it was not delivered within its time to live.
+ */
 public final class JobCancelledException extends QueueException {
   private static final long serialVersionUID = 1;
 

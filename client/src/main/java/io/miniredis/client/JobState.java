@@ -8,7 +8,7 @@ public enum JobState {
   DELAYED,
   /** Delivered to a consumer and not acknowledged yet. */
   LEASED,
-  /** Given up after too many failures, or after a failure without a retry. */
+  /** Failed permanently: it has no attempts left, or its failure ruled out a retry. */
   DEAD,
   /** Dropped, because its queue was shut down immediately. */
   DROPPED,
@@ -16,7 +16,7 @@ public enum JobState {
   DONE,
   /** Finished: removed by {@link Queue#cancel}. */
   CANCELLED,
-  /** Finished: nobody had begun it within its time to live. */
+  /** Finished: it was not delivered within its time to live. */
   STALE,
   /** Finished: dead, and moved to the dead-letter queue. */
   MOVED,

@@ -74,7 +74,7 @@ final class LeasedJobs {
     return added;
   }
 
-  /** Whether no lease was confirmed for so long that the last one may have expired. */
+  /** Whether no lease was confirmed recently, so that the last one may have expired. */
   boolean mayHaveExpired(LeasedJob job, long now) {
     return job.lost || (!job.raw.isAtMostOnce() && now - job.leasedAt >= job.leaseNanos());
   }

@@ -245,28 +245,28 @@ final class NodeConnection implements Request.Sender {
     connector
         .connect(node)
         .whenComplete(
-            (made, problem) -> {
+            (established, problem) -> {
               if (problem == null) {
-                connected(made);
+                connected(established);
               } else {
                 notConnected(Connector.cause(problem));
               }
             });
   }
 
-  private void connected(StatefulRedisConnection<byte[], byte[]> made) {
+  private void connected(StatefulRedisConnection<byte[], byte[]> established) {
     lock.lock();
     try {
       connecting = false;
       if (closed) {
-        connector.close(made);
+        connector.close(established);
         return;
       }
-      made.addListener(
+      established.addListener(
           new RedisConnectionStateListener() {
             @Override
             public void onRedisDisconnected(RedisChannelHandler<?, ?> lost) {
-              lose(made);
+              lose(established);
             }
           });
       if (warned) {
@@ -279,10 +279,10 @@ final class NodeConnection implements Request.Sender {
       List<Request<?>> all = new ArrayList<>(waiting);
       waiting.clear();
       if (!all.isEmpty()) {
-        dispatch(made, all);
+        dispatch(established, all);
       }
-      if (made.isOpen()) {
-        connection = made;
+      if (established.isOpen()) {
+        connection = established;
       } else {
         connect();
       }
@@ -370,7 +370,7 @@ final class NodeConnection implements Request.Sender {
       lock.unlock();
     }
     for (Request<?> request : expired) {
-      request.deadline = now + Request.FOR_EVER; // of a persistent one
+      request.deadline = now + Request.FOREVER; // of a persistent one
       request.expire(hasFailed || request.lastRefusal == null ? reason : null);
     }
     if (silent != null) {
@@ -388,7 +388,7 @@ final class NodeConnection implements Request.Sender {
     }
   }
 
-  /** Returns the connection that has been given up for its silence, if any. */
+  /** Returns the connection that was abandoned as unresponsive, if any. */
   private @Nullable StatefulRedisConnection<byte[], byte[]> watchSilence() {
     StatefulRedisConnection<byte[], byte[]> current = connection;
     boolean isSilent = current == null ? !waiting.isEmpty() : underWay.get() > 0 && !heard;

@@ -59,10 +59,10 @@ final class PendingGets {
   }
 
   /**
-   * Waits for one to {@code most} jobs. The future may be cancelled, or completed by the caller.
+   * Waits for one to {@code maxJobs} jobs. The future may be cancelled, or completed by the caller.
    */
-  CompletableFuture<List<RawJob>> take(int most) {
-    Getter getter = new Getter(most);
+  CompletableFuture<List<RawJob>> take(int maxJobs) {
+    Getter getter = new Getter(maxJobs);
     lock.lock();
     try {
       getters.add(getter);
@@ -115,14 +115,20 @@ final class PendingGets {
     started
         .result()
         .whenComplete(
-            (jobs, problem) ->
-                answered(jobs, problem).whenComplete((nothing, failure) -> over.complete(null)));
+            (jobs, problem) -> {
+              if (problem == null) {
+                distribute(jobs).whenComplete((nothing, failure) -> over.complete(null));
+              } else {
+                failAll(problem);
+                over.complete(null);
+              }
+            });
   }
 
   private int wanted() {
     int count = 0;
     for (Getter getter : getters) {
-      count += Math.min(getter.most, MAX_COUNT - count);
+      count += Math.min(getter.maxJobs, MAX_COUNT - count);
       if (count >= MAX_COUNT) {
         break;
       }
@@ -130,16 +136,8 @@ final class PendingGets {
     return count;
   }
 
-  /** Completes when the jobs without a caller were returned. */
-  private CompletableFuture<Void> answered(
-      @Nullable List<RawJob> jobs, @Nullable Throwable problem) {
-    if (problem instanceof NoSuchQueueException) {
-      mayBeLost.run();
-    }
-    if (jobs == null) {
-      failAll(Connector.cause(problem == null ? new NullPointerException() : problem));
-      return CompletableFuture.completedFuture(null);
-    }
+  /** Hands jobs to the callers. Completes when those without a caller were returned. */
+  private CompletableFuture<Void> distribute(List<RawJob> jobs) {
     List<RawJob> left = jobs;
     while (!left.isEmpty()) {
       Getter getter;
@@ -158,7 +156,7 @@ final class PendingGets {
             .apply(left)
             .thenRun(this::askAgain); // the next Q.GET must get the returned jobs first
       }
-      int count = Math.min(getter.most, left.size());
+      int count = Math.min(getter.maxJobs, left.size());
       if (getter.complete(left.subList(0, count))) {
         left = left.subList(count, left.size());
       }
@@ -193,6 +191,9 @@ final class PendingGets {
   }
 
   private void failAll(Throwable problem) {
+    if (problem instanceof NoSuchQueueException) {
+      mayBeLost.run();
+    }
     List<Getter> all;
     lock.lock();
     try {
@@ -204,7 +205,7 @@ final class PendingGets {
     }
     dropIfUnused();
     for (Getter getter : all) {
-      getter.completeExceptionally(problem);
+      getter.completeExceptionally(Connector.cause(problem));
     }
   }
 
@@ -226,10 +227,10 @@ final class PendingGets {
   }
 
   private static final class Getter extends CompletableFuture<List<RawJob>> {
-    final int most;
+    final int maxJobs;
 
-    Getter(int most) {
-      this.most = most;
+    Getter(int maxJobs) {
+      this.maxJobs = maxJobs;
     }
   }
 }

@@ -30,8 +30,8 @@ final class PendingPuts {
   }
 
   /**
-   * Puts as soon as the queue has room. {@link Putter#giveUp} ends the wait and reports whether the
-   * put succeeded at the last moment.
+   * Puts as soon as the queue has room. {@link Putter#abortWait} ends the wait and reports whether
+   * the put succeeded at the last moment.
    */
   Putter put(Put put) {
     Putter putter = new Putter(this, put);
@@ -163,13 +163,13 @@ final class PendingPuts {
 
   /**
    * A running put. Completes with the reply, or with {@link QueueFullException} after {@link
-   * #giveUp}.
+   * #abortWait}.
    */
   static final class Putter extends CompletableFuture<List<String>> {
     private final PendingPuts owner;
     private final Put put;
     private @Nullable Request<List<String>> waiting;
-    private volatile boolean givenUp;
+    private volatile boolean aborted;
 
     private Putter(PendingPuts owner, Put put) {
       this.owner = owner;
@@ -190,7 +190,7 @@ final class PendingPuts {
     }
 
     private boolean ended() {
-      if (givenUp && !isDone()) {
+      if (aborted && !isDone()) {
         finish(null, noRoom());
       }
       return isDone();
@@ -205,8 +205,8 @@ final class PendingPuts {
     }
 
     /** Ends the wait. The future completes soon, with the reply if the put succeeded after all. */
-    void giveUp() {
-      givenUp = true;
+    void abortWait() {
+      aborted = true;
       owner.leave(this);
     }
   }

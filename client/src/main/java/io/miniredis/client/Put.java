@@ -30,7 +30,7 @@ public final class Put {
    * @param batch whether it is a putAll, also of one payload
    * @param maxWait the limit of the wait for room; null for none
    * @param followUp whether a handler puts, so that a full server may use its reserve
-   * @param outcome for the caller, who may give up while the queue is full
+   * @param outcome for the caller, who may abort the wait while the queue is full
    */
   private record Call(
       AsyncQueue<?> queue,
@@ -97,7 +97,7 @@ public final class Put {
 
   /**
    * Returns the same put, which fails with {@link QueueFullException} if the queue stays full for
-   * so long. A limit that its caller has given stays.
+   * {@code maxWait}. A limit that its caller has given stays.
    */
   public Put withDefaultWait(Duration maxWait) {
     if (call.maxWait != null) {
@@ -162,9 +162,9 @@ public final class Put {
       return client.context().link().send(request(true));
     }
     PendingPuts.Putter putter = client.put(queue()).put(this);
-    call.outcome.onGiveUp(putter::giveUp);
+    call.outcome.onAbort(putter::abortWait);
     if (maxWait != null) {
-      Runnable stop = client.context().timer().after(maxWait.toNanos(), putter::giveUp);
+      Runnable stop = client.context().timer().after(maxWait.toNanos(), putter::abortWait);
       putter.whenComplete((ids, problem) -> stop.run());
     }
     return putter;

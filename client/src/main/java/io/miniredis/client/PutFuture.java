@@ -6,7 +6,7 @@ import java.util.function.Function;
 
 /** The outcome of a put for its caller, who can end the wait for room. */
 final class PutFuture<R> extends CompletableFuture<R> {
-  private volatile boolean givenUp;
+  private volatile boolean aborted;
   private volatile Runnable endWait = () -> {};
 
   /** Completes with the outcome of {@code put}. */
@@ -22,9 +22,9 @@ final class PutFuture<R> extends CompletableFuture<R> {
             });
   }
 
-  void onGiveUp(Runnable action) {
+  void onAbort(Runnable action) {
     endWait = action;
-    if (givenUp) {
+    if (aborted) {
       action.run();
     }
   }
@@ -33,8 +33,8 @@ final class PutFuture<R> extends CompletableFuture<R> {
    * Ends the wait. The future completes soon: with the reply if the put succeeded after all, else
    * with a {@link QueueFullException}.
    */
-  void giveUp() {
-    givenUp = true;
+  void abortWait() {
+    aborted = true;
     endWait.run();
   }
 
@@ -42,7 +42,7 @@ final class PutFuture<R> extends CompletableFuture<R> {
   public boolean cancel(boolean mayInterruptIfRunning) {
     boolean cancelled = super.cancel(mayInterruptIfRunning);
     if (cancelled) {
-      giveUp();
+      abortWait();
     }
     return cancelled;
   }

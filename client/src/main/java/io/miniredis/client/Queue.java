@@ -193,11 +193,11 @@ public final class Queue<T> {
   }
 
   /**
-   * Returns one to {@code most} jobs: waits for the first like {@link #get()}, and adds those that
-   * are ready.
+   * Returns one to {@code maxJobs} jobs: waits for the first like {@link #get()}, and adds those
+   * that are ready.
    */
-  public List<Job<T>> getBatch(int most) throws InterruptedException {
-    return awaitInterruptibly(async.getBatch(most));
+  public List<Job<T>> getBatch(int maxJobs) throws InterruptedException {
+    return awaitInterruptibly(async.getBatch(maxJobs));
   }
 
   /**
@@ -205,8 +205,8 @@ public final class Queue<T> {
    *
    * @throws QueueEmptyException if no job arrived in time
    */
-  public List<Job<T>> getBatch(int most, Duration timeout) throws InterruptedException {
-    return awaitInterruptibly(async.getBatch(most, timeout));
+  public List<Job<T>> getBatch(int maxJobs, Duration timeout) throws InterruptedException {
+    return awaitInterruptibly(async.getBatch(maxJobs, timeout));
   }
 
   /**
@@ -220,9 +220,9 @@ public final class Queue<T> {
     return await(async.getNowait());
   }
 
-  /** Returns up to {@code most} jobs that are ready, possibly none. */
-  public List<Job<T>> getBatchNowait(int most) {
-    return await(async.getBatchNowait(most));
+  /** Returns up to {@code maxJobs} jobs that are ready, possibly none. */
+  public List<Job<T>> getBatchNowait(int maxJobs) {
+    return await(async.getBatchNowait(maxJobs));
   }
 
   /**
@@ -434,7 +434,7 @@ public final class Queue<T> {
     } catch (ExecutionException e) {
       throw rethrown(e);
     } catch (InterruptedException e) {
-      putter.giveUp();
+      putter.abortWait();
       R answer;
       try {
         answer = putter.join();

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param failed number of failed attempts
  * @param expired number of expired leases
  * @param died number of jobs that became dead
- * @param stale number of jobs that were dropped because nobody began them in time
+ * @param stale number of jobs that were dropped because they were not delivered within their TTL
  * @param discarded number of dead jobs that were dropped because of their age or number
  * @param skipped number of times at which a schedule put no job
  * @param waitingGets number of clients that wait in Q.GET

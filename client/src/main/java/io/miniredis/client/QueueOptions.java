@@ -191,7 +191,7 @@ public final class QueueOptions {
     return backoff(first).with("FACTOR", factor).with("MAX", max);
   }
 
-  /** The most by which each backoff is shortened at random, in percent; default 50. */
+  /** The maximum random reduction of each backoff, in percent; default 50. */
   public int jitter() {
     return (int) number("JITTER");
   }
@@ -292,7 +292,7 @@ public final class QueueOptions {
     return with("MAXDEAD", maxDead);
   }
 
-  /** The time after which an empty queue that nobody uses is deleted; default 0. */
+  /** The time after which an empty, unused queue is deleted; default 0. */
   public Duration idle() {
     return time("IDLE");
   }

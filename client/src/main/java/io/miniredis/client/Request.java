@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Request<R> {
   /** A time limit that never ends, and can be added to {@link System#nanoTime}. */
-  static final long FOR_EVER = Long.MAX_VALUE / 4;
+  static final long FOREVER = Long.MAX_VALUE / 4;
 
   /** From this size on, the upload of a command may take noticeable time. */
   private static final int LARGE_BYTES = 64 * 1024;

@@ -32,10 +32,10 @@ final class Threads {
   }
 
   private static ThreadFactory named(String prefix, ThreadFactory unnamed) {
-    AtomicLong made = new AtomicLong();
+    AtomicLong created = new AtomicLong();
     return task -> {
       Thread thread = unnamed.newThread(task);
-      thread.setName(prefix + made.getAndIncrement());
+      thread.setName(prefix + created.getAndIncrement());
       return thread;
     };
   }

@@ -23,7 +23,7 @@ final class Ticks {
     return ticks * MILLIS;
   }
 
-  /** The time that a slow link may need for so many bytes. */
+  /** The time allowed for transferring {@code bytes} over a slow network. */
   static int forUpload(long bytes) {
     return (int) (Math.max(0, bytes) / UPLOAD_BYTES_PER_TICK);
   }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Worker implements AutoCloseable {
   /** How long a fetched job may wait for a handler before it returns to the queue. */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long MAX_PREFETCH_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** How long a worker that gives up its handlers waits for the server to take their jobs back. */
+  /** How long a worker that abandons its handlers waits for the server to take their jobs back. */
   private static final long RELEASE_SECONDS = 1;
 
   private static final ThreadLocal<Boolean> IS_HANDLER = new ThreadLocal<>();
@@ -149,17 +150,23 @@ public final class Worker implements AutoCloseable {
 
   /** The number of jobs to fetch: 0 unless threads are idle, or half of the maximum is free. */
   private int wanted() {
-    int room = options.most() - held.size();
+    int room = options.maxLeased() - held.size();
     boolean hasIdleThreads = fetched.isEmpty() && threads < options.concurrency();
-    boolean prefetches = !stalled && room >= options.most() / 2;
+    boolean prefetches = !stalled && room >= options.maxLeased() / 2;
     return !stopping && !drained && (hasIdleThreads || prefetches) ? room : 0;
   }
 
   private void arrived(List<RawJob> jobs) {
     options.listener().fetched(jobs.size());
-    List<LeasedJob> taken = held.add(jobs);
+    List<LeasedJob> taken = new ArrayList<>(jobs.size());
     List<LeasedJob> suspects = new ArrayList<>(0);
-    taken.removeIf(job -> isSuspect(job) && (!runner.admitSuspect(job) || suspects.add(job)));
+    for (LeasedJob job : held.add(jobs)) {
+      if (!isSuspect(job)) {
+        taken.add(job);
+      } else if (runner.admitSuspect(job)) {
+        suspects.add(job);
+      }
+    }
     boolean tooLate;
     boolean needsThread = false;
     lock.lock();
@@ -196,7 +203,7 @@ public final class Worker implements AutoCloseable {
     if (oldest != null) {
       releaseScheduled = true;
       long waited = System.nanoTime() - oldest.fetchedAt;
-      timer.after(PATIENCE_NANOS - waited, this::releaseUnstarted);
+      timer.after(MAX_PREFETCH_WAIT_NANOS - waited, this::releaseUnstarted);
     }
   }
 
@@ -206,8 +213,13 @@ public final class Worker implements AutoCloseable {
     lock.lock();
     try {
       long now = System.nanoTime();
-      fetched.removeIf(
-          job -> canReturn(job) && now - job.fetchedAt >= PATIENCE_NANOS && late.add(job));
+      for (Iterator<LeasedJob> jobs = fetched.iterator(); jobs.hasNext(); ) {
+        LeasedJob job = jobs.next();
+        if (canReturn(job) && now - job.fetchedAt >= MAX_PREFETCH_WAIT_NANOS) {
+          jobs.remove();
+          late.add(job);
+        }
+      }
       stalled |= !late.isEmpty();
       releaseScheduled = false;
       scheduleRelease();
@@ -374,7 +386,7 @@ public final class Worker implements AutoCloseable {
       throw new IllegalStateException(impossible);
     } finally {
       if (!terminated.isDone()) {
-        giveUp().join();
+        abandonHandlers().join();
       }
     }
   }
@@ -392,7 +404,7 @@ public final class Worker implements AutoCloseable {
             inTime ->
                 inTime
                     ? CompletableFuture.completedFuture(true)
-                    : giveUp().thenApply(ended -> false));
+                    : abandonHandlers().thenApply(ended -> false));
   }
 
   /**
@@ -422,7 +434,7 @@ public final class Worker implements AutoCloseable {
     endIfNothingLeft();
   }
 
-  private CompletableFuture<Void> giveUp() {
+  private CompletableFuture<Void> abandonHandlers() {
     lock.lock();
     try {
       fetched.clear();

@@ -160,9 +160,9 @@ public final class WorkerBuilder {
     return worker;
   }
 
-  private static int positive(String what, int value, int least) {
-    if (value < least) {
-      throw new IllegalArgumentException(what + " must be at least " + least + ", was " + value);
+  private static int positive(String what, int value, int min) {
+    if (value < min) {
+      throw new IllegalArgumentException(what + " must be at least " + min + ", was " + value);
     }
     return value;
   }

@@ -7,12 +7,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** The default names of workers: {@code host:pid:number}. */
 final class WorkerName {
   private static final String PROCESS = host() + ":" + ProcessHandle.current().pid() + ":";
-  private static final AtomicInteger MADE = new AtomicInteger();
+  private static final AtomicInteger CREATED = new AtomicInteger();
 
   private WorkerName() {}
 
   static String next() {
-    return PROCESS + MADE.incrementAndGet();
+    return PROCESS + CREATED.incrementAndGet();
   }
 
   /** Prefers the environment, since the lookup may wait for DNS. */

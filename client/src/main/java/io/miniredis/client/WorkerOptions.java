@@ -33,7 +33,7 @@ record WorkerOptions(
   }
 
   /** The maximum number of leased jobs. */
-  int most() {
+  int maxLeased() {
     return concurrency + prefetch;
   }
 }

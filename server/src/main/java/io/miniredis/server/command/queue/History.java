@@ -8,17 +8,17 @@ import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueValue;
 
 /**
- * Keeps the attempts and the ends of jobs. The log has each decision, since it depends on the free
- * memory: a server that refuses writes gives up history, so that working off a queue makes room. An
- * idle queue gives up most of its history a little earlier, so that the histories of many queues
- * never keep new jobs out. Results and tokens, on which clients rely, go after the finished jobs.
+ * Records the attempts and outcomes of jobs. Each decision is logged, since it depends on the free
+ * memory: a server that refuses writes evicts history, so that draining a queue frees memory. An
+ * idle queue evicts most of its history a little earlier, so that the histories of many queues
+ * never keep new jobs out. Results and tokens, on which clients rely, are evicted last.
  */
 final class History {
   private static final int MAX_TEXT_LENGTH_WHEN_FULL = 64;
   private static final int MAX_ERROR_LENGTH = 8192;
   private static final int MAX_ERROR_LENGTH_WHEN_NEARLY_FULL = 512;
 
-  // What is given up before the memory is counted again:
+  // What is evicted before the memory is counted again:
   private static final int STEP_BYTES = 256 * 1024;
   private static final int STEP_TOKENS = 1024;
 
@@ -48,7 +48,7 @@ final class History {
   }
 
   /**
-   * Gives up a part of the history if the server is nearly full.
+   * Evicts a part of the history if the server is nearly full.
    *
    * @param max the maximum amount of work
    * @return the work done
@@ -60,10 +60,10 @@ final class History {
     }
     if (history.dispensableFinished() > 0 && call.memory().isNearlyFull()) {
       int n = Math.min(history.dispensableFinished(), max);
-      giveUp(call, queue, n);
+      evictFinished(call, queue, n);
       return n;
     }
-    if (giveUpResults(call, queue, 0) || giveUpTokens(call, queue)) {
+    if (evictResults(call, queue, 0) || evictTokens(call, queue)) {
       return max;
     }
     history.memoryChecked(now);
@@ -71,15 +71,15 @@ final class History {
   }
 
   /**
-   * Gives up the oldest results if the memory is nearly used up: more than have just been added.
+   * Evicts the oldest results if the memory is nearly used up: more than have just been added.
    * Unlike finished jobs they have no limit by default, so they also give way to keys of a cache.
    */
-  static boolean giveUpResults(Call call, QueueValue queue, long addedBytes) {
+  static boolean evictResults(Call call, QueueValue queue, long addedBytes) {
     JobHistory history = queue.history();
     if (!history.hasDispensableResults() || !call.memory().isNearLimit()) {
       return false;
     }
-    history.giveUpResults(addedBytes + STEP_BYTES);
+    history.evictResults(addedBytes + STEP_BYTES);
     QueueOperations.KEEPRESULTS.write(call, history.results());
     return true;
   }
@@ -87,11 +87,11 @@ final class History {
   /** Checks the memory now and then, since puts may fill it between two timed checks. */
   static void afterToken(Call call, QueueValue queue) {
     if (queue.history().tokens() % STEP_TOKENS == 0) {
-      giveUpTokens(call, queue);
+      evictTokens(call, queue);
     }
   }
 
-  private static boolean giveUpTokens(Call call, QueueValue queue) {
+  private static boolean evictTokens(Call call, QueueValue queue) {
     JobHistory history = queue.history();
     if (history.dispensableTokens() == 0 || !call.memory().isNearLimit()) {
       return false;
@@ -123,8 +123,8 @@ final class History {
     }
   }
 
-  /** Forgets up to so many finished jobs, the oldest first. */
-  static void giveUp(Call call, QueueValue queue, int count) {
+  /** Evicts up to {@code count} finished jobs, the oldest first. */
+  static void evictFinished(Call call, QueueValue queue, int count) {
     Slice id = queue.oldestFinished();
     for (int i = 0; i < count && id != null; i++, id = queue.oldestFinished()) {
       QueueOperations.FORGET.write(call, id);

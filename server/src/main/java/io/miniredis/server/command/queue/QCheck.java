@@ -41,7 +41,9 @@ final class QCheck implements Command {
       } else {
         call.reply()
             .simple(
-                limit > 0 && now - QueueArguments.begin(call, job) >= limit ? "overtime" : "held");
+                limit > 0 && now - QueueArguments.timeLimitStart(call, job) >= limit
+                    ? "overtime"
+                    : "held");
       }
     }
   }

@@ -114,7 +114,7 @@ final class QDone implements Command {
     (keptAt == 0 ? QueueOperations.DONE : QueueOperations.DONEAT).write(call, keptAt, jobs);
     if (result > 0) {
       QueueOperations.RESULT.write(call, call.arg(result), resultUntil, jobs);
-      History.giveUpResults(call, queue, (long) jobs.size() * call.length(result));
+      History.evictResults(call, queue, (long) jobs.size() * call.length(result));
     }
     jobs.clear();
     call.changed(1, QueueEvents.DONE);
@@ -140,7 +140,7 @@ final class QDone implements Command {
     if (History.isKept(call, queue)) {
       return call.monotonicMillis().now();
     }
-    History.giveUp(call, queue, jobs);
+    History.evictFinished(call, queue, jobs);
     return 0;
   }
 

@@ -38,7 +38,8 @@ final class QExtend implements Command {
     QueueValue queue = QueueArguments.existing(call);
     QueueJob job = QueueArguments.find(call, queue, 2, fenced ? DELIVERY + 1 : 0);
     long now = call.monotonicMillis().now();
-    long latest = job == null ? now : queue.latestEnd(job, QueueArguments.begin(call, job));
+    long latest =
+        job == null ? now : queue.latestEnd(job, QueueArguments.timeLimitStart(call, job));
     if (job == null || latest <= now) {
       throw QueueArguments.notLeased(call.arg(2).toString());
     }

@@ -14,7 +14,7 @@ import io.miniredis.server.value.queue.QueueValue;
  * ERROR stores the reason for Q.JOB: a line, and perhaps a stack trace, of at most 8 KiB together.
  *
  * <p>RELEASE undoes the delivery instead: the job is the next one to be taken, or with DELAY waits
- * so long, and nothing counts as a failure. DELIVERY requires that the job has not been delivered
+ * that long, and nothing counts as a failure. DELIVERY requires that the job has not been delivered
  * again, and suffices also after the end of the lease.
  *
  * <p>Checked in this order: the options in their order, that the queue exists (NOQUEUE) and is one,

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Takes up to COUNT jobs (default 1) from the first queues that have any. Replies with an array of
  * jobs, each an array of key, id, payload, number of deliveries so far (this one included), and the
  * unique number of this delivery. While all queues are empty or absent the client blocks, in order
- * of arrival. After the timeout in milliseconds (default 0: for ever) the reply is a nil array.
+ * of arrival. After the timeout in milliseconds (default 0: no timeout) the reply is a nil array.
  * With NOWAIT, in a transaction and in a script it does not block.
  *
  * <p>The job is leased to the client for LEASE milliseconds; the default is an option of the queue.
@@ -120,8 +120,8 @@ final class QGet implements Command {
   }
 
   /**
-   * Refuses {@code Q.GET q 1}, which would wait for ever, also for a queue named 1. A worker that
-   * names its CONSUMER means such a queue.
+   * Refuses {@code Q.GET q 1}, which would wait indefinitely, also for a queue named 1. A worker
+   * that names its CONSUMER means such a queue.
    */
   private static void checkLastKey(Call call, int last) {
     if (last > 1

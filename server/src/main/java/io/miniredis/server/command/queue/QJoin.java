@@ -11,8 +11,8 @@ import io.miniredis.server.value.queue.QueueValue;
 
 /**
  * Waits until every job that was put is done or dead, and replies OK; nil when the timeout, in
- * milliseconds, has passed; without one, or with 0, it waits for ever. In a transaction and from a
- * script it does not wait.
+ * milliseconds, has passed; without one, or with 0, it waits indefinitely. In a transaction and
+ * from a script it does not wait.
  *
  * <p>Checked in this order: the timeout, whether the queue was deleted while the client waited
  * (NOQUEUE), that it exists (NOQUEUE) and is one.

@@ -6,8 +6,8 @@ import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.queue.QueueValue;
 
 /**
- * Q.PAUSE and Q.RESUME: a queue that is paused takes jobs, and gives none away until it is resumed.
- * OK.
+ * Q.PAUSE and Q.RESUME: a paused queue accepts jobs, but delivers none until it is resumed. Both
+ * reply OK.
  *
  * <p>Checked in this order: the type, that there is the queue. Q.RESUME does not undo Q.SHUTDOWN:
  * it refuses a queue that is shut down (QUEUESHUTDOWN), unless that is paused and so cannot be

@@ -8,9 +8,9 @@ import io.miniredis.server.value.queue.JobState;
 import io.miniredis.server.value.queue.QueueValue;
 
 /**
- * Removes the jobs in a state; without one all that nobody has: those that are ready, delayed or
- * dead. Replies with how many. A client that has leased one of them gets NOTLEASED when it ends it.
- * 0 if the key does not exist.
+ * Removes the jobs in a state; without one, all that are ready, delayed or dead. Replies with how
+ * many. A client that has leased one of them gets NOTLEASED when it ends it. 0 if the key does not
+ * exist.
  *
  * <p>Checked in this order: the option, the key's type.
  */

@@ -45,7 +45,7 @@ final class QPutOptions {
   /** Whether the job replaces one with the same id. */
   boolean replace;
 
-  /** The time within which the job must be begun; 0: any. */
+  /** The time within which the job must be delivered; 0 for no limit. */
   long ttl;
 
   boolean hasPriority;
@@ -212,7 +212,7 @@ final class QPutOptions {
     }
   }
 
-  /** Blocks the client if the queue has no room for so many jobs; returns whether it does. */
+  /** Blocks the client if the queue has no room for the jobs; returns whether it does. */
   boolean waits(Call call, @Nullable QueueValue queue, long jobs) {
     if (queue == null
         || (queue.fits(jobs)

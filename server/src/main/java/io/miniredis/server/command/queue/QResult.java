@@ -15,8 +15,8 @@ import io.miniredis.server.value.queue.QueueValue;
 
 /**
  * Replies with the result of a job that Q.DONE has stored; blocks until the job is done. Nil means
- * that it is not done yet: after the timeout in milliseconds (default 0: for ever), with NOWAIT, in
- * a transaction and in a script.
+ * that it is not done yet: after the timeout in milliseconds (default 0: no timeout), with NOWAIT,
+ * in a transaction and in a script.
  *
  * <p>Checked in this order: the options, whether the queue was deleted while the client waited
  * (NOQUEUE), that it exists (NOQUEUE) and is one. A job without a result is an error that tells its

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a dead job ready again, with its deliveries counted anew, or a delayed one ready at once;
- * with ALL, all dead jobs. A dead letter that nobody has leased goes back to the queue that it
- * comes from. Replies with their number. With PAYLOAD, the job runs with that payload; a job that
- * is not retried keeps its own.
+ * with ALL, all dead jobs. A dead letter that is not leased goes back to the queue that it comes
+ * from. Replies with their number. With PAYLOAD, the job runs with that payload; a job that is not
+ * retried keeps its own.
  *
  * <p>Checked in this order: the option, that the queue exists (NOQUEUE) and is one, that it was not
  * shut down with IMMEDIATE (QUEUESHUTDOWN), since no client could take the jobs, that the user may

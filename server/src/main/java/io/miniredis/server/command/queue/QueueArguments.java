@@ -27,16 +27,16 @@ final class QueueArguments {
    * A duration in milliseconds.
    *
    * @param name its name in the error message
-   * @param least the shortest valid duration
+   * @param min the shortest valid duration
    */
-  static long millis(Call call, int arg, String name, long least) {
+  static long millis(Call call, int arg, String name, long min) {
     Slice text = call.arg(arg);
-    if (!text.isLong() || text.asLong() < least || text.asLong() > QueueOptions.MAX_MILLIS) {
+    if (!text.isLong() || text.asLong() < min || text.asLong() > QueueOptions.MAX_MILLIS) {
       throw CommandError.of(
           "ERR "
               + name
               + " must be from "
-              + least
+              + min
               + " to "
               + QueueOptions.MAX_MILLIS
               + " milliseconds");
@@ -174,7 +174,7 @@ final class QueueArguments {
   }
 
   /** The tick from which the time limit of a job's delivery counts. */
-  static long begin(Call call, QueueJob job) {
+  static long timeLimitStart(Call call, QueueJob job) {
     return call.monotonicMillis().endOfAdvance(job.deliveredAt());
   }
 

@@ -16,7 +16,8 @@ final class QueueErrors {
       CommandError.of("JOBDONE the job is done, and has no result");
   static final CommandError JOB_CANCELLED = CommandError.of("JOBCANCELLED the job was cancelled");
   static final CommandError JOB_STALE =
-      CommandError.of("JOBCANCELLED the job was dropped, since nobody had begun it within its TTL");
+      CommandError.of(
+          "JOBCANCELLED the job was dropped, since it was not delivered within its TTL");
   static final CommandError SHUT_DOWN = CommandError.of("QUEUESHUTDOWN the queue is shut down");
   static final CommandError CLOSED =
       CommandError.of(

@@ -24,7 +24,7 @@ final class QueueEvents {
   /** The lease of a job has ended. */
   static final KeyspaceEvent EXPIRE = KeyspaceEvent.module("q.expire");
 
-  /** A job was dropped, since nobody had begun it in time. */
+  /** A job was dropped, since it was not delivered within its TTL. */
   static final KeyspaceEvent STALE = KeyspaceEvent.module("q.stale");
 
   /** A dead job was deleted for its age or number. */

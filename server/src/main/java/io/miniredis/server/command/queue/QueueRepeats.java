@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Commands about jobs that are put again and again. */
+/** The commands for repeating jobs. */
 final class QueueRepeats {
   private static final int FIRST_OPTION = 5;
 
@@ -30,10 +30,10 @@ final class QueueRepeats {
           .docs("1.0.0", "O(1)", "Enqueues a job on a schedule.");
 
   /**
-   * Has a job be put into a queue again and again: every so many milliseconds, for the first time
-   * when these have passed, or at the times of a {@link CronExpression}, in UTC or another time
-   * zone. The queue is made if absent. Replies OK. An existing name is replaced; if nothing about
-   * it is new, its time stays as it is.
+   * Schedules a repeating job: at a fixed interval, for the first time after one interval, or at
+   * the times of a {@link CronExpression}, in UTC or another time zone. The queue is created if
+   * absent. Replies OK. An existing name is replaced; if nothing about it is new, its time stays as
+   * it is.
    *
    * <p>While the job of the last time is neither done nor dead, none is put; if it waits for a
    * retry, it runs at once instead. A time is missed if the server was down then, and for ten

@@ -113,7 +113,7 @@ final class QueueTimedWork implements TimedWork {
       call.changed(1, QueueEvents.EXTEND);
       return;
     }
-    boolean exceeded = job.due() >= queue.latestEnd(job, QueueArguments.begin(call, job));
+    boolean exceeded = job.due() >= queue.latestEnd(job, QueueArguments.timeLimitStart(call, job));
     Slice reason = exceeded ? TIME_LIMIT : LEASE_EXPIRED;
     History.failedAttempt(call, queue, job, reason);
     if (exceeded || queue.isSpent(job)) {
@@ -139,7 +139,7 @@ final class QueueTimedWork implements TimedWork {
     call.changed(1, QueueEvents.READY);
   }
 
-  /** Drops a job that nobody has begun in time, from the queue at an argument. */
+  /** Drops a job whose TTL has expired, from the queue at an argument. */
   static void dropStale(Call call, int key, QueueValue queue, QueueJob job) {
     History.finish(call, key, queue, job, JobOutcome.STALE);
     queue.dropStale(job);

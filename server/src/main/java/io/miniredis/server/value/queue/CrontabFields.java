@@ -150,10 +150,10 @@ final class CrontabFields implements CronFields {
   // ---- fields
 
   /** Parses a field into a bit set; {@link #NONE} if it is invalid. */
-  private static long bits(String field, int least, int most, String names) {
+  private static long bits(String field, int min, int max, String names) {
     long bits = 0;
     for (String part : field.split(",", -1)) {
-      long more = part(part, least, most, names);
+      long more = part(part, min, max, names);
       if (more == NONE) {
         return NONE;
       }
@@ -162,22 +162,22 @@ final class CrontabFields implements CronFields {
     return bits;
   }
 
-  private static long part(String part, int least, int most, String names) {
+  private static long part(String part, int min, int max, String names) {
     int slash = part.indexOf('/');
     String range = slash < 0 ? part : part.substring(0, slash);
-    int step = slash < 0 ? 1 : number(part.substring(slash + 1), 1, most, "");
+    int step = slash < 0 ? 1 : number(part.substring(slash + 1), 1, max, "");
     int dash = range.indexOf('-');
     int from;
     int to;
     if (range.equals("*")) {
-      from = least;
-      to = names.equals(DAYS) ? most - 1 : most;
+      from = min;
+      to = names.equals(DAYS) ? max - 1 : max;
     } else if (dash < 0) {
-      from = number(range, least, most, names);
-      to = slash < 0 ? from : most;
+      from = number(range, min, max, names);
+      to = slash < 0 ? from : max;
     } else {
-      from = number(range.substring(0, dash), least, most, names);
-      to = number(range.substring(dash + 1), least, most, names);
+      from = number(range.substring(0, dash), min, max, names);
+      to = number(range.substring(dash + 1), min, max, names);
     }
     if (from < 0 || to < from || step < 1) {
       return NONE;
@@ -190,15 +190,15 @@ final class CrontabFields implements CronFields {
   }
 
   /** Parses a number within bounds, or a name; -1 if it is invalid. */
-  private static int number(String text, int least, int most, String names) {
+  private static int number(String text, int min, int max, String names) {
     if (text.length() == 3 && !names.isEmpty() && Character.isLetter(text.charAt(0))) {
       int at = names.indexOf(text.toUpperCase(Locale.ROOT));
-      return at < 0 || at % 3 != 0 ? -1 : at / 3 + least;
+      return at < 0 || at % 3 != 0 ? -1 : at / 3 + min;
     }
     if (text.isEmpty() || text.length() > 2 || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
       return -1;
     }
     int n = Integer.parseInt(text);
-    return n < least || n > most ? -1 : n;
+    return n < min || n > max ? -1 : n;
   }
 }

@@ -5,7 +5,9 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
 import org.jspecify.annotations.Nullable;
 
-/** The rare facts of a job. They have an object of their own, since most jobs have none. */
+/**
+ * The optional attributes of a job. They have an object of their own, since most jobs have none.
+ */
 final class JobDetails {
   private static final int OBJECT_BYTES = 48;
   private static final int ORIGIN_BYTES = 72;

@@ -103,12 +103,12 @@ public final class JobHistory {
     return size(tokens);
   }
 
-  /** The number of tokens that a server that is nearly full may give up. */
+  /** The number of tokens that a server that is nearly full may evict. */
   public int dispensableTokens() {
     return Math.max(0, size(tokens) - MIN_TOKENS);
   }
 
-  /** Forgets all tokens but so many of the newest. */
+  /** Evicts the oldest tokens that exceed a count. */
   public void keepTokens(long count) {
     while (tokens != null && tokens.size() > count) {
       tokens.forgetFirst();
@@ -123,8 +123,8 @@ public final class JobHistory {
     return size(results) > 1 && entryBytes(results) > MIN_RESULT_BYTES;
   }
 
-  /** Forgets the oldest results, of about so many bytes, as far as they are dispensable. */
-  public void giveUpResults(long bytes) {
+  /** Evicts about {@code bytes} of the oldest results, as far as they are dispensable. */
+  public void evictResults(long bytes) {
     limitResults(Math.max(MIN_RESULT_BYTES, entryBytes(results) - bytes));
   }
 
@@ -134,7 +134,7 @@ public final class JobHistory {
     }
   }
 
-  /** Forgets all results but so many of the newest. */
+  /** Evicts the oldest results that exceed a count. */
   public void keepResults(long count) {
     while (results != null && results.size() > count) {
       forget(PackedRecord.key(results.inOrder().after.record, new Slice()));
@@ -259,7 +259,7 @@ public final class JobHistory {
     return table == null ? 0 : table.entryBytes();
   }
 
-  /** The number of finished jobs that a server that is nearly full may give up. */
+  /** The number of finished jobs that a server that is nearly full may evict. */
   public int dispensableFinished() {
     return Math.max(0, size(finished) - MIN_FINISHED);
   }
@@ -310,7 +310,7 @@ public final class JobHistory {
     visit(image, RecentIds::forEach);
   }
 
-  /** Begins to visit everything in steps, in no order. */
+  /** Starts to visit everything in steps, in no order. */
   List<TableSnapshotIterator> walk(QueueVisitor image) {
     List<TableSnapshotIterator> tables = new ArrayList<>();
     visit(image, (table, visitor) -> tables.add(table.walk(visitor)));

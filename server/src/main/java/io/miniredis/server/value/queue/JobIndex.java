@@ -65,7 +65,7 @@ final class JobIndex {
     return OBJECT_BYTES + named.heapBytes() + pages.heapBytes() + (long) pages.size() * Page.BYTES;
   }
 
-  /** Makes room for so many jobs with a given id. There must be none yet. */
+  /** Reserves capacity for jobs with a given id. There must be none yet. */
   void reserve(int expected) {
     named.clear(expected);
   }
@@ -145,7 +145,7 @@ final class JobIndex {
     return next == 0 ? 0 : next << 1 | 1;
   }
 
-  /** Begins to visit all jobs in steps, in their present state. */
+  /** Starts to visit all jobs in steps, in their present state. */
   List<TableSnapshotIterator> walk(Consumer<QueueJob> visitor) {
     return List.of(
         named.walk(job -> visitor.accept((QueueJob) job)),

@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum JobOutcome {
   DONE,
   CANCELLED,
-  /** Nobody had begun the job within its TTL. */
+  /** The job was not delivered within its TTL. */
   STALE,
   /** The dead job has moved to the dead-letter queue. */
   MOVED,

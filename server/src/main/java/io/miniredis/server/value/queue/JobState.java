@@ -10,7 +10,7 @@ public enum JobState {
   DELAYED,
   /** Taken by a consumer, until the lease ends. */
   LEASED,
-  /** Failed permanently: it has reached the maximum number of deliveries, or was given up. */
+  /** Failed permanently: it has reached the maximum number of deliveries, or failed with DEAD. */
   DEAD;
 
   private final String label = name().toLowerCase(Locale.ROOT);

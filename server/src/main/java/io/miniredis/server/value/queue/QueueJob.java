@@ -241,7 +241,7 @@ public class QueueJob extends QueueNode {
     return d != null && (d.expiry != null || d.group != null);
   }
 
-  /** Whether nobody has begun the job in time. */
+  /** Whether the TTL of the job has expired. */
   public final boolean isStale(long now) {
     JobDetails d = details;
     return d != null && d.expiry != null && d.expiry.due <= now && deliveries == 0;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class QueueJobs {
   static final long NUMBERS_PER_MILLI = 1000; // more than are possible
 
-  /** A purge of one in so many jobs, or more, builds a new index. */
+  /** A purge of at least 1 / REBUILT_SHARE of the jobs builds a new index. */
   private static final int REBUILT_SHARE = 4;
 
   private final QueueOrder order;
@@ -165,7 +165,7 @@ final class QueueJobs {
     return keys;
   }
 
-  /** Begins to visit all jobs in steps, in no order. */
+  /** Starts to visit all jobs in steps, in no order. */
   List<TableSnapshotIterator> walk(QueueVisitor image) {
     return byId.walk(job -> show(job, image));
   }
@@ -216,7 +216,7 @@ final class QueueJobs {
 
   // ---- adding and removing jobs
 
-  /** Makes room for so many jobs with a given id. There must be none yet. */
+  /** Reserves capacity for jobs with a given id. There must be none yet. */
   void reserve(int expected) {
     byId.reserve(expected);
   }
@@ -386,7 +386,7 @@ final class QueueJobs {
   }
 
   /**
-   * Sets a rare fact of a job.
+   * Sets an optional attribute of a job.
    *
    * @throws IllegalArgumentException if the value is invalid
    */
@@ -503,7 +503,7 @@ final class QueueJobs {
     }
   }
 
-  /** Counts the begin or the end of a lease for the job's consumer, if the job is leased. */
+  /** Counts the start or the end of a lease for the job's consumer, if the job is leased. */
   private void countLease(QueueJob job, boolean begins) {
     countSuspectLease(job, begins ? 1 : -1);
     QueueConsumer consumer = job.consumer();

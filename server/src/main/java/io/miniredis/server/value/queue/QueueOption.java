@@ -53,7 +53,7 @@ public enum QueueOption {
   /** The maximum number of dead jobs. */
   MAXDEAD(Kind.COUNT, 0),
 
-  /** The time after which an empty queue that nobody uses is deleted. */
+  /** The time after which an empty, unused queue is deleted. */
   IDLE(Kind.TIME, 0),
   /** The maximum number of deliveries in each RATEWINDOW. */
   RATE(Kind.COUNT, 0),
@@ -86,11 +86,11 @@ public enum QueueOption {
     FACTOR(Long.MAX_VALUE, "a number from 1 to 1000"),
     KEY(0, "a key");
 
-    private final long most;
+    private final long max;
     private final String domain;
 
-    Kind(long most, String domain) {
-      this.most = most;
+    Kind(long max, String domain) {
+      this.max = max;
       this.domain = domain;
     }
   }
@@ -141,7 +141,7 @@ public enum QueueOption {
   long check(long value) {
     double factor = kind == Kind.FACTOR ? Double.longBitsToDouble(value) : 1;
     if (value < (kind == Kind.WINDOW ? 1 : 0)
-        || value > kind.most
+        || value > kind.max
         || !(factor >= 1 && factor <= MAX_FACTOR)) {
       throw new IllegalArgumentException(name() + " must be " + kind.domain);
     }

@@ -45,7 +45,7 @@ public final class QueueStats {
     return dead;
   }
 
-  /** Jobs that were dropped, since nobody had begun them in time. */
+  /** Jobs that were dropped, since they were not delivered within their TTL. */
   public long stale() {
     return stale;
   }

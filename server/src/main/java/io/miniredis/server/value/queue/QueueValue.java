@@ -182,11 +182,11 @@ public final class QueueValue extends Value {
 
   /** Whether a job can be taken. */
   public boolean canGet() {
-    long most = options.value(QueueOption.MAXLEASED);
+    long max = options.value(QueueOption.MAXLEASED);
     return !paused
         && first() != null
         && !isThrottled()
-        && (most == 0 || count(JobState.LEASED) < most);
+        && (max == 0 || count(JobState.LEASED) < max);
   }
 
   /** Whether RATE allows no delivery, as of the last {@link #slideRate}. */
@@ -696,7 +696,7 @@ public final class QueueValue extends Value {
   }
 
   /**
-   * Sets a rare fact of a job.
+   * Sets an optional attribute of a job.
    *
    * @throws IllegalArgumentException if the value is invalid
    */
@@ -810,7 +810,7 @@ public final class QueueValue extends Value {
     }
   }
 
-  /** Removes a job, or the successor of one, that nobody has begun in time. */
+  /** Removes a job, or the successor of one, whose TTL has expired. */
   public void dropStale(QueueJob job) {
     totals.stale++;
     QueueJob leased = jobs.find(job.id(text));

@@ -30,7 +30,7 @@ public interface QueueVisitor {
    */
   void job(QueueJob job);
 
-  /** A rare fact of the job that came last; its error, if any, came with it. */
+  /** An optional attribute of the job that came last; its error, if any, came with it. */
   void attribute(JobAttribute attribute, Slice value);
 
   /** An id that counts as a duplicate until a time. */

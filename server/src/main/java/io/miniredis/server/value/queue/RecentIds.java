@@ -48,10 +48,10 @@ final class RecentIds {
   void remember(byte[] record, long until) {
     long hash = Hashing.hash(PackedRecord.key(record, text));
     forget(text, hash);
-    Remembered made = new Remembered(record, until);
-    byId.insert(made, hash);
-    inOrder.precededBy(made);
-    bytes += made.bytes();
+    Remembered entry = new Remembered(record, until);
+    byId.insert(entry, hash);
+    inOrder.precededBy(entry);
+    bytes += entry.bytes();
   }
 
   int size() {
@@ -126,7 +126,7 @@ final class RecentIds {
     return isEmpty() ? 0 : byId.scan(cursor, entry -> visitor.accept((QueueNode) entry));
   }
 
-  /** Begins to visit all ids in steps, in no order. */
+  /** Starts to visit all ids in steps, in no order. */
   TableSnapshotIterator walk(Visitor visitor) {
     return byId.walk(remembered -> show((QueueNode) remembered, visitor));
   }

@@ -5,9 +5,7 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A schedule that puts the same job again and again. Its record contains a name and the payload.
- */
+/** A schedule that puts the same job periodically. Its record contains a name and the payload. */
 public final class RepeatingJob extends QueueNode {
   private static final int OBJECT_BYTES = 168; // including the id of the last job
 

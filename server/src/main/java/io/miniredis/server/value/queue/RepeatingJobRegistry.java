@@ -160,7 +160,7 @@ public final class RepeatingJobRegistry {
     }
   }
 
-  /** Begins to visit all repeating jobs in steps; null if there are none. */
+  /** Starts to visit all repeating jobs in steps; null if there are none. */
   @Nullable TableSnapshotIterator walk(QueueVisitor image) {
     showRemoved(image);
     return byName == null

@@ -48,7 +48,7 @@ final class SpringCronFields implements CronFields {
   }
 
   /** The numbers of a field; {@code *} begins at {@code first}. */
-  private record Range(int least, int first, int last) {
+  private record Range(int min, int first, int last) {
     static final Range SIXTY = new Range(0, 0, 59);
     static final Range HOURS = new Range(0, 0, 23);
     static final Range MONTH = new Range(1, 1, 31);
@@ -57,7 +57,7 @@ final class SpringCronFields implements CronFields {
 
     int number(String text) {
       int n = Integer.parseInt(text);
-      require(n >= least && n <= last);
+      require(n >= min && n <= last);
       return n;
     }
   }

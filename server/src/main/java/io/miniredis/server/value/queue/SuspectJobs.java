@@ -45,7 +45,7 @@ final class SuspectJobs {
     peak = size == 0 ? 0 : Math.max(peak, size);
   }
 
-  /** Counts the begin (1) or the end (-1) of a suspect's lease. */
+  /** Counts the start (1) or the end (-1) of a suspect's lease. */
   void countLease(QueueJob job, int change) {
     leased += change;
     leasedAlone += job.isolation() == JobIsolation.ALONE ? change : 0;

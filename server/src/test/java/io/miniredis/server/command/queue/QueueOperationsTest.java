@@ -149,7 +149,7 @@ class QueueOperationsTest extends QueueTestBase {
     "DEADLETTER d RESULTS 0, Q.FAIL q 1 DEAD ERROR oops, -JOBDEAD the job is dead: oops",
     "DEADAGE 1, Q.FAIL q 1 DEAD ERROR oops, -JOBDEAD the job is dead: oops",
     "DEADLETTER d, Q.CANCEL q 1, -JOBCANCELLED the job was cancelled",
-    "DEADLETTER d, Q.FAIL q 1 RELEASE DELAY 99, '-JOBCANCELLED the job was dropped, since nobody had begun it within its TTL'",
+    "DEADLETTER d, Q.FAIL q 1 RELEASE DELAY 99, '-JOBCANCELLED the job was dropped, since it was not delivered within its TTL'",
     "DEADLETTER d, Q.DONE q 1, '-JOBDONE the job is done, and has no result'",
   })
   void aJobWithoutAResultTellsItsFate(String options, String end, String reply) {
