@@ -442,7 +442,7 @@ public final class AsyncQueue<T> {
     if (reply == null) {
       throw new QueueTimeoutException("the wait for job " + id + " was aborted");
     }
-    return JobInfo.read(reply, codec);
+    return new JobInfo<>(reply, codec);
   }
 
   /** Limits the wait of a caller for an acknowledgement, which is repeated even after that. */

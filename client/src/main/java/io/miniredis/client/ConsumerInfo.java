@@ -4,22 +4,61 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A consumer of a queue. {@link JobInfo#consumer} names the one that holds a job.
- *
- * @param name that of {@link WorkerBuilder#name}; for other consumers the name of the connection,
- *     or {@code client-} with its ID
- * @param leased the number of jobs that it holds
- * @param waiting whether it waits for a job
- * @param idle time since its last delivery; empty if the queue knows of none
- */
-public record ConsumerInfo(String name, int leased, boolean waiting, Optional<Duration> idle) {
-  static ConsumerInfo read(@Nullable Object reply) {
+/** A consumer of a queue. {@link JobInfo#consumer} names the one that holds a job. */
+public final class ConsumerInfo {
+  private final String name;
+  private final int leased;
+  private final boolean waiting;
+  private final Optional<Duration> idle;
+
+  ConsumerInfo(@Nullable Object reply) {
     QueueInfo.Facts facts = new QueueInfo.Facts(reply);
-    return new ConsumerInfo(
-        facts.text("name"),
-        (int) facts.number("leased"),
-        facts.number("waiting") > 0,
-        Optional.of(facts.millis("idle")).filter(idle -> !idle.isNegative()));
+    name = facts.text("name");
+    leased = (int) facts.number("leased");
+    waiting = facts.number("waiting") > 0;
+    idle = Optional.of(facts.millis("idle")).filter(idle -> !idle.isNegative());
+  }
+
+  /**
+   * The {@linkplain WorkerBuilder#name name of a worker}; for other consumers the name of the
+   * connection, or {@code client-} with its ID.
+   */
+  public String name() {
+    return name;
+  }
+
+  /** The number of jobs that it holds. */
+  public int leased() {
+    return leased;
+  }
+
+  /** Whether it waits for a job. */
+  public boolean waiting() {
+    return waiting;
+  }
+
+  /** The time since its last delivery; empty if the queue knows of none. */
+  public Optional<Duration> idle() {
+    return idle;
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof ConsumerInfo that && components().equals(that.components());
+  }
+
+  @Override
+  public int hashCode() {
+    return components().hashCode();
+  }
+
+  @Override
+  public String toString() {
+    return components().toString();
+  }
+
+  private Components components() {
+    return new Components(
+        "ConsumerInfo", "name", name, "leased", leased, "waiting", waiting, "idle", idle);
   }
 }

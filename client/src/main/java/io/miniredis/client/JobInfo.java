@@ -2,7 +2,6 @@ package io.miniredis.client;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -11,37 +10,123 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a job.
  *
- * @param bytes the encoded payload; empty for a finished job
- * @param codec the codec for {@link #payload}
- * @param deliveries number of deliveries so far
- * @param priority 0 unless the queue has {@link Order#PRIORITY}
- * @param put time of the put, in whole milliseconds
- * @param dueIn time until a delayed job is ready, or until the lease of a leased one expires
- * @param error the error of the last failed attempt
- * @param group the job group, whose jobs are delivered one at a time
- * @param origin the queue from which a dead letter comes
- * @param consumer the consumer that holds the lease, or has held it until the job's end
- * @param progress the last report of its consumer
- * @param attempts the last ten failed deliveries and the final one, the oldest first
- * @param finished time at which the job left the queue; empty while it is there
  * @param <T> the type of the payload
  */
-public record JobInfo<T>(
-    String id,
-    JobState state,
-    byte[] bytes,
-    Codec<T> codec,
-    int deliveries,
-    long priority,
-    Instant put,
-    Optional<Duration> dueIn,
-    Optional<String> error,
-    Optional<String> group,
-    Optional<String> origin,
-    Optional<String> consumer,
-    Optional<Progress> progress,
-    List<JobAttempt> attempts,
-    Optional<Instant> finished) {
+public final class JobInfo<T> {
+  private final String id;
+  private final JobState state;
+  private final byte[] bytes;
+  private final Codec<T> codec;
+  private final int deliveries;
+  private final long priority;
+  private final Instant put;
+  private final Optional<Duration> dueIn;
+  private final Optional<String> error;
+  private final Optional<String> group;
+  private final Optional<String> origin;
+  private final Optional<String> consumer;
+  private final Optional<Progress> progress;
+  private final List<JobAttempt> attempts;
+  private final Optional<Instant> finished;
+
+  JobInfo(@Nullable Object reply, Codec<T> codec) {
+    QueueInfo.Facts facts = new QueueInfo.Facts(reply);
+    long due = facts.number("due-in");
+    id = facts.text("id");
+    state = JobState.valueOf(facts.text("state").toUpperCase(Locale.ROOT));
+    bytes = facts.get("payload") == null ? new byte[0] : Replies.bytes(facts.get("payload"));
+    this.codec = codec;
+    deliveries = (int) facts.number("deliveries");
+    priority = facts.number("priority");
+    put = Instant.ofEpochMilli(facts.number("put"));
+    dueIn = due < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(due));
+    error = facts.optional("error");
+    group = facts.optional("group");
+    origin = facts.optional("origin");
+    consumer = facts.optional("consumer");
+    progress = Progress.read(facts);
+    attempts =
+        facts.get("attempts") == null
+            ? List.of()
+            : Replies.list(facts.get("attempts")).stream().map(JobAttempt::new).toList();
+    finished =
+        facts.optional("finished").map(millis -> Instant.ofEpochMilli(Long.parseLong(millis)));
+  }
+
+  /** The ID, unique in the queue. */
+  public String id() {
+    return id;
+  }
+
+  /** The state, or the outcome of a finished job. */
+  public JobState state() {
+    return state;
+  }
+
+  /** The encoded payload; empty for a finished job. */
+  public byte[] bytes() {
+    return bytes;
+  }
+
+  /** The codec for {@link #payload}. */
+  public Codec<T> codec() {
+    return codec;
+  }
+
+  /** The number of deliveries so far. */
+  public int deliveries() {
+    return deliveries;
+  }
+
+  /** The priority; 0 unless the queue has {@link Order#PRIORITY}. */
+  public long priority() {
+    return priority;
+  }
+
+  /** The time of the put, in whole milliseconds. */
+  public Instant put() {
+    return put;
+  }
+
+  /** The time until a delayed job is ready, or until the lease of a leased one expires. */
+  public Optional<Duration> dueIn() {
+    return dueIn;
+  }
+
+  /** The error of the last failed attempt. */
+  public Optional<String> error() {
+    return error;
+  }
+
+  /** The job group, whose jobs are delivered one at a time. */
+  public Optional<String> group() {
+    return group;
+  }
+
+  /** The queue from which a dead letter comes. */
+  public Optional<String> origin() {
+    return origin;
+  }
+
+  /** The consumer that holds the lease, or has held it until the job's end. */
+  public Optional<String> consumer() {
+    return consumer;
+  }
+
+  /** The last report of its consumer. */
+  public Optional<Progress> progress() {
+    return progress;
+  }
+
+  /** The last ten failed deliveries and the final one, the oldest first. */
+  public List<JobAttempt> attempts() {
+    return attempts;
+  }
+
+  /** The time at which the job left the queue; empty while it is there. */
+  public Optional<Instant> finished() {
+    return finished;
+  }
 
   /**
    * Returns the decoded payload.
@@ -60,89 +145,51 @@ public record JobInfo<T>(
     }
   }
 
-  static <T> JobInfo<T> read(@Nullable Object reply, Codec<T> codec) {
-    QueueInfo.Facts facts = new QueueInfo.Facts(reply);
-    long due = facts.number("due-in");
-    return new JobInfo<>(
-        facts.text("id"),
-        JobState.valueOf(facts.text("state").toUpperCase(Locale.ROOT)),
-        facts.get("payload") == null ? new byte[0] : Replies.bytes(facts.get("payload")),
-        codec,
-        (int) facts.number("deliveries"),
-        facts.number("priority"),
-        Instant.ofEpochMilli(facts.number("put")),
-        due < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(due)),
-        facts.optional("error"),
-        facts.optional("group"),
-        facts.optional("origin"),
-        facts.optional("consumer"),
-        Progress.read(facts),
-        facts.get("attempts") == null
-            ? List.of()
-            : Replies.list(facts.get("attempts")).stream().map(JobAttempt::read).toList(),
-        facts.optional("finished").map(millis -> Instant.ofEpochMilli(Long.parseLong(millis))));
-  }
-
-  /** Compares the encoded payloads by their content, and leaves out the codecs. */
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof JobInfo<?> that && Arrays.deepEquals(parts(), that.parts());
+    return other instanceof JobInfo<?> that && components().equals(that.components());
   }
 
   @Override
   public int hashCode() {
-    return Arrays.deepHashCode(parts());
-  }
-
-  private Object[] parts() {
-    return new Object[] {
-      id,
-      state,
-      bytes,
-      deliveries,
-      priority,
-      put,
-      dueIn,
-      error,
-      group,
-      origin,
-      consumer,
-      progress,
-      attempts,
-      finished
-    };
+    return components().hashCode();
   }
 
   @Override
   public String toString() {
-    return "JobInfo[id="
-        + id
-        + ", state="
-        + state
-        + ", bytes="
-        + bytes.length
-        + ", deliveries="
-        + deliveries
-        + ", priority="
-        + priority
-        + ", put="
-        + put
-        + ", dueIn="
-        + dueIn
-        + ", error="
-        + error
-        + ", group="
-        + group
-        + ", origin="
-        + origin
-        + ", consumer="
-        + consumer
-        + ", progress="
-        + progress
-        + ", attempts="
-        + attempts
-        + ", finished="
-        + finished
-        + "]";
+    return components().toString();
+  }
+
+  private Components components() {
+    return new Components(
+        "JobInfo",
+        "id",
+        id,
+        "state",
+        state,
+        "bytes",
+        bytes,
+        "deliveries",
+        deliveries,
+        "priority",
+        priority,
+        "put",
+        put,
+        "dueIn",
+        dueIn,
+        "error",
+        error,
+        "group",
+        group,
+        "origin",
+        origin,
+        "consumer",
+        consumer,
+        "progress",
+        progress,
+        "attempts",
+        attempts,
+        "finished",
+        finished);
   }
 }

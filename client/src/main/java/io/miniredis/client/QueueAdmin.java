@@ -75,7 +75,7 @@ public final class QueueAdmin<T> {
   private List<JobInfo<T>> jobs(@Nullable Object reply) {
     List<JobInfo<T>> jobs = new ArrayList<>();
     for (Object job : Replies.list(reply)) {
-      jobs.add(JobInfo.read(job, codec));
+      jobs.add(new JobInfo<>(job, codec));
     }
     return jobs;
   }
@@ -101,7 +101,7 @@ public final class QueueAdmin<T> {
                 Keyword.CONSUMERS,
                 arguments(),
                 true,
-                reply -> Replies.list(reply).stream().map(ConsumerInfo::read).toList())));
+                reply -> Replies.list(reply).stream().map(ConsumerInfo::new).toList())));
   }
 
   /** Returns a job by its ID, also a finished one while the queue keeps it; else empty. */
@@ -113,7 +113,7 @@ public final class QueueAdmin<T> {
   }
 
   private Optional<JobInfo<T>> job(@Nullable Object reply) {
-    return reply == null ? Optional.empty() : Optional.of(JobInfo.read(reply, codec));
+    return reply == null ? Optional.empty() : Optional.of(new JobInfo<>(reply, codec));
   }
 
   /**

@@ -30,7 +30,7 @@ final class QueueCommands {
   }
 
   static Request<QueueInfo> info(byte[] key) {
-    return new Request<>(Keyword.INFO, Request.arguments().addKey(key), true, QueueInfo::read);
+    return new Request<>(Keyword.INFO, Request.arguments().addKey(key), true, QueueInfo::new);
   }
 
   static <T> Request<List<RepeatInfo<T>>> repeats(byte[] key, Codec<T> codec) {
@@ -38,7 +38,7 @@ final class QueueCommands {
         Keyword.REPEATS,
         Request.arguments().addKey(key),
         true,
-        reply -> Replies.list(reply).stream().map(each -> RepeatInfo.read(each, codec)).toList());
+        reply -> Replies.list(reply).stream().map(each -> new RepeatInfo<>(each, codec)).toList());
   }
 
   static Request<Long> unrepeat(byte[] key, String name) {

@@ -8,86 +8,249 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Options and statistics of a queue, from Q.INFO.
- *
- * @param options the options of the queue
- * @param ready number of jobs that wait for a consumer
- * @param delayed number of jobs that are not ready yet
- * @param leased number of jobs that were delivered and not acknowledged yet
- * @param dead number of dead jobs
- * @param unfinished number of jobs that {@link Queue#join} waits for: ready, delayed or leased
- * @param nextAge time since the put of the next job to be delivered; empty if there is none
- * @param put number of puts since the queue was created
- * @param delivered number of deliveries
- * @param done number of acknowledged jobs
- * @param failed number of failed attempts
- * @param expired number of expired leases
- * @param died number of jobs that became dead
- * @param stale number of jobs that were dropped because they were not delivered within their TTL
- * @param discarded number of dead jobs that were dropped because of their age or number
- * @param skipped number of times at which a schedule put no job
- * @param waitingGets number of clients that wait in Q.GET
- * @param waitingPuts number of clients that wait in a put
- * @param waitingJoins number of clients that wait in Q.JOIN
- * @param finished number of finished jobs that the queue keeps
- * @param throttled whether the rate limit allows no delivery now
- * @param crashLoses the changes that a crash of the server would lose
- */
-public record QueueInfo(
-    QueueOptions options,
-    long ready,
-    long delayed,
-    long leased,
-    long dead,
-    long unfinished,
-    boolean paused,
-    boolean shutDown,
-    Optional<Duration> nextAge,
-    long put,
-    long delivered,
-    long done,
-    long failed,
-    long expired,
-    long died,
-    long stale,
-    long discarded,
-    long skipped,
-    long waitingGets,
-    long waitingPuts,
-    long waitingJoins,
-    long finished,
-    boolean throttled,
-    CrashLoss crashLoses) {
+/** Options and statistics of a queue, from Q.INFO. */
+public final class QueueInfo {
+  private final QueueOptions options;
+  private final long ready;
+  private final long delayed;
+  private final long leased;
+  private final long dead;
+  private final long unfinished;
+  private final boolean paused;
+  private final boolean shutDown;
+  private final Optional<Duration> nextAge;
+  private final long put;
+  private final long delivered;
+  private final long done;
+  private final long failed;
+  private final long expired;
+  private final long died;
+  private final long stale;
+  private final long discarded;
+  private final long skipped;
+  private final long waitingGets;
+  private final long waitingPuts;
+  private final long waitingJoins;
+  private final long finished;
+  private final boolean throttled;
+  private final CrashLoss crashLoses;
 
-  static QueueInfo read(@Nullable Object reply) {
+  QueueInfo(@Nullable Object reply) {
     Facts facts = new Facts(reply);
     long age = facts.number("next-age");
-    return new QueueInfo(
-        QueueOptions.read(facts),
-        facts.number("ready"),
-        facts.number("delayed"),
-        facts.number("leased"),
-        facts.number("dead"),
-        facts.number("unfinished"),
-        facts.number("paused") != 0,
-        facts.number("shutdown") != 0,
-        age < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(age)),
-        facts.number("total-put"),
-        facts.number("total-delivered"),
-        facts.number("total-done"),
-        facts.number("total-failed"),
-        facts.number("total-expired"),
-        facts.number("total-dead"),
-        facts.number("total-stale"),
-        facts.number("total-discarded"),
-        facts.number("total-skipped"),
-        facts.number("waiting-gets"),
-        facts.number("waiting-puts"),
-        facts.number("waiting-joins"),
-        facts.number("finished"),
-        facts.number("throttled") != 0,
-        CrashLoss.valueOf(facts.text("crash-loses").toUpperCase(Locale.ROOT).replace('-', '_')));
+    options = QueueOptions.read(facts);
+    ready = facts.number("ready");
+    delayed = facts.number("delayed");
+    leased = facts.number("leased");
+    dead = facts.number("dead");
+    unfinished = facts.number("unfinished");
+    paused = facts.number("paused") != 0;
+    shutDown = facts.number("shutdown") != 0;
+    nextAge = age < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(age));
+    put = facts.number("total-put");
+    delivered = facts.number("total-delivered");
+    done = facts.number("total-done");
+    failed = facts.number("total-failed");
+    expired = facts.number("total-expired");
+    died = facts.number("total-dead");
+    stale = facts.number("total-stale");
+    discarded = facts.number("total-discarded");
+    skipped = facts.number("total-skipped");
+    waitingGets = facts.number("waiting-gets");
+    waitingPuts = facts.number("waiting-puts");
+    waitingJoins = facts.number("waiting-joins");
+    finished = facts.number("finished");
+    throttled = facts.number("throttled") != 0;
+    crashLoses =
+        CrashLoss.valueOf(facts.text("crash-loses").toUpperCase(Locale.ROOT).replace('-', '_'));
+  }
+
+  /** The options of the queue. */
+  public QueueOptions options() {
+    return options;
+  }
+
+  /** The number of jobs that wait for a consumer. */
+  public long ready() {
+    return ready;
+  }
+
+  /** The number of jobs that are not ready yet. */
+  public long delayed() {
+    return delayed;
+  }
+
+  /** The number of jobs that were delivered and not acknowledged yet. */
+  public long leased() {
+    return leased;
+  }
+
+  /** The number of dead jobs. */
+  public long dead() {
+    return dead;
+  }
+
+  /** The number of jobs that {@link Queue#join} waits for: ready, delayed or leased. */
+  public long unfinished() {
+    return unfinished;
+  }
+
+  /** Whether deliveries are paused. */
+  public boolean paused() {
+    return paused;
+  }
+
+  /** Whether the queue is shut down. */
+  public boolean shutDown() {
+    return shutDown;
+  }
+
+  /** The time since the put of the next job to be delivered; empty if there is none. */
+  public Optional<Duration> nextAge() {
+    return nextAge;
+  }
+
+  /** The number of puts since the queue was created. */
+  public long put() {
+    return put;
+  }
+
+  /** The number of deliveries. */
+  public long delivered() {
+    return delivered;
+  }
+
+  /** The number of acknowledged jobs. */
+  public long done() {
+    return done;
+  }
+
+  /** The number of failed attempts. */
+  public long failed() {
+    return failed;
+  }
+
+  /** The number of expired leases. */
+  public long expired() {
+    return expired;
+  }
+
+  /** The number of jobs that became dead. */
+  public long died() {
+    return died;
+  }
+
+  /** The number of jobs that were dropped because they were not delivered within their TTL. */
+  public long stale() {
+    return stale;
+  }
+
+  /** The number of dead jobs that were dropped because of their age or number. */
+  public long discarded() {
+    return discarded;
+  }
+
+  /** The number of times at which a schedule put no job. */
+  public long skipped() {
+    return skipped;
+  }
+
+  /** The number of clients that wait in Q.GET. */
+  public long waitingGets() {
+    return waitingGets;
+  }
+
+  /** The number of clients that wait in a put. */
+  public long waitingPuts() {
+    return waitingPuts;
+  }
+
+  /** The number of clients that wait in Q.JOIN. */
+  public long waitingJoins() {
+    return waitingJoins;
+  }
+
+  /** The number of finished jobs that the queue keeps. */
+  public long finished() {
+    return finished;
+  }
+
+  /** Whether the rate limit allows no delivery now. */
+  public boolean throttled() {
+    return throttled;
+  }
+
+  /** The changes that a crash of the server would lose. */
+  public CrashLoss crashLoses() {
+    return crashLoses;
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof QueueInfo that && components().equals(that.components());
+  }
+
+  @Override
+  public int hashCode() {
+    return components().hashCode();
+  }
+
+  @Override
+  public String toString() {
+    return components().toString();
+  }
+
+  private Components components() {
+    return new Components(
+        "QueueInfo",
+        "options",
+        options,
+        "ready",
+        ready,
+        "delayed",
+        delayed,
+        "leased",
+        leased,
+        "dead",
+        dead,
+        "unfinished",
+        unfinished,
+        "paused",
+        paused,
+        "shutDown",
+        shutDown,
+        "nextAge",
+        nextAge,
+        "put",
+        put,
+        "delivered",
+        delivered,
+        "done",
+        done,
+        "failed",
+        failed,
+        "expired",
+        expired,
+        "died",
+        died,
+        "stale",
+        stale,
+        "discarded",
+        discarded,
+        "skipped",
+        skipped,
+        "waitingGets",
+        waitingGets,
+        "waitingPuts",
+        waitingPuts,
+        "waitingJoins",
+        waitingJoins,
+        "finished",
+        finished,
+        "throttled",
+        throttled,
+        "crashLoses",
+        crashLoses);
   }
 
   /** A reply of alternating names and values. Unknown names of newer servers are ignored. */

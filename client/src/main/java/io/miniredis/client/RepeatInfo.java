@@ -3,34 +3,85 @@ package io.miniredis.client;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A periodic job.
  *
- * @param name the name of the schedule, unique in its queue
- * @param every the interval; empty for a cron schedule
- * @param cron the cron expression; empty for an interval
- * @param options the time zone, and the treatment of missed times
- * @param bytes the encoded payload
- * @param codec the codec for {@link #payload}
- * @param next time of the next put, in whole milliseconds
- * @param pending ID of the previous job while it is neither done nor dead; until then none is put
- * @param skipped number of times at which no job was put
  * @param <T> the type of the payload
  */
-public record RepeatInfo<T>(
-    String name,
-    Optional<Duration> every,
-    Optional<String> cron,
-    RepeatOptions options,
-    byte[] bytes,
-    Codec<T> codec,
-    Instant next,
-    Optional<String> pending,
-    long skipped) {
+public final class RepeatInfo<T> {
+  private final String name;
+  private final Optional<Duration> every;
+  private final Optional<String> cron;
+  private final RepeatOptions options;
+  private final byte[] bytes;
+  private final Codec<T> codec;
+  private final Instant next;
+  private final Optional<String> pending;
+  private final long skipped;
+
+  RepeatInfo(@Nullable Object reply, Codec<T> codec) {
+    QueueInfo.Facts facts = new QueueInfo.Facts(reply);
+    name = facts.text("name");
+    every = facts.optional("every").map(millis -> Duration.ofMillis(Long.parseLong(millis)));
+    cron = facts.optional("cron");
+    options =
+        RepeatOptions.defaults()
+            .zone(facts.optional("zone").map(ZoneId::of).orElse(RepeatOptions.defaults().zone()))
+            .runMissed(facts.optional("missed").equals(Optional.of("run")));
+    bytes = Replies.bytes(facts.get("payload"));
+    this.codec = codec;
+    next = Instant.ofEpochMilli(facts.number("next"));
+    pending = facts.optional("pending");
+    skipped = facts.number("skipped");
+  }
+
+  /** The name of the schedule, unique in its queue. */
+  public String name() {
+    return name;
+  }
+
+  /** The interval; empty for a cron schedule. */
+  public Optional<Duration> every() {
+    return every;
+  }
+
+  /** The cron expression; empty for an interval. */
+  public Optional<String> cron() {
+    return cron;
+  }
+
+  /** The time zone, and the treatment of missed times. */
+  public RepeatOptions options() {
+    return options;
+  }
+
+  /** The encoded payload. */
+  public byte[] bytes() {
+    return bytes;
+  }
+
+  /** The codec for {@link #payload}. */
+  public Codec<T> codec() {
+    return codec;
+  }
+
+  /** The time of the next put, in whole milliseconds. */
+  public Instant next() {
+    return next;
+  }
+
+  /** The ID of the previous job while it is neither done nor dead; until then none is put. */
+  public Optional<String> pending() {
+    return pending;
+  }
+
+  /** The number of times at which no job was put. */
+  public long skipped() {
+    return skipped;
+  }
 
   /**
    * Returns the decoded payload.
@@ -45,55 +96,39 @@ public record RepeatInfo<T>(
     }
   }
 
-  static <T> RepeatInfo<T> read(@Nullable Object reply, Codec<T> codec) {
-    QueueInfo.Facts facts = new QueueInfo.Facts(reply);
-    return new RepeatInfo<>(
-        facts.text("name"),
-        facts.optional("every").map(millis -> Duration.ofMillis(Long.parseLong(millis))),
-        facts.optional("cron"),
-        RepeatOptions.defaults()
-            .zone(facts.optional("zone").map(ZoneId::of).orElse(RepeatOptions.defaults().zone()))
-            .runMissed(facts.optional("missed").equals(Optional.of("run"))),
-        Replies.bytes(facts.get("payload")),
-        codec,
-        Instant.ofEpochMilli(facts.number("next")),
-        facts.optional("pending"),
-        facts.number("skipped"));
-  }
-
-  /** Compares the encoded payloads by their content, and leaves out the codecs. */
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof RepeatInfo<?> that && Arrays.deepEquals(parts(), that.parts());
+    return other instanceof RepeatInfo<?> that && components().equals(that.components());
   }
 
   @Override
   public int hashCode() {
-    return Arrays.deepHashCode(parts());
-  }
-
-  private Object[] parts() {
-    return new Object[] {name, every, cron, options, bytes, next, pending, skipped};
+    return components().hashCode();
   }
 
   @Override
   public String toString() {
-    return "RepeatInfo[name="
-        + name
-        + ", every="
-        + every
-        + ", cron="
-        + cron
-        + ", options="
-        + options
-        + ", bytes="
-        + bytes.length
-        + ", next="
-        + next
-        + ", pending="
-        + pending
-        + ", skipped="
-        + skipped
-        + "]";
+    return components().toString();
+  }
+
+  private Components components() {
+    return new Components(
+        "RepeatInfo",
+        "name",
+        name,
+        "every",
+        every,
+        "cron",
+        cron,
+        "options",
+        options,
+        "bytes",
+        bytes,
+        "next",
+        next,
+        "pending",
+        pending,
+        "skipped",
+        skipped);
   }
 }

@@ -2,6 +2,7 @@ package io.miniredis.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.miniredis.testkit.Await;
 import java.nio.file.Path;
@@ -215,9 +216,10 @@ class JobLifeTest {
     restart();
     assertThat(job(id).state()).isEqualTo(JobState.DONE);
     assertThat(job(id).attempts())
+        .extracting(JobAttempt::started, JobAttempt::duration, JobAttempt::error)
         .containsExactly(
-            new JobAttempt(start, SECOND, Optional.of("no route")),
-            new JobAttempt(start.plus(SECOND), SECOND.multipliedBy(2), Optional.empty()));
+            tuple(start, SECOND, Optional.of("no route")),
+            tuple(start.plus(SECOND), SECOND.multipliedBy(2), Optional.empty()));
     assertThat(queue.admin().job("never")).isEmpty();
     server.clock.advance(Duration.ofHours(1));
     assertThat(queue.admin().job(id)).isEmpty();
@@ -317,9 +319,11 @@ class JobLifeTest {
     try (Worker worker = hanging().name("idle").start()) {
       server.awaitWaiting(1);
       assertThat(queue.admin().consumers())
+          .extracting(
+              ConsumerInfo::name, ConsumerInfo::leased, ConsumerInfo::waiting, ConsumerInfo::idle)
           .containsExactly(
-              new ConsumerInfo("busy", 1, false, Optional.of(Duration.ZERO)),
-              new ConsumerInfo("idle", 0, true, Optional.empty()));
+              tuple("busy", 1, false, Optional.of(Duration.ZERO)),
+              tuple("idle", 0, true, Optional.empty()));
     }
   }
 }

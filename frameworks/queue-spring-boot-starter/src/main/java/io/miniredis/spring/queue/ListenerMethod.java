@@ -164,12 +164,7 @@ final class ListenerMethod {
               + e.getMessage(),
           e);
     }
-    return new Object[] {
-      takesJob
-          ? new Job<>(
-              job.queue(), job.id(), payload, job.deliveries(), job.delivery(), job.headers())
-          : payload
-    };
+    return new Object[] {takesJob ? job.withPayload(payload) : payload};
   }
 
   private @Nullable Object invoke(Object[] arguments) throws Exception {

@@ -14,7 +14,8 @@ import org.springframework.util.unit.DataSize;
 /**
  * The properties below {@code mini-redis.queue.listeners.QUEUE} and {@code
  * mini-redis.queue.defaults}. Each has the meaning of the same attribute of {@link QueueListener},
- * and is null if it is not set. The type is public so that IDEs complete these properties.
+ * and is null if it is not set. The type is public so that IDEs complete these properties; it is
+ * not an API, and gains components in any release.
  */
 public record ListenerProperties(
     @Nullable Integer concurrency,
