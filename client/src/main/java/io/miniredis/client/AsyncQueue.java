@@ -152,7 +152,7 @@ public final class AsyncQueue<T> {
       T payload, PutOptions options, @Nullable Duration wait, Function<List<String>, R> result) {
     PutFuture<R> outcome = new PutFuture<>();
     Put put = new Put(this, List.of(encodeForPut(payload)), options, false, wait, outcome);
-    outcome.follow(pendingCalls.intercept(put), result);
+    outcome.follow(put.send(), result);
     return outcome;
   }
 
@@ -163,7 +163,7 @@ public final class AsyncQueue<T> {
       outcome.complete(List.of());
     } else {
       Put put = new Put(this, encodeAll(payloads), options, true, wait, outcome);
-      outcome.follow(pendingCalls.intercept(put), ids -> ids);
+      outcome.follow(put.send(), ids -> ids);
     }
     return outcome;
   }
@@ -191,7 +191,9 @@ public final class AsyncQueue<T> {
   /** A put that an interceptor defers returns before it is sent: the caller may reuse its array. */
   private byte[] encodeForPut(T payload) {
     byte[] encoded = encode(payload);
-    return payload instanceof byte[] && pendingCalls.hasInterceptor() ? encoded.clone() : encoded;
+    return payload instanceof byte[] && !pendingCalls.interceptors().ofPuts().isEmpty()
+        ? encoded.clone()
+        : encoded;
   }
 
   private byte[] encode(T payload) {

@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -151,12 +150,20 @@ public final class MiniRedisQueues implements AutoCloseable {
   }
 
   /**
-   * Sets the interceptor for all puts of this client, in place of an earlier one.
-   *
-   * @param interceptor null for none
+   * Adds an interceptor to the chain for all puts of this client, unless it is in it already. It
+   * runs after those that were added before, but before any that {@linkplain
+   * PutInterceptor#defersPuts defers puts}.
    */
-  public void interceptPuts(@Nullable PutInterceptor interceptor) {
-    pendingCalls.interceptor(interceptor);
+  public void interceptPuts(PutInterceptor interceptor) {
+    pendingCalls.interceptors().addForPuts(interceptor);
+  }
+
+  /**
+   * Adds an interceptor to the chain around the handlers of all workers of this client, unless it
+   * is in it already. The one that was added first is the outermost.
+   */
+  public void interceptJobs(JobInterceptor interceptor) {
+    pendingCalls.interceptors().addForJobs(interceptor);
   }
 
   /**

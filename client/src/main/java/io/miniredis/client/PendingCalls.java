@@ -28,7 +28,7 @@ final class PendingCalls {
   private final Workers workers;
   private final String tokenPrefix = randomText();
   private final AtomicLong tokens = new AtomicLong();
-  private volatile @Nullable PutInterceptor interceptor;
+  private final Interceptors interceptors = new Interceptors();
   private final ConcurrentHashMap<String, PendingPuts> puts = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<GetKey, PendingGets> gets = new ConcurrentHashMap<>();
 
@@ -52,18 +52,8 @@ final class PendingCalls {
     return tokenPrefix + Long.toString(tokens.incrementAndGet(), Character.MAX_RADIX);
   }
 
-  void interceptor(@Nullable PutInterceptor interceptor) {
-    this.interceptor = interceptor;
-  }
-
-  boolean hasInterceptor() {
-    return interceptor != null;
-  }
-
-  /** Hands a put to the interceptor, or else sends it. */
-  CompletableFuture<List<String>> intercept(Put put) {
-    PutInterceptor current = interceptor;
-    return current == null ? put.send() : current.intercept(put);
+  Interceptors interceptors() {
+    return interceptors;
   }
 
   Declarations declarations() {

@@ -23,6 +23,7 @@ public final class Put {
   private final Call call;
   private final PutOptions options;
   private final @Nullable String generatedId;
+  private final int position; // of the next interceptor
 
   /**
    * What the caller has asked for; the copies of a put share it.
@@ -30,6 +31,7 @@ public final class Put {
    * @param batch whether it is a putAll, also of one payload
    * @param maxWait the limit of the wait for room; null for none
    * @param followUp whether a handler puts, so that a full server may use its reserve
+   * @param caller the thread that has called put
    * @param outcome for the caller, who may abort the wait while the queue is full
    */
   private record Call(
@@ -39,6 +41,8 @@ public final class Put {
       @Nullable Duration maxWait,
       boolean followUp,
       String token,
+      List<PutInterceptor> chain,
+      Thread caller,
       PutFuture<?> outcome) {}
 
   Put(
@@ -56,18 +60,22 @@ public final class Put {
             maxWait,
             Worker.isHandlerThread(),
             queue.pendingCalls().nextToken(),
+            queue.pendingCalls().interceptors().ofPuts(),
+            Thread.currentThread(),
             outcome),
         options,
-        null);
+        null,
+        0);
   }
 
-  private Put(Call call, PutOptions options, @Nullable String generatedId) {
+  private Put(Call call, PutOptions options, @Nullable String generatedId, int position) {
     if (call.batch && options.id() != null) {
       throw new IllegalArgumentException("several jobs cannot share an id, was " + options.id());
     }
     this.call = call;
     this.options = options;
     this.generatedId = generatedId;
+    this.position = position;
   }
 
   /** The name of the queue. */
@@ -87,12 +95,12 @@ public final class Put {
 
   /** Returns the same put with other options. */
   public Put withOptions(PutOptions options) {
-    return new Put(call, options, generatedId);
+    return new Put(call, options, generatedId, position);
   }
 
   /** Returns the same put with {@link #ids}: that of its options, or else generated ones. */
   public Put withIds() {
-    return ids().isEmpty() ? new Put(call, options, UUID.randomUUID().toString()) : this;
+    return ids().isEmpty() ? new Put(call, options, UUID.randomUUID().toString(), position) : this;
   }
 
   /**
@@ -111,8 +119,10 @@ public final class Put {
             maxWait,
             call.followUp,
             call.token,
+            call.chain,
+            call.caller,
             call.outcome);
-    return new Put(limited, options, generatedId);
+    return new Put(limited, options, generatedId, position);
   }
 
   /** The IDs that the jobs will have; empty if the server is to number them. */
@@ -131,12 +141,29 @@ public final class Put {
   }
 
   /**
-   * Sends the put, and repeats it {@linkplain PutOptions#retryFor for a while} if no server accepts
-   * it. The future completes on a network thread.
+   * Passes the put to the next interceptor. After the last one it is sent, and repeated {@linkplain
+   * PutOptions#retryFor for a while} if no server accepts it. The future completes on a network
+   * thread.
    *
    * @return the IDs of the jobs; empty if the ID of the options is taken
+   * @throws IllegalStateException in another thread than the caller's, if further interceptors
+   *     follow one that does not declare {@link PutInterceptor#defersPuts}
    */
   public CompletableFuture<List<String>> send() {
+    if (position == call.chain.size()) {
+      return sendToServer();
+    }
+    if (!call.caller.equals(Thread.currentThread()) && !call.chain.get(position - 1).defersPuts()) {
+      throw new IllegalStateException(
+          call.chain.get(position - 1)
+              + " sent the "
+              + this
+              + " from another thread, where the next interceptors cannot see the caller's context or transaction. Call send() within intercept()");
+    }
+    return call.chain.get(position).intercept(new Put(call, options, generatedId, position + 1));
+  }
+
+  private CompletableFuture<List<String>> sendToServer() {
     CompletableFuture<List<String>> sent = sendOnce();
     PendingCalls client = call.queue.pendingCalls();
     client.durabilityWarning().afterPut(client.context().link(), call.queue.key());

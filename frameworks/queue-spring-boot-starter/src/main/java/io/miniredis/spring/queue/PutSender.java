@@ -18,8 +18,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
- * Receives every put of the application. It gives the jobs their IDs and their trace, and sends
- * them now or after the commit of the caller's transaction.
+ * The last interceptor of every put. It gives the jobs their IDs and their trace, and sends them
+ * now or after the commit of the caller's transaction.
  */
 final class PutSender implements PutInterceptor {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(20);
@@ -41,6 +41,11 @@ final class PutSender implements PutInterceptor {
             && ClassUtils.isPresent(
                 "org.springframework.transaction.support.TransactionSynchronization",
                 getClass().getClassLoader());
+  }
+
+  @Override
+  public boolean defersPuts() {
+    return true;
   }
 
   @Override

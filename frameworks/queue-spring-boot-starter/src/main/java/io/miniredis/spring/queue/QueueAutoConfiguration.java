@@ -1,7 +1,10 @@
 package io.miniredis.spring.queue;
 
 import io.micrometer.observation.ObservationRegistry;
+import io.miniredis.client.JobInterceptor;
 import io.miniredis.client.MiniRedisQueues;
+import io.miniredis.client.PutInterceptor;
+import java.util.function.Supplier;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -16,6 +19,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Adds the beans of the job queue. An application's own bean of type {@link MiniRedisQueues} takes
@@ -32,14 +36,27 @@ public class QueueAutoConfiguration {
     return MiniRedisQueues.open(address.uris(), address.tls());
   }
 
-  /** Reaches the application's own clients too, before any other bean can put a job. */
+  /**
+   * Adds the interceptors, also to the application's own clients, before any bean can put a job.
+   */
   @Bean
   static BeanPostProcessor queuePutsPostProcessor(Environment environment, BeanFactory beans) {
     return new BeanPostProcessor() {
+      private final Supplier<PutSender> sender =
+          SingletonSupplier.of(() -> new PutSender(environment, observations(beans)));
+
       @Override
       public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof MiniRedisQueues queues) {
-          queues.interceptPuts(new PutSender(environment, observations(beans)));
+          beans
+              .getBeanProvider(PutInterceptor.class)
+              .orderedStream()
+              .forEach(queues::interceptPuts);
+          beans
+              .getBeanProvider(JobInterceptor.class)
+              .orderedStream()
+              .forEach(queues::interceptJobs);
+          queues.interceptPuts(sender.get());
         }
         return bean;
       }

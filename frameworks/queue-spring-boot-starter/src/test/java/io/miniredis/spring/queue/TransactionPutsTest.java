@@ -7,14 +7,17 @@ import static org.junit.jupiter.api.Named.named;
 
 import io.miniredis.client.Codec;
 import io.miniredis.client.JobInfo;
+import io.miniredis.client.JobInterceptor;
 import io.miniredis.client.JobState;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Put;
+import io.miniredis.client.PutInterceptor;
 import io.miniredis.client.PutOptions;
 import io.miniredis.client.Queue;
 import io.miniredis.client.QueueFullException;
 import io.miniredis.client.QueueOptions;
 import io.miniredis.server.MiniRedis;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -427,5 +430,59 @@ class TransactionPutsTest {
     return new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(QueueAutoConfiguration.class))
         .withPropertyValues("spring.data.redis.url=" + server.uri());
+  }
+
+  static class TenantListener {
+    final ThreadLocal<String> tenant = new ThreadLocal<>();
+
+    @QueueListener("tenants")
+    String greet(String greeting) {
+      return greeting + " " + tenant.get();
+    }
+  }
+
+  @Test
+  void interceptorsSeeTheCallersContextAndLeaveTransactionsInEffect() {
+    TenantListener listener = new TenantListener();
+    ThreadLocal<String> tenant = listener.tenant;
+    PutInterceptor save =
+        put -> put.withOptions(put.options().header("tenant", tenant.get())).send();
+    JobInterceptor restore =
+        (job, chain) -> {
+          tenant.set(job.headers().get("tenant") + job.headers().get("suffix"));
+          chain.proceed();
+        };
+    new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(QueueAutoConfiguration.class))
+        .withPropertyValues("spring.data.redis.url=" + server.uri())
+        .withBean(TenantListener.class, () -> listener)
+        .withBean(PutInterceptor.class, () -> save)
+        .withBean(JobInterceptor.class, () -> restore)
+        .run(
+            application -> {
+              application
+                  .getBean(MiniRedisQueues.class)
+                  .interceptPuts(
+                      put -> put.withOptions(put.options().header("suffix", "!")).send());
+              QueueTemplate template = application.getBean(QueueTemplate.class);
+              tenant.set("acme");
+              run(
+                  Propagation.REQUIRED,
+                  status -> {
+                    template.put("q", "rolled back");
+                    status.setRollbackOnly();
+                  });
+              commit(
+                  () -> {
+                    template.put("tenants", "hello", PLAIN.id("greeting"));
+                    tenant.set("another at the commit");
+                  });
+
+              assertThat(sent()).isEmpty();
+              Queue<String> queue = template.queue("tenants", String.class);
+              assertThat(queue.result("greeting", Duration.ofMinutes(1)).orElseThrow())
+                  .asString(StandardCharsets.UTF_8)
+                  .isEqualTo("hello acme!");
+            });
   }
 }
