@@ -24,10 +24,7 @@ public interface MemorySettings {
   Setting<Integer> MAXMEMORY_EVICTION_TENACITY =
       MEMORY.integer("maxmemory-eviction-tenacity", 10, 0, 100).with(EFFECTIVE);
 
-  /**
-   * Maximum bytes, or share of maxmemory, of all clients; the largest are disconnected; 0 means no
-   * limit.
-   */
+  /** Bytes or share of maxmemory for clients; the largest are disconnected; 0 means no limit. */
   Setting<Long> MAXMEMORY_CLIENTS =
       MEMORY.row("maxmemory-clients", SettingTypes.BYTES_OR_PERCENT, 0L).with(EFFECTIVE);
 
