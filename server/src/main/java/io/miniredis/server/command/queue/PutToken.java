@@ -6,14 +6,17 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueValue;
 import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The idempotency token of a put, which lets a client repeat a put whose reply was lost. The queue
- * keeps a receipt under the token, from which the first reply is made again.
+ * keeps a receipt under the token, from which the first reply is repeated.
  *
- * <p>A receipt has a fingerprint of the put, so that a token that is used for another put is
- * noticed. For automatic ids, pairs of a first id and a count follow; mostly there is one pair.
+ * <p>A receipt has a fingerprint of the put, so that a token that is reused for another put is
+ * refused: of its payloads, id, group and priority. Its times and headers are left out, since a
+ * client may compute them again for a retry. For automatic ids, pairs of a first id and a count
+ * follow; mostly there is one pair.
  */
 final class PutToken {
   private static final long KEPT_MILLIS = 120_000;
@@ -26,6 +29,7 @@ final class PutToken {
       CommandError.of("ERR this TOKEN belongs to another put: give each put a new one");
 
   private final Slice text = new Slice();
+  private final CRC32C checksum = new CRC32C();
   private ByteBuffer receipt = ByteBuffer.allocate(Integer.BYTES + RUN_BYTES);
   private int arg; // 0 if the put has no token
   private int givenId; // the index of the id or the prefix, or 0
@@ -46,21 +50,18 @@ final class PutToken {
   }
 
   /**
-   * Begins the receipt of a put of so many jobs. Returns that of an earlier put with this token,
-   * after its fingerprint; null if there was none.
+   * Starts the receipt of a put. Returns that of an earlier put with this token, after its
+   * fingerprint; null if there was none.
    *
-   * @param id the index of the id or of the prefix of the ids; 0 for automatic ids
+   * @param payloads the index of the first payload
    */
   @Nullable ByteBuffer begin(
-      Call call, @Nullable QueueValue queue, int id, boolean isBatch, int jobs, long now) {
+      Call call, @Nullable QueueValue queue, QPutOptions put, int payloads, int jobs, long now) {
     if (arg == 0) {
       return null;
     }
-    givenId = id;
-    int fingerprint = isBatch ? -jobs : jobs;
-    for (int i = 0; id != 0 && i < call.length(id); i++) {
-      fingerprint = 31 * fingerprint + call.buffer()[call.offset(id) + i];
-    }
+    givenId = put.id;
+    int fingerprint = fingerprint(call, put, payloads, jobs);
     receipt.clear().putInt(fingerprint);
     Slice kept = queue == null ? null : queue.history().receipt(call.arg(arg), now, text);
     if (kept == null) {
@@ -69,10 +70,34 @@ final class PutToken {
     ByteBuffer earlier = ByteBuffer.wrap(kept.array(), kept.offset(), kept.length());
     if (earlier.remaining() < Integer.BYTES
         || earlier.getInt() != fingerprint
-        || countIds(earlier.duplicate()) != (id == 0 ? jobs : 0)) {
+        || countIds(earlier.duplicate()) != (givenId == 0 ? jobs : 0)) {
       throw REUSED;
     }
     return earlier;
+  }
+
+  private int fingerprint(Call call, QPutOptions put, int payloads, int jobs) {
+    checksum.reset();
+    addNumber(put.values == 0 ? 0 : jobs);
+    addNumber(put.priority);
+    addArgument(call, put.id);
+    addArgument(call, put.group);
+    for (int i = 0; i < jobs; i++) {
+      addArgument(call, payloads + i);
+    }
+    return (int) checksum.getValue();
+  }
+
+  /** Adds an argument with its length; the index 0 stands for none. */
+  private void addArgument(Call call, int index) {
+    addNumber(index == 0 ? -1 : call.length(index));
+    if (index != 0) {
+      checksum.update(call.buffer(), call.offset(index), call.length(index));
+    }
+  }
+
+  private void addNumber(long number) {
+    checksum.update(receipt.clear().putLong(number).flip());
   }
 
   private static long countIds(ByteBuffer runs) {

@@ -65,7 +65,7 @@ final class QMPut implements Command {
     }
     QueueValue queue = call.find(1, QueueValue.TYPE);
     long now = call.monotonicMillis().now();
-    ByteBuffer earlier = options.token.begin(call, queue, options.id, true, n, now);
+    ByteBuffer earlier = options.token.begin(call, queue, options, first, n, now);
     if (earlier != null) {
       replyAgain(call, options, earlier, n);
       return;

@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
  * Puts a job into a queue, created with default options if absent, and replies with the job's id:
  * the given one, or the next number. While the queue is full (MAXSIZE jobs are ready, or delayed
  * after a failure) the client blocks, in order of priority and arrival. After the timeout in
- * milliseconds (default 0: for ever) the reply is nil. With NOWAIT, in a transaction and in a
+ * milliseconds (default 0: no timeout) the reply is nil. With NOWAIT, in a transaction and in a
  * script, a full queue is an error (QUEUEFULL).
  *
  * <p>Jobs of a GROUP are delivered one at a time, in the order of their puts; groups take turns.
@@ -27,7 +27,8 @@ import java.nio.ByteBuffer;
  * stays with the job, apart from its payload.
  *
  * <p>A put with the {@linkplain PutToken TOKEN} of an earlier one changes nothing, and gets the
- * same reply. FOLLOWUP marks the put of a running job, which may use the reserve of a full server.
+ * same reply; it is an error if its payload, id, group or priority differs. FOLLOWUP marks the put
+ * of a running job, which may use the reserve of a full server.
  *
  * <p>Checked in this order: the options in their order, whether the queue was deleted while the
  * client waited (NOQUEUE), the key's type, the token, the id, that the queue is not shut down
@@ -67,7 +68,7 @@ final class QPut implements Command {
     }
     QueueValue queue = call.find(1, QueueValue.TYPE);
     long now = options.now(call);
-    ByteBuffer earlier = options.token.begin(call, queue, options.id, false, 1, now);
+    ByteBuffer earlier = options.token.begin(call, queue, options, 2, 1, now);
     Slice id = options.id == 0 ? null : call.arg(options.id);
     if (earlier != null) {
       if (id == null) {

@@ -55,6 +55,17 @@ class PutTokenTest extends QueueTestBase {
   }
 
   @Test
+  void aTokenStandsForItsPayloadsButNotForTimesAndHeaders() {
+    send("Q.PUT q first DELAY 500 HEADER trace 1 TOKEN one");
+    send("Q.MPUT q TOKEN two VALUES 2 ab c");
+
+    assertThat(send("Q.PUT q first DELAY 400 HEADER trace 2 TOKEN one NOWAIT")).isEqualTo("1");
+    assertThat(send("Q.PUT q second TOKEN one")).contains("belongs to another put");
+    assertThat(send("Q.MPUT q TOKEN two VALUES 2 a bc")).contains("belongs to another put");
+    assertThat(send("Q.LEN q")).isEqualTo(":3");
+  }
+
+  @Test
   void theIdsOfABatchMayHaveGaps() {
     send("Q.CREATE q DEADLETTER d");
     send("Q.MPUT q VALUES 2 a b");
@@ -68,6 +79,9 @@ class PutTokenTest extends QueueTestBase {
   @CsvSource({
     "Q.PUT q p ID b TOKEN t, this TOKEN belongs to another put",
     "Q.PUT q p TOKEN t, this TOKEN belongs to another put",
+    "Q.PUT q other ID a TOKEN t, this TOKEN belongs to another put",
+    "Q.PUT q p ID a GROUP g TOKEN t, this TOKEN belongs to another put",
+    "Q.PUT q p ID a PRIORITY 1 TOKEN t, this TOKEN belongs to another put",
     "Q.MPUT q IDPREFIX a TOKEN t VALUES 1 p, this TOKEN belongs to another put",
     "Q.MPUT q IDPREFIX 7 VALUES 1 p, IDPREFIX must have",
     "Q.MPUT q IDPREFIX - VALUES 1 p, IDPREFIX must have",
