@@ -475,6 +475,11 @@ public final class AsyncQueue<T> {
     return change(Keyword.UPDATE, job(id).add("DELAY").add(delay.toMillis()));
   }
 
+  /** See {@link Queue#reset}. */
+  public CompletableFuture<Boolean> reset(String id) {
+    return change(Keyword.UPDATE, job(id).add("RESET"));
+  }
+
   /** See {@link Queue#prioritize}. */
   public CompletableFuture<Boolean> prioritize(String id, long priority) {
     return change(Keyword.UPDATE, job(id).add("PRIORITY").add(priority));

@@ -72,6 +72,10 @@ public final class Put {
     if (call.batch && options.id() != null) {
       throw new IllegalArgumentException("several jobs cannot share an id, was " + options.id());
     }
+    if (!options.replace() && (options.isReset() || options.maxDelay() != null)) {
+      throw new IllegalArgumentException(
+          "reset and debounce need a put that replaces, was " + options);
+    }
     this.call = call;
     this.options = options;
     this.generatedId = generatedId;
@@ -234,6 +238,7 @@ public final class Put {
       arguments.add("PRIORITY").add(priority.longValue());
     }
     addMillis(arguments, "DELAY", options.delay());
+    addMillis(arguments, "MAXDELAY", options.maxDelay());
     addMillis(arguments, "TTL", options.ttl());
     String group = options.group();
     if (group != null) {
@@ -252,6 +257,9 @@ public final class Put {
     }
     if (options.replace()) {
       arguments.add("REPLACE");
+    }
+    if (options.isReset()) {
+      arguments.add("RESET");
     }
     if (call.followUp) {
       arguments.add("FOLLOWUP");

@@ -330,7 +330,7 @@ public final class Queue<T> {
   }
 
   /**
-   * Changes the payload of a job that waits for a consumer.
+   * Changes the payload of a job that waits for a consumer. It keeps its attempts and its backoff.
    *
    * @return whether there was such a job; false also while it runs
    */
@@ -341,6 +341,13 @@ public final class Queue<T> {
   /** Like {@link #update}, for the time from now until the job is ready. */
   public boolean reschedule(String id, Duration delay) {
     return await(async.reschedule(id, delay));
+  }
+
+  /**
+   * Like {@link #update}, to let the job start afresh: without its attempts, errors and backoff.
+   */
+  public boolean reset(String id) {
+    return await(async.reset(id));
   }
 
   /** Like {@link #update}, for the priority. */

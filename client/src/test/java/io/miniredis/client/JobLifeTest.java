@@ -326,4 +326,25 @@ class JobLifeTest {
               tuple("idle", 0, true, Optional.empty()));
     }
   }
+
+  @Test
+  void aDebouncedJobKeepsItsFailuresThroughARestartUntilItIsReset() throws Exception {
+    PutOptions debounced = PutOptions.defaults().debounce("j", SECOND, SECOND);
+    queue.put("first", debounced);
+    server.clock.advance(SECOND.dividedBy(2));
+    queue.put("second", debounced);
+    assertThat(job("j").dueIn()).contains(SECOND.dividedBy(2));
+    server.clock.advance(SECOND);
+    Job<String> running = queue.get();
+    queue.put("third", debounced);
+    queue.fail(running, FailOptions.defaults().error("down").delay(Duration.ofHours(1)));
+    restart();
+
+    assertThat(job("j").payload()).isEqualTo("third");
+    assertThat(job("j").error()).contains("down");
+    assertThat(queue.reset("j")).isTrue();
+    queue.fail(queue.get(), FailOptions.defaults().delay(Duration.ofHours(1)));
+    queue.put("fourth", PutOptions.defaults().replace("j").reset());
+    assertThat(queue.getNowait().deliveries()).isOne();
+  }
 }

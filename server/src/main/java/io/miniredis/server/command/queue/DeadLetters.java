@@ -40,9 +40,8 @@ final class DeadLetters {
                 job.priority(),
                 keepsId ? "" : id.toString());
         propagateLetter(other, letter, keepsId);
-        Slice originText = Slice.of(origin.toString());
-        target.attribute(letter, JobAttribute.ORIGIN, originText);
-        QueueOperations.ATTRIBUTE.write(other, 1, letter, JobAttribute.ORIGIN, originText);
+        QPutOptions.setAttribute(
+            other, target, letter, JobAttribute.ORIGIN, Slice.of(origin.toString()));
         History.finish(call, 1, queue, job, JobOutcome.MOVED);
         queue.removeDead(job);
         QueueOperations.MOVE.write(call, job, leaseEnded);

@@ -10,8 +10,9 @@ import io.miniredis.server.value.queue.QueueValue;
 /**
  * Returns a failed job to its queue, and replies with its new state: {@code ready} after the
  * others, {@code delayed} for DELAY milliseconds or by the queue's BACKOFF and JITTER, {@code dead}
- * after MAXDELIVERIES deliveries or with DEAD; {@code dropped} if the queue was shut down at once.
- * ERROR stores the reason for Q.JOB: a line, and perhaps a stack trace, of at most 8 KiB together.
+ * after MAXDELIVERIES deliveries or with DEAD; {@code dropped} if the queue was shut down at once,
+ * or if a put with REPLACE RESET takes its place. ERROR stores the reason for Q.JOB: a line, and
+ * perhaps a stack trace, of at most 8 KiB together.
  *
  * <p>RELEASE undoes the delivery instead: the job is the next one to be taken, or with DELAY waits
  * that long, and nothing counts as a failure. DELIVERY requires that the job has not been delivered
@@ -43,7 +44,7 @@ final class QFail implements Command {
       queue.release(job);
       QueueOperations.RELEASE.write(call, 1, job);
       if (options.delay > 0 && !job.hasEnded()) {
-        long until = call.monotonicMillis().after(options.delay);
+        long until = Math.max(call.monotonicMillis().after(options.delay), job.heldUntil());
         queue.throttle(job, until, call.monotonicMillis().now());
         QueueOperations.POSTPONE.write(call, 1, job, until);
       }

@@ -21,7 +21,9 @@ import java.nio.ByteBuffer;
  * <p>The reply is 0, and nothing is put, if the id is taken: by a ready, delayed or leased job, or
  * in a queue with DEDUP by one that was put so recently. The id of a dead job is free. REPLACE puts
  * the job in any case: a ready or delayed one gets its payload, priority, delay, headers and TTL,
- * and a leased one is followed by it as soon as that delivery has ended, in whatever way.
+ * and a leased one is followed by it as soon as that delivery has ended. The job keeps its
+ * deliveries, errors and backoff; it starts afresh after a success or a death, and with RESET.
+ * MAXDELAY is the longest wait of a debounced job, counted from its first put.
  *
  * <p>With TTL the job is dropped unless it was delivered within that many milliseconds. Each HEADER
  * stays with the job, apart from its payload.
@@ -45,7 +47,8 @@ final class QPut implements Command {
       CommandSpec.queue(
               "Q.PUT",
               -3,
-              "key payload [PRIORITY p] [DELAY ms] [ID id [REPLACE]] [GROUP name] [TTL ms]"
+              "key payload [PRIORITY p] [DELAY ms] [ID id [REPLACE [MAXDELAY ms] [RESET]]]"
+                  + " [GROUP name] [TTL ms]"
                   + " [HEADER name value [HEADER name value ...]] [TOKEN token] [FOLLOWUP]"
                   + " [TIMEOUT ms | NOWAIT]")
           .insertsInto(1)
@@ -83,12 +86,13 @@ final class QPut implements Command {
       return;
     }
     options.check(queue);
-    boolean replaces = id != null && queue != null && queue.isUnfinished(id);
-    if (!replaces && options.waits(call, queue, 1)) {
+    QueueJob replaced =
+        id != null && queue != null && queue.isUnfinished(id) ? queue.find(id) : null;
+    if (replaced == null && options.waits(call, queue, 1)) {
       return;
     }
     QueueValue target = queue == null ? QCreate.implicitly(call, warning) : queue;
-    long due = options.due(call);
+    long due = replaced == null ? options.due(call) : options.due(call, replaced);
     QueueJob job = target.put(id, call.arg(2), options.priority, due, now, call.time());
     options.finish(call, target, job, due);
     options.token.keep(call, target, now);

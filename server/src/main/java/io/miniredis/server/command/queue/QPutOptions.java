@@ -45,12 +45,16 @@ final class QPutOptions {
   /** Whether the job replaces one with the same id. */
   boolean replace;
 
+  /** Whether the job that is replaced starts afresh. */
+  boolean reset;
+
   /** The time within which the job must be delivered; 0 for no limit. */
   long ttl;
 
   boolean hasPriority;
   long priority;
   long delay;
+  private long maxDelay; // 0 for no limit
   private long timeout;
   private boolean followUp;
   private boolean noWait;
@@ -81,6 +85,12 @@ final class QPutOptions {
     if (o.replace && o.id == 0) {
       throw QueueErrors.REPLACE;
     }
+    if ((o.reset || o.maxDelay > 0) && !o.replace) {
+      throw QueueErrors.NEEDS_REPLACE;
+    }
+    if (o.maxDelay > 0 && (o.delay == 0 || o.delay > o.maxDelay)) {
+      throw QueueErrors.MAX_DELAY;
+    }
     if (o.ttl > 0 && o.ttl <= o.delay) {
       throw QueueErrors.STALE;
     }
@@ -103,6 +113,8 @@ final class QPutOptions {
     group = 0;
     values = 0;
     replace = false;
+    reset = false;
+    maxDelay = 0;
     ttl = 0;
     hasPriority = false;
     priority = 0;
@@ -145,6 +157,10 @@ final class QPutOptions {
       checkId(call, id);
     } else if (!batch && options.accept("REPLACE")) {
       replace = true;
+    } else if (!batch && options.accept("RESET")) {
+      reset = true;
+    } else if (!batch && options.option("MAXDELAY")) {
+      maxDelay = QueueArguments.millis(call, options.value(), "MAXDELAY", 1);
     } else if (batch && options.option("VALUES")) {
       values = options.value();
     } else {
@@ -248,23 +264,44 @@ final class QPutOptions {
     return delay == 0 ? 0 : call.monotonicMillis().after(delay);
   }
 
+  /**
+   * As {@link #due(Call)}, for the put that replaces an unfinished job. MAXDELAY counts from the
+   * first put that has not been delivered, and a backoff is never shortened without RESET.
+   */
+  long due(Call call, QueueJob replaced) {
+    QueueJob waiting = replaced.isWaiting() ? replaced : replaced.successor();
+    long left = delay;
+    if (maxDelay > 0 && waiting != null) {
+      left = Math.min(delay, maxDelay - Math.max(0, call.time() - waiting.putAt()));
+    }
+    long due = left <= 0 ? 0 : call.monotonicMillis().after(left);
+    return reset ? due : Math.max(due, replaced.heldUntil());
+  }
+
   /** Propagates a job that was put, and sets its attributes. */
   void finish(Call call, QueueValue queue, QueueJob job, long due) {
     (id > 0 ? QueueOperations.PUTID : QueueOperations.PUT).write(call, job, due);
     token.add(job);
+    if (reset) {
+      setAttribute(call, queue, job, JobAttribute.RESET, new Slice());
+    }
     if (group > 0) {
-      queue.attribute(job, JobAttribute.GROUP, call.arg(group));
-      QueueOperations.ATTRIBUTE.write(call, 1, job, JobAttribute.GROUP, call.arg(group));
+      setAttribute(call, queue, job, JobAttribute.GROUP, call.arg(group));
     }
     if (headers != null && headers.position() > 0) {
       Slice packed = new Slice().wrap(headers.array(), 0, headers.position());
-      queue.attribute(job, JobAttribute.HEADERS, packed);
-      QueueOperations.ATTRIBUTE.write(call, 1, job, JobAttribute.HEADERS, packed);
+      setAttribute(call, queue, job, JobAttribute.HEADERS, packed);
     }
     if (ttl > 0) {
       Slice expiry = new Slice().number(call.monotonicMillis().after(ttl));
-      queue.attribute(job, JobAttribute.EXPIRY, expiry);
-      QueueOperations.ATTRIBUTE.write(call, 1, job, JobAttribute.EXPIRY, expiry);
+      setAttribute(call, queue, job, JobAttribute.EXPIRY, expiry);
     }
+  }
+
+  /** Sets and propagates an attribute of a job of the queue at argument 1. */
+  static void setAttribute(
+      Call call, QueueValue queue, QueueJob job, JobAttribute attribute, Slice value) {
+    queue.attribute(job, attribute, value);
+    QueueOperations.ATTRIBUTE.write(call, 1, job, attribute, value);
   }
 }

@@ -5,14 +5,16 @@ import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.queue.JobAttribute;
 import io.miniredis.server.value.queue.JobState;
 import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueOrder;
 import io.miniredis.server.value.queue.QueueValue;
 
 /**
- * Changes the payload, priority or delay of a ready or delayed job, whose deliveries count anew.
- * Replies with 1, or 0 if there is no such job. DELAY 0 makes a delayed job ready.
+ * Changes the payload, priority or delay of a ready or delayed job. It keeps its deliveries, errors
+ * and backoff, unless RESET is given. Replies with 1, or 0 if there is no such job. DELAY 0 makes a
+ * delayed job ready.
  *
  * <p>Checked in this order: the options in their order, the key's type, the job, that the queue has
  * priorities if one is given.
@@ -21,7 +23,7 @@ final class QUpdate implements Command {
   private static final int FIRST = 3;
 
   static final CommandSpec Q_UPDATE =
-      CommandSpec.queue("Q.UPDATE", -4, "key id <[PAYLOAD p] [PRIORITY p] [DELAY ms]>")
+      CommandSpec.queue("Q.UPDATE", -4, "key id <[PAYLOAD p] [PRIORITY p] [DELAY ms] [RESET]>")
           .updates(1)
           .denyOom()
           .fast()
@@ -35,6 +37,7 @@ final class QUpdate implements Command {
     int payload = 0;
     int priority = 0;
     long delay = -1;
+    boolean reset = false;
     OptionReader options = call.options(FIRST);
     while (options.hasNext()) {
       if (options.option("PAYLOAD")) {
@@ -44,6 +47,8 @@ final class QUpdate implements Command {
         QueueArguments.integer(call, priority, "PRIORITY");
       } else if (options.option("DELAY")) {
         delay = QueueArguments.millis(call, options.value(), "DELAY", 0);
+      } else if (options.accept("RESET")) {
+        reset = true;
       } else {
         throw QueueArguments.unexpected(options.word());
       }
@@ -57,7 +62,8 @@ final class QUpdate implements Command {
     if (priority > 0 && queue.options().order() != QueueOrder.PRIORITY) {
       throw QueueErrors.NO_PRIORITIES;
     }
-    long due = job.state() == JobState.DELAYED ? job.due() : 0;
+    boolean endsBackoff = reset && job.awaitsRetry();
+    long due = job.state() == JobState.DELAYED && !endsBackoff ? job.due() : 0;
     if (delay >= 0) {
       due = delay == 0 ? 0 : call.monotonicMillis().after(delay);
     }
@@ -68,6 +74,9 @@ final class QUpdate implements Command {
         due,
         call.monotonicMillis().now());
     (payload == 0 ? QueueOperations.RESCHEDULE : QueueOperations.UPDATE).write(call, job);
+    if (reset) {
+      QPutOptions.setAttribute(call, queue, job, JobAttribute.RESET, new Slice());
+    }
     call.reply().integer(1);
     call.changed(1, QueueEvents.UPDATE);
   }

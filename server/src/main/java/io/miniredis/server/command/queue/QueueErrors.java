@@ -38,6 +38,9 @@ final class QueueErrors {
       CommandError.of("ERR STATE must be READY, DELAYED, LEASED or DEAD");
   static final CommandError COUNT = CommandError.of("ERR COUNT must be a positive integer");
   static final CommandError REPLACE = CommandError.of("ERR REPLACE needs an ID");
+  static final CommandError NEEDS_REPLACE = CommandError.of("ERR RESET and MAXDELAY need REPLACE");
+  static final CommandError MAX_DELAY =
+      CommandError.of("ERR MAXDELAY needs a DELAY from 1 to MAXDELAY");
   static final CommandError RELEASE =
       CommandError.of("ERR RELEASE cannot be combined with DEAD or ERROR");
   static final CommandError REPEATABLE = CommandError.of("ERR REPEATABLE needs DELIVERY");

@@ -281,7 +281,7 @@ final class QueueOperations {
 
   /** A job that was released is delayed. */
   static final OfJobAndTime POSTPONE =
-      register(new OfJobAndTime("POSTPONE id until", UNNAMED, Jobs.READY, QueueValue::throttle));
+      register(new OfJobAndTime("POSTPONE id until", UNNAMED, Jobs.WAITING, QueueValue::throttle));
 
   /** A job is delayed by the rate limit of its group. */
   static final OfJobAndTime THROTTLE =
@@ -436,11 +436,7 @@ final class QueueOperations {
     OfJobAndTime.TimedChange change =
         (queue, job, due, now) -> {
           queue.fail(job, leaseEnded);
-          if (due == 0) {
-            queue.requeue(job, now, now);
-          } else {
-            queue.delay(job, due, now);
-          }
+          queue.delay(job, due, now);
         };
     return register(new OfJobAndTime(usage, event, HELD, change));
   }

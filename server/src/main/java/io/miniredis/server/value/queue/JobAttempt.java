@@ -27,6 +27,11 @@ public record JobAttempt(long startedAfter, long millis, String error) {
         new String(error.array(), error.offset(), length, StandardCharsets.ISO_8859_1));
   }
 
+  /** The same attempt of a job whose put was later by some milliseconds. */
+  JobAttempt ifPutLater(long later) {
+    return new JobAttempt(startedAfter - later, millis, error);
+  }
+
   /** Packs the last attempts of a list; null if there are none. */
   static byte @Nullable [] pack(List<JobAttempt> attempts) {
     List<JobAttempt> kept =

@@ -8,7 +8,7 @@ public enum JobAttribute {
   /** The name of the group whose jobs are delivered one at a time. */
   GROUP,
 
-  /** The same for a ready job that waits for another one of its group. */
+  /** The same for a ready or delayed job that does not have the turn in its group. */
   WAITING_GROUP,
 
   /** The {@link JobOrigin} of a dead letter. */
@@ -28,5 +28,10 @@ public enum JobAttribute {
   HEADERS,
 
   /** The name of the {@link JobIsolation}. */
-  ISOLATION
+  ISOLATION,
+  /**
+   * The job starts afresh, without its deliveries, errors and backoff; a successor does so when it
+   * takes its place. No text.
+   */
+  RESET
 }

@@ -3,6 +3,7 @@ package io.miniredis.server.value.queue;
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,27 +50,32 @@ final class JobDetails {
         + (next == null ? 0 : next.bytes());
   }
 
+  /** Visits the attributes that each put sets anew. */
+  void showPutOptions(BiConsumer<JobAttribute, Slice> visitor) {
+    if (expiry != null) {
+      visitor.accept(JobAttribute.EXPIRY, new Slice().number(expiry.due));
+    }
+    if (headers != null) {
+      visitor.accept(JobAttribute.HEADERS, Slice.of(headers));
+    }
+  }
+
   /** Passes the attributes to a visitor. */
   void show(QueueJob job, QueueVisitor image) {
     if (isolation != JobIsolation.NONE) {
       image.attribute(JobAttribute.ISOLATION, Slice.of(isolation.name()));
     }
-    JobExpiry x = expiry;
-    if (x != null) {
-      image.attribute(JobAttribute.EXPIRY, new Slice().number(x.due));
-    }
+    showPutOptions(image::attribute);
     if (progress != null) {
       image.attribute(JobAttribute.PROGRESS, progress.text());
     }
     if (attempts != null) {
       image.attribute(JobAttribute.ATTEMPTS, Slice.of(attempts));
     }
-    if (headers != null) {
-      image.attribute(JobAttribute.HEADERS, Slice.of(headers));
-    }
+
     JobGroup g = group;
     if (g != null) {
-      boolean waits = job.waitsForGroup();
+      boolean waits = job.isWaiting() && g.current != job;
       image.attribute(waits ? JobAttribute.WAITING_GROUP : JobAttribute.GROUP, g.name(new Slice()));
     }
     JobOrigin o = origin;

@@ -29,6 +29,7 @@ public class QueueJob extends QueueNode {
   boolean scheduled; // put with a delay that is not over
   boolean throttled; // delayed by the rate limit of its group, or put off by its consumer
   boolean ended;
+  boolean resets; // of a successor: it inherits nothing from a failed delivery
 
   /** A job in a priority queue. */
   static final class Prioritized extends QueueJob {
@@ -196,6 +197,11 @@ public class QueueJob extends QueueNode {
     return state == JobState.DELAYED && deliveries > 0 && !throttled;
   }
 
+  /** The tick before which a put must not make the job ready: the end of its backoff, or 0. */
+  public final long heldUntil() {
+    return state == JobState.DELAYED && (deliveries > 0 || throttled) ? due : 0;
+  }
+
   /** The group, or null. */
   final @Nullable JobGroup group() {
     JobDetails d = details;
@@ -244,7 +250,7 @@ public class QueueJob extends QueueNode {
   /** Whether the TTL of the job has expired. */
   public final boolean isStale(long now) {
     JobDetails d = details;
-    return d != null && d.expiry != null && d.expiry.due <= now && deliveries == 0;
+    return d != null && d.expiry != null && d.expiry.due <= now;
   }
 
   /** Whether the job is delayed or leased. */

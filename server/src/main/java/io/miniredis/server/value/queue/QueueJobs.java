@@ -183,6 +183,9 @@ final class QueueJobs {
     if (job.throttled) {
       image.attribute(JobAttribute.THROTTLED, new Slice()); // before the group, which depends on it
     }
+    if (job.resets) {
+      image.attribute(JobAttribute.RESET, new Slice());
+    }
     JobDetails details = job.details;
     if (details != null) {
       details.show(job, image);
@@ -271,6 +274,7 @@ final class QueueJobs {
   private void addSuccessor(QueueJob job) {
     QueueJob next = job.successor();
     if (next != null) {
+      next.resets = false;
       insert(next);
       place(next, next.due, 0);
     }
@@ -281,12 +285,52 @@ final class QueueJobs {
    * that was to do so.
    */
   QueueJob succeed(QueueJob job, byte[] record, long priority, long due) {
+    QueueJob former = job.successor();
     dropSuccessor(job);
     QueueJob next = create(record, priority);
+    next.resets = former != null && former.resets;
     next.state = due == 0 ? JobState.READY : JobState.DELAYED;
     next.due = due;
     details(job, details -> details.successor = next);
     return next;
+  }
+
+  /**
+   * Gives a leased job, whose delivery has not succeeded, the contents of its successor. It keeps
+   * its deliveries, its errors and its turn in its group.
+   *
+   * @return the tick for which the successor was put; 0 if it has no delay, or there is none
+   */
+  long absorbSuccessor(QueueJob job) {
+    QueueJob next = job.successor();
+    if (next == null) {
+      return 0;
+    }
+    dropSuccessor(job);
+    long later = next.putAt() - job.putAt();
+    attempts(job, job.attempts().stream().map(attempt -> attempt.ifPutLater(later)).toList());
+    bytes -= job.bytes();
+    job.record = next.record;
+    bytes += job.bytes();
+    job.delivery = 0;
+    if (job instanceof QueueJob.Prioritized p) {
+      p.priority = next.priority();
+    }
+    clearPutOptions(job);
+    JobDetails options = next.details;
+    if (options != null) {
+      options.showPutOptions((attribute, value) -> attribute(job, attribute, value));
+      if (options.group != null) {
+        joinGroup(job, options.group.name(new Slice()), false);
+      }
+    }
+    return next.due;
+  }
+
+  /** Removes the attributes that {@link JobDetails#showPutOptions} shows. */
+  void clearPutOptions(QueueJob job) {
+    clearExpiry(job);
+    headers(job, null);
   }
 
   /** Drops the successor of a job, if it has one. */
@@ -300,30 +344,50 @@ final class QueueJobs {
     }
   }
 
-  /**
-   * Changes a ready or delayed job, which is as if it had never been delivered. A ready one keeps
-   * its place, unless its priority is new or it is delayed.
-   */
+  /** See {@link QueueValue#replace}. */
   void replace(QueueJob job, Slice payload, long priority, long due, long now) {
-    beforeChange(job);
-    if (job.progress().reports() > 0) {
-      details(job, details -> details.progress = job.progress().next(0, ""));
-    }
-    attempts(job, List.of());
-    job.throttled &= due == job.due;
     payload(job, payload);
-    job.deliveries = 0;
     boolean reorders = priority != job.priority() && !job.waitsForGroup();
-    boolean moves = reorders || due != 0 || job.state == JobState.DELAYED || job.isSuspect();
+    boolean moves = reorders || due != 0 || job.state == JobState.DELAYED;
+    JobGroup group = job.group();
+    job.throttled |= due != 0 && job.deliveries == 0 && group != null && group.current == job;
     if (moves) {
       unlink(job);
-      isolate(job, JobIsolation.NONE);
     }
     if (job instanceof QueueJob.Prioritized p) {
       p.priority = priority;
     }
     if (moves) {
       place(job, due, now);
+    }
+  }
+
+  /** See {@link JobAttribute#RESET}. */
+  private void reset(QueueJob job) {
+    if (!job.isWaiting()) {
+      throw new IllegalArgumentException("a job that is neither ready nor delayed is reset");
+    }
+    beforeChange(job);
+    if (find(job.id(text)) != job) {
+      job.resets = true;
+      return;
+    }
+    error(job, null);
+    attempts(job, List.of());
+    if (job.progress().reports() > 0) {
+      progress(job, job.progress().next(0, ""));
+    }
+    job.deliveries = 0;
+    job.delivery = 0;
+    job.throttled = false;
+    boolean isDelayed = job.state == JobState.DELAYED;
+    boolean moves = isDelayed || (job.isSuspect() && !job.waitsForGroup());
+    if (moves) {
+      unlink(job);
+    }
+    isolate(job, JobIsolation.NONE);
+    if (moves) {
+      place(job, isDelayed ? job.due : 0, 0);
     }
   }
 
@@ -421,6 +485,7 @@ final class QueueJobs {
         scheduled(job, false);
       }
       case ISOLATION -> restoreIsolation(job, value);
+      case RESET -> reset(job);
       case ORIGIN -> {
         JobOrigin origin = JobOrigin.parse(value);
         details(job, details -> details.origin = origin);
@@ -474,7 +539,7 @@ final class QueueJobs {
     return consumer;
   }
 
-  void headers(QueueJob job, byte @Nullable [] packed) {
+  private void headers(QueueJob job, byte @Nullable [] packed) {
     if (packed != null || job.details != null) {
       details(job, details -> details.headers = packed);
     }
@@ -515,8 +580,8 @@ final class QueueJobs {
   }
 
   private void joinGroup(QueueJob job, Slice name, boolean waits) {
-    if (waits && job.state != JobState.READY) {
-      throw new IllegalArgumentException("a job that is not ready waits for its group " + name);
+    if (waits && !job.isWaiting()) {
+      throw new IllegalArgumentException("a leased or dead job waits for its group " + name);
     }
     JobGroup former = job.group();
     if (!waits && former != null && former.name(text).contentEquals(name)) {
@@ -535,8 +600,10 @@ final class QueueJobs {
       return; // a successor, which has no place yet
     }
     if (waits) {
-      unlink(job);
-      group.line().precededBy(job);
+      if (job.state == JobState.READY) {
+        unlink(job);
+        group.line().precededBy(job);
+      }
     } else if (waited || (job.state == JobState.READY && !group.admits(job))) {
       unlink(job);
       ready(job, job.due / NUMBERS_PER_MILLI);
@@ -602,14 +669,14 @@ final class QueueJobs {
     }
   }
 
-  /** Runs the timer of a job's expiry until the first delivery, and again if that is undone. */
+  /** Runs the timer of a job's expiry until its next delivery, and again if that is undone. */
   private void updateExpiry(QueueJob job) {
     JobDetails details = job.details;
     JobExpiry expiry = details == null ? null : details.expiry;
     if (expiry == null) {
       return;
     }
-    if (job.isWaiting() && job.deliveries == 0) {
+    if (job.isWaiting()) {
       if (expiry.isAlone()) {
         timed(expiry, expiry.due, 0);
       }

@@ -208,8 +208,8 @@ public final class QueueValue extends Value {
   }
 
   /**
-   * Delays a ready job, for the rate limit of its group or at the wish of its last consumer. It
-   * keeps its turn in its group.
+   * Delays a job, for the rate limit of its group or at the wish of its last consumer. It keeps its
+   * turn in its group.
    */
   public void throttle(QueueJob job, long until, long now) {
     jobs.unlink(job);
@@ -439,8 +439,8 @@ public final class QueueValue extends Value {
   // ---- putting jobs
 
   /**
-   * Puts a job. A dead one with its id is dropped. A ready or delayed one becomes this job, and a
-   * leased one is followed by it as soon as its delivery has ended.
+   * Puts a job. A dead one with its id is dropped. A ready or delayed one is {@linkplain #replace
+   * changed} into this job, and a leased one gets it as its successor.
    *
    * @param id null for the next free number
    * @param priority ignored unless this is a priority queue
@@ -454,12 +454,13 @@ public final class QueueValue extends Value {
     }
     QueueJob old = id == null ? null : jobs.find(id);
     if (old != null && old.state == JobState.LEASED) {
-      totals.put += old.successor() == null ? 1 : 0;
-      return jobs.succeed(old, QueueJob.record(old.id(text), payload, millis), priority, due);
+      QueueJob former = old.successor();
+      totals.put += former == null ? 1 : 0;
+      long putAt = former == null ? millis : former.putAt();
+      return jobs.succeed(old, QueueJob.record(old.id(text), payload, putAt), priority, due);
     }
     if (old != null && old.state != JobState.DEAD) {
-      jobs.clearExpiry(old);
-      jobs.headers(old, null);
+      jobs.clearPutOptions(old);
       replace(old, payload, priority, due, now);
       return old;
     }
@@ -475,13 +476,13 @@ public final class QueueValue extends Value {
   }
 
   /**
-   * Changes a ready or delayed job, which is as if it had never been delivered. A ready one keeps
-   * its place, unless its priority is new or it is delayed.
+   * Changes a ready or delayed job. It keeps its deliveries, errors and isolation, and the turn in
+   * its group if it has it. A ready one keeps its place, unless its priority is new or it is
+   * delayed.
    *
    * @param due the time in ticks at which the job becomes ready; 0: at once
    */
   public void replace(QueueJob job, Slice payload, long priority, long due, long now) {
-    jobs.error(job, null);
     jobs.replace(job, payload, priority, due, now);
   }
 
@@ -675,6 +676,7 @@ public final class QueueValue extends Value {
   /** Counts a delivery that has failed, or whose lease has ended, which isolates the job. */
   public void fail(QueueJob job, boolean leaseEnded) {
     totals.countFailure(leaseEnded);
+    jobs.clearExpiry(job);
     jobs.isolate(job, leaseEnded ? isolationAfterLoss(job) : JobIsolation.NONE);
     if (!leaseEnded) {
       jobs.beforeChange(job);
@@ -714,46 +716,57 @@ public final class QueueValue extends Value {
     return isSpent(job) || options().maxDeliveries() == 1;
   }
 
-  /**
-   * Returns a job to the end of the queue at a time; or drops it if it has a successor, or if the
-   * queue was shut down immediately.
-   */
+  /** Returns a job to the end of the queue, now or at a later time. See {@link #drops}. */
   public void requeue(QueueJob job, long readyAt, long now) {
-    if (!drops(job)) {
-      jobs.unlink(job);
-      wait(job, readyAt, now);
-    }
+    delay(job, readyAt > now ? readyAt : 0, now);
   }
 
-  /** Delays a job until a time. If that has passed, the job soon becomes ready. */
+  /**
+   * Delays a job until a time, or until that of its successor if that is later. If the time has
+   * passed, the job soon becomes ready. See {@link #drops}.
+   *
+   * @param readyAt 0 for no delay
+   */
   public void delay(QueueJob job, long readyAt, long now) {
     if (!drops(job)) {
+      long due = Math.max(readyAt, jobs.absorbSuccessor(job));
       jobs.unlink(job);
-      jobs.timed(job, JobState.DELAYED, readyAt, now);
+      jobs.place(job, due, now);
     }
   }
 
+  /**
+   * Drops a job that returns from a consumer, if the queue was shut down immediately, or if its
+   * successor starts afresh. Any other successor is merged into the job.
+   */
   private boolean drops(QueueJob job) {
+    QueueJob successor = job.successor();
     if (emptied) {
       done(job);
-    } else if (job.successor() != null) {
+    } else if (successor != null && successor.resets) {
       jobs.remove(job);
     }
     return job.ended;
   }
 
   /**
-   * Returns a leased job to the head of the queue without counting the delivery; or drops it if it
-   * has a successor, or if the queue was shut down immediately.
+   * Returns a leased job to the head of the queue without counting the delivery. See {@link
+   * #drops}.
    */
   public void release(QueueJob job) {
     jobs.beforeChange(job);
     job.delivery = 0;
     job.countDeliveries(-1);
     totals.delivered--;
-    if (!drops(job)) {
+    if (drops(job)) {
+      return;
+    }
+    long due = jobs.absorbSuccessor(job);
+    if (due == 0) {
       jobs.unlink(job);
       jobs.readyFirst(job);
+    } else {
+      throttle(job, due, 0);
     }
   }
 
@@ -833,15 +846,7 @@ public final class QueueValue extends Value {
     if (job.state == JobState.DEAD) {
       job.deliveries = 0;
     }
-    wait(job, now, now);
-  }
-
-  private void wait(QueueJob job, long readyAt, long now) {
-    if (readyAt > now) {
-      jobs.timed(job, JobState.DELAYED, readyAt, now);
-    } else {
-      jobs.ready(job, now);
-    }
+    jobs.ready(job, now);
   }
 
   /**

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.testkit.TestClient;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The reply of a put distinguishes a new job from a duplicate; REPLACE puts the latest data. */
@@ -106,17 +107,16 @@ class QueueIdTest extends QueueTestBase {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "Q.DONE q x",
-        "Q.FAIL q x",
-        "Q.FAIL q x DEAD",
-        "Q.FAIL q x RELEASE",
-        "Q.PURGE q STATE LEASED",
-        "lease"
-      })
-  void theLatestDataFollowsALeasedJobHoweverItEnds(String end) {
-    send("Q.CREATE q LEASE 50");
+  @CsvSource({
+    "Q.DONE q x, 1",
+    "Q.FAIL q x, 2",
+    "Q.FAIL q x DEAD, 1",
+    "Q.FAIL q x RELEASE, 1",
+    "Q.PURGE q STATE LEASED, 1",
+    "lease, 2"
+  })
+  void theLatestDataFollowsALeasedJobHoweverItEnds(String end, int deliveries) {
+    send("Q.CREATE q LEASE 50 BACKOFF 0");
     send("Q.PUT q old ID x");
     send("Q.GET q");
     send("Q.PUT q newer ID x REPLACE");
@@ -127,7 +127,7 @@ class QueueIdTest extends QueueTestBase {
     } else {
       send(end);
     }
-    assertThat(jobs(worker.read())).isEqualTo("[[q x newest :1]]");
+    assertThat(jobs(worker.read())).isEqualTo("[[q x newest :" + deliveries + "]]");
     send("Q.DONE q x");
     assertThat(send("Q.JOIN q")).isEqualTo("+OK");
     assertThat(send("Q.INFO q")).contains("ready :0 delayed :0 leased :0 dead :0");

@@ -1,5 +1,7 @@
 package io.miniredis.server.command.queue;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
@@ -29,6 +31,12 @@ abstract class QueueTestBase {
     waiter.write(line.split(" "));
     Await.until("it waits", () -> server.engine().blockedClients().waiting() == before + 1);
     return waiter;
+  }
+
+  /** Replaces the queue {@code q} by what its saved form loads as. */
+  void reload() {
+    String script = "return redis.call('RESTORE', 'q', 0, redis.call('DUMP', 'q'), 'REPLACE')";
+    assertThat(client.send("EVAL", script, "1", "q")).isEqualTo("+OK");
   }
 
   /** Advances the clock, and runs the due work. */

@@ -52,7 +52,7 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
       case 0, 1, 2, 3 ->
           send(
               "Q.PUT q p"
-                  + oneOf("", " ID " + id, " ID " + id + " REPLACE")
+                  + oneOf("", " ID " + id, " ID " + id + " REPLACE" + perhaps("RESET"))
                   + oneOf("", " GROUP a", " GROUP b")
                   + perhaps("TTL 30")
                   + perhaps("HEADER from " + id)
@@ -60,7 +60,7 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
                   + change);
       case 4, 5, 6 -> JOB.matcher(send("Q.GET q COUNT 2 NOWAIT")).results().forEach(held::add);
       case 7, 8, 9, 10 -> endADelivery();
-      case 11 -> send("Q.UPDATE q " + id + " PAYLOAD new" + change);
+      case 11 -> send("Q.UPDATE q " + id + " PAYLOAD new" + change + perhaps("RESET"));
       case 12 ->
           send(
               oneOf(
