@@ -123,6 +123,8 @@ interface QueueJob {
   error: Stored | null;
   finished?: number;
   group?: Stored;
+  maxdeliveries?: number;
+  timelimit?: number;
   consumer?: Stored;
   headers?: Bytes[];
   origin?: Stored;
@@ -144,7 +146,7 @@ interface QueueConsumer {
   idle: number;
 }
 
-type RepeatingJob = { name: Stored; next: number } & (
+type RepeatingJob = { name: Stored; next: number; group?: Stored; priority?: number } & (
   { every: number; cron: null; zone: null } | { every: null; cron: string; zone: string | null }
 );
 

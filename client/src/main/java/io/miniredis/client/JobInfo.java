@@ -23,6 +23,8 @@ public final class JobInfo<T> {
   private final Optional<Duration> dueIn;
   private final Optional<String> error;
   private final Optional<String> group;
+  private final Optional<Integer> maxDeliveries;
+  private final Optional<Duration> timeLimit;
   private final Optional<String> origin;
   private final Optional<String> consumer;
   private final Optional<Progress> progress;
@@ -42,6 +44,8 @@ public final class JobInfo<T> {
     dueIn = due < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(due));
     error = facts.optional("error");
     group = facts.optional("group");
+    maxDeliveries = facts.optional("maxdeliveries").map(Integer::valueOf);
+    timeLimit = facts.optional("timelimit").map(Long::valueOf).map(Duration::ofMillis);
     origin = facts.optional("origin");
     consumer = facts.optional("consumer");
     progress = Progress.read(facts);
@@ -101,6 +105,16 @@ public final class JobInfo<T> {
   /** The job group, whose jobs are delivered one at a time. */
   public Optional<String> group() {
     return group;
+  }
+
+  /** The {@linkplain PutOptions#maxDeliveries(int) limit of deliveries} that its put has set. */
+  public Optional<Integer> maxDeliveries() {
+    return maxDeliveries;
+  }
+
+  /** The {@linkplain PutOptions#timeLimit(Duration) time limit} that its put has set. */
+  public Optional<Duration> timeLimit() {
+    return timeLimit;
   }
 
   /** The queue from which a dead letter comes. */
@@ -181,6 +195,10 @@ public final class JobInfo<T> {
         error,
         "group",
         group,
+        "maxDeliveries",
+        maxDeliveries,
+        "timeLimit",
+        timeLimit,
         "origin",
         origin,
         "consumer",

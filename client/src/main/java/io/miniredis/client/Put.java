@@ -2,6 +2,7 @@ package io.miniredis.client;
 
 import io.lettuce.core.protocol.CommandArgs;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
@@ -239,6 +240,15 @@ public final class Put {
     }
     addMillis(arguments, "DELAY", options.delay());
     addMillis(arguments, "MAXDELAY", options.maxDelay());
+    Instant at = options.at();
+    if (at != null) {
+      arguments.add("AT").add(at.toEpochMilli());
+    }
+    Integer maxDeliveries = options.maxDeliveries();
+    if (maxDeliveries != null) {
+      arguments.add("MAXDELIVERIES").add(maxDeliveries.longValue());
+    }
+    addMillis(arguments, "TIMELIMIT", options.timeLimit());
     addMillis(arguments, "TTL", options.ttl());
     String group = options.group();
     if (group != null) {

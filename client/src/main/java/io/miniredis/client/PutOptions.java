@@ -1,6 +1,7 @@
 package io.miniredis.client;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -17,7 +18,10 @@ public final class PutOptions {
   private static final class Values {
     @Nullable Long priority;
     @Nullable Duration delay;
+    @Nullable Instant at;
     @Nullable Duration maxDelay;
+    @Nullable Integer maxDeliveries;
+    @Nullable Duration timeLimit;
     @Nullable String id;
     boolean replace;
     boolean reset;
@@ -31,7 +35,10 @@ public final class PutOptions {
       Values copy = new Values();
       copy.priority = priority;
       copy.delay = delay;
+      copy.at = at;
       copy.maxDelay = maxDelay;
+      copy.maxDeliveries = maxDeliveries;
+      copy.timeLimit = timeLimit;
       copy.id = id;
       copy.replace = replace;
       copy.reset = reset;
@@ -50,8 +57,14 @@ public final class PutOptions {
           priority,
           "delay",
           delay,
+          "at",
+          at,
           "maxDelay",
           maxDelay,
+          "maxDeliveries",
+          maxDeliveries,
+          "timeLimit",
+          timeLimit,
           "id",
           id,
           "replace",
@@ -93,9 +106,53 @@ public final class PutOptions {
     return with(v -> v.priority = priority);
   }
 
-  /** Sets the time until the job is ready. */
+  /** Sets the time until the job is ready, in place of an {@linkplain #at(Instant) instant}. */
   public PutOptions delay(Duration delay) {
-    return with(v -> v.delay = delay);
+    return with(
+        v -> {
+          v.delay = delay;
+          v.at = null;
+        });
+  }
+
+  /**
+   * Sets the instant at which the job is ready, by the server's clock, in place of a delay or a
+   * debounce. If it has passed, the job is ready at once.
+   */
+  public PutOptions at(Instant instant) {
+    Instant sinceEpoch = instant.isBefore(Instant.EPOCH) ? Instant.EPOCH : instant;
+    return with(
+        v -> {
+          v.at = sinceEpoch;
+          v.delay = null;
+          v.maxDelay = null;
+        });
+  }
+
+  /**
+   * Sets the number of deliveries after which this job is dead, in place of {@linkplain
+   * QueueOptions#maxDeliveries() that of its queue}.
+   *
+   * @throws IllegalArgumentException if it is less than 1
+   */
+  public PutOptions maxDeliveries(int deliveries) {
+    if (deliveries < 1) {
+      throw new IllegalArgumentException("maxDeliveries must be at least 1, was " + deliveries);
+    }
+    return with(v -> v.maxDeliveries = deliveries);
+  }
+
+  /**
+   * Sets the maximum duration of each delivery of this job, in place of {@linkplain
+   * QueueOptions#timeLimit() that of its queue}.
+   *
+   * @throws IllegalArgumentException if it is less than 1 ms
+   */
+  public PutOptions timeLimit(Duration limit) {
+    if (limit.toMillis() < 1) {
+      throw new IllegalArgumentException("the time limit must be at least 1 ms, was " + limit);
+    }
+    return with(v -> v.timeLimit = limit);
   }
 
   /**
@@ -209,6 +266,21 @@ public final class PutOptions {
   /** The time until the job is ready; null for none. */
   public @Nullable Duration delay() {
     return values.delay;
+  }
+
+  /** The instant at which the job is ready; null for none. */
+  public @Nullable Instant at() {
+    return values.at;
+  }
+
+  /** The number of deliveries after which the job is dead; null for that of the queue. */
+  public @Nullable Integer maxDeliveries() {
+    return values.maxDeliveries;
+  }
+
+  /** The maximum duration of a delivery; null for that of the queue. */
+  public @Nullable Duration timeLimit() {
+    return values.timeLimit;
   }
 
   /** The longest wait of a debounced job; null for none. */

@@ -27,10 +27,12 @@ public final class RepeatInfo<T> {
     name = facts.text("name");
     every = facts.optional("every").map(millis -> Duration.ofMillis(Long.parseLong(millis)));
     cron = facts.optional("cron");
-    options =
+    RepeatOptions ungrouped =
         RepeatOptions.defaults()
             .zone(facts.optional("zone").map(ZoneId::of).orElse(RepeatOptions.defaults().zone()))
-            .runMissed(facts.optional("missed").equals(Optional.of("run")));
+            .runMissed(facts.optional("missed").equals(Optional.of("run")))
+            .priority(facts.optional("priority").map(Long::valueOf).orElse(0L));
+    options = facts.optional("group").map(ungrouped::group).orElse(ungrouped);
     bytes = Replies.bytes(facts.get("payload"));
     this.codec = codec;
     next = Instant.ofEpochMilli(facts.number("next"));
@@ -53,7 +55,7 @@ public final class RepeatInfo<T> {
     return cron;
   }
 
-  /** The time zone, and the treatment of missed times. */
+  /** The time zone, the treatment of missed times, the job group and the priority. */
   public RepeatOptions options() {
     return options;
   }

@@ -2,19 +2,22 @@ package io.miniredis.client;
 
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Options of a periodic job. Each method returns a changed copy. */
 public final class RepeatOptions {
-  private static final RepeatOptions DEFAULT = new RepeatOptions(ZoneOffset.UTC, false);
+  private static final RepeatOptions DEFAULT = new RepeatOptions(ZoneOffset.UTC, false, null, 0);
 
   private final ZoneId zone;
   private final boolean runMissed;
+  private final @Nullable String group;
+  private final long priority;
 
-  private RepeatOptions(ZoneId zone, boolean runMissed) {
+  private RepeatOptions(ZoneId zone, boolean runMissed, @Nullable String group, long priority) {
     this.zone = zone;
     this.runMissed = runMissed;
+    this.group = group;
+    this.priority = priority;
   }
 
   /** UTC, and missed times are skipped. */
@@ -24,12 +27,32 @@ public final class RepeatOptions {
 
   /** Sets the time zone of a cron expression. */
   public RepeatOptions zone(ZoneId zone) {
-    return new RepeatOptions(zone, runMissed);
+    return new RepeatOptions(zone, runMissed, group, priority);
   }
 
   /** Sets whether one job is put for the times that were missed while the server was down. */
   public RepeatOptions runMissed(boolean runMissed) {
-    return new RepeatOptions(zone, runMissed);
+    return new RepeatOptions(zone, runMissed, group, priority);
+  }
+
+  /** Sets the {@linkplain PutOptions#group(String) job group} of the jobs. */
+  public RepeatOptions group(String group) {
+    return new RepeatOptions(zone, runMissed, group, priority);
+  }
+
+  /** Sets the priority of the jobs. Any other than 0 needs a queue with {@link Order#PRIORITY}. */
+  public RepeatOptions priority(long priority) {
+    return new RepeatOptions(zone, runMissed, group, priority);
+  }
+
+  /** The job group of the jobs; null for none. */
+  public @Nullable String group() {
+    return group;
+  }
+
+  /** The priority of the jobs. */
+  public long priority() {
+    return priority;
   }
 
   /** The time zone of a cron expression. */
@@ -44,18 +67,29 @@ public final class RepeatOptions {
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof RepeatOptions options
-        && Objects.equals(zone, options.zone)
-        && runMissed == options.runMissed;
+    return other instanceof RepeatOptions that && components().equals(that.components());
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(zone, runMissed);
+    return components().hashCode();
   }
 
   @Override
   public String toString() {
-    return "RepeatOptions[zone=" + zone + ", runMissed=" + runMissed + "]";
+    return components().toString();
+  }
+
+  private Components components() {
+    return new Components(
+        "RepeatOptions",
+        "zone",
+        zone,
+        "runMissed",
+        runMissed,
+        "group",
+        group,
+        "priority",
+        priority);
   }
 }

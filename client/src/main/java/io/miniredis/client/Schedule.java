@@ -48,6 +48,13 @@ record Schedule<T>(
     if (options.runMissed()) {
       arguments.add("MISSED").add("RUN");
     }
+    String group = options.group();
+    if (group != null) {
+      arguments.add("GROUP").add(PendingCalls.key(group));
+    }
+    if (options.priority() != 0) {
+      arguments.add("PRIORITY").add(options.priority());
+    }
     if (ifMissing) {
       arguments.add("NX");
     }

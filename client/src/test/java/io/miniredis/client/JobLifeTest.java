@@ -347,4 +347,20 @@ class JobLifeTest {
     queue.put("fourth", PutOptions.defaults().replace("j").reset());
     assertThat(queue.getNowait().deliveries()).isOne();
   }
+
+  @Test
+  void theOptionsOfAPutAndOfAScheduleSurviveARestart() throws Exception {
+    queue.create(QueueOptions.defaults().order(io.miniredis.client.Order.PRIORITY));
+    Instant soon = Instant.ofEpochMilli(server.clock.millis()).plus(SECOND);
+    queue.put("p", PutOptions.defaults().id("j").at(soon).maxDeliveries(2).timeLimit(SECOND));
+    RepeatOptions urgent = RepeatOptions.defaults().group("acme").priority(-1);
+    queue.admin().repeat("hourly", Duration.ofHours(1), "p", urgent);
+    restart();
+
+    assertThat(job("j").dueIn()).contains(SECOND);
+    assertThat(job("j").maxDeliveries()).contains(2);
+    assertThat(job("j").timeLimit()).contains(SECOND);
+    assertThat(queue.admin().repeats().get(0).options().group()).isEqualTo("acme");
+    assertThat(queue.admin().repeats().get(0).options().priority()).isEqualTo(-1);
+  }
 }

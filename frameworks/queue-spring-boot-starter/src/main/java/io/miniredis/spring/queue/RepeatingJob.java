@@ -42,6 +42,12 @@ public @interface RepeatingJob {
   /** Whether one job is put for the times that were missed while the server was down. */
   boolean runMissed() default false;
 
+  /** The job group of the jobs; none by default. */
+  String group() default "";
+
+  /** The priority of the jobs, for a listener with {@code order = "priority"}. The default is 0. */
+  String priority() default "";
+
   /** Several schedules of one method. */
   @Documented
   @Target(ElementType.METHOD)

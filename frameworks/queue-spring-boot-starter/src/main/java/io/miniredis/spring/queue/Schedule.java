@@ -32,7 +32,9 @@ record Schedule(
     if (cron.isPresent() == every.isPresent()) {
       throw new IllegalArgumentException("@RepeatingJob needs either cron or every");
     }
-    RepeatOptions options = RepeatOptions.defaults().runMissed(job.runMissed());
+    RepeatOptions options =
+        RepeatOptions.defaults().runMissed(job.runMissed()).priority(priority(job, environment));
+    options = text(job.group(), environment).map(options::group).orElse(options);
     String zone = environment.resolveRequiredPlaceholders(job.zone());
     if (cron.isEmpty() && !zone.equals("UTC")) {
       throw new IllegalArgumentException("the zone of @RepeatingJob needs cron, not every");
@@ -43,6 +45,16 @@ record Schedule(
         cron,
         zone.equals("UTC") ? options : options.zone(ZoneId.of(zone)),
         environment.resolveRequiredPlaceholders(job.payload()));
+  }
+
+  private static long priority(RepeatingJob job, Environment environment) {
+    String text = text(job.priority(), environment).orElse("0");
+    try {
+      return Long.parseLong(text);
+    } catch (NumberFormatException e) {
+      throw new IllegalArgumentException(
+          "the priority of @RepeatingJob must be a number, was " + text, e);
+    }
   }
 
   private static Optional<String> text(String attribute, Environment environment) {

@@ -753,4 +753,21 @@ class QueueListenerTest {
         .withBean(IntervalWithZone.class)
         .run(context -> assertThat(context).getFailure().hasMessageContaining("needs cron"));
   }
+
+  static class UrgentReports {
+    @QueueListener(value = "reports", order = "priority")
+    @RepeatingJob(every = "1h", group = "acme", priority = "${urgency:-1}")
+    void report() {}
+  }
+
+  @Test
+  void aScheduleNamesTheGroupAndThePriorityOfItsJobs() {
+    application
+        .withBean(UrgentReports.class)
+        .run(
+            context ->
+                assertThat(admin(context, "reports").repeats())
+                    .extracting(each -> each.options().group() + each.options().priority())
+                    .containsExactly("acme-1"));
+  }
 }

@@ -16,10 +16,10 @@ final class DeadLetters {
 
   /**
    * Moves a dead job to the dead letter queue of its queue, created if absent; its MAXSIZE does not
-   * apply. The letter keeps the time of its first put, its error, its group, its headers and its
-   * {@link JobOrigin}. Without such a queue the job stays, in state dead. It also stays if the
-   * other queue is shut down, if its key has another type, or if it is this queue itself after a
-   * RENAME. And it stays if the heap has no room for a copy of a large payload.
+   * apply. The letter keeps the time of its first put, its error, its group, its headers, its
+   * limits and its {@link JobOrigin}. Without such a queue the job stays, in state dead. It also
+   * stays if the other queue is shut down, if its key has another type, or if it is this queue
+   * itself after a RENAME. And it stays if the heap has no room for a copy of a large payload.
    *
    * @param leaseEnded whether the last delivery failed because its lease ended
    */
@@ -68,6 +68,9 @@ final class DeadLetters {
     byte[] headers = letter.headers();
     if (headers != null) {
       QueueOperations.ATTRIBUTE.write(call, 1, letter, JobAttribute.HEADERS, Slice.of(headers));
+    }
+    if (!letter.limits().isEmpty()) {
+      QueueOperations.ATTRIBUTE.write(call, 1, letter, JobAttribute.LIMITS, letter.limits().text());
     }
   }
 
@@ -151,6 +154,9 @@ final class DeadLetters {
     byte[] headers = job.headers();
     if (headers != null) {
       target.attribute(copy, JobAttribute.HEADERS, Slice.of(headers));
+    }
+    if (!job.limits().isEmpty()) {
+      target.attribute(copy, JobAttribute.LIMITS, job.limits().text());
     }
     return copy;
   }

@@ -40,9 +40,10 @@ final class JobReply {
   /**
    * Writes a job as a map: id, state, payload, deliveries, priority, when it was put (milliseconds
    * since the epoch), in how many milliseconds it becomes ready or its lease ends (-1 if neither),
-   * and the last error or nil. A job of a group also has group, and one with headers has headers; a
-   * dead letter has origin, the key of the queue that it comes from, origin-deliveries and
-   * origin-id. A leased job has consumer; {@link #history} has the rest.
+   * and the last error or nil. A job of a group also has group, and one with headers or limits has
+   * headers, maxdeliveries or timelimit; a dead letter has origin, the key of the queue that it
+   * comes from, origin-deliveries and origin-id. A leased job has consumer; {@link #history} has
+   * the rest.
    */
   static void describe(Call call, QueueJob job) {
     Slice text = call.scratch();
@@ -58,6 +59,12 @@ final class JobReply {
     Slice group = job.group(text);
     if (group != null) {
       map.put("group", group);
+    }
+    if (job.limits().maxDeliveries() > 0) {
+      map.put("maxdeliveries", job.limits().maxDeliveries());
+    }
+    if (job.limits().timeLimit() > 0) {
+      map.put("timelimit", job.limits().timeLimit());
     }
     if (job.headers() != null) {
       headers(map.key("headers"), job);

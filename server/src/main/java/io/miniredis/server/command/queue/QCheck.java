@@ -5,7 +5,6 @@ import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.queue.QueueJob;
-import io.miniredis.server.value.queue.QueueOption;
 import io.miniredis.server.value.queue.QueueValue;
 
 /**
@@ -31,14 +30,15 @@ final class QCheck implements Command {
       QueueArguments.integer(call, i, "the delivery");
     }
     QueueValue queue = call.find(1, QueueValue.TYPE);
-    long limit = queue == null ? 0 : queue.options().value(QueueOption.TIMELIMIT);
+
     long now = call.monotonicMillis().now();
     call.reply().array(call.argc() / 2 - 1);
     for (int i = 2; i < call.argc(); i += 2) {
       QueueJob job = queue == null ? null : QueueArguments.find(call, queue, i, i + 1);
-      if (job == null) {
+      if (queue == null || job == null) {
         call.reply().simple("lost");
       } else {
+        long limit = queue.timeLimit(job);
         call.reply()
             .simple(
                 limit > 0 && now - QueueArguments.timeLimitStart(call, job) >= limit

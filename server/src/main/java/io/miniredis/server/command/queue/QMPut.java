@@ -37,7 +37,8 @@ final class QMPut implements Command {
       CommandSpec.queue(
               "Q.MPUT",
               -5,
-              "key [PRIORITY p] [DELAY ms] [IDPREFIX prefix] [GROUP name] [TTL ms]"
+              "key [PRIORITY p] [DELAY ms | AT unix-time-ms] [IDPREFIX prefix] [GROUP name] [TTL ms]"
+                  + " [MAXDELIVERIES n] [TIMELIMIT ms]"
                   + " [HEADER name value [HEADER name value ...]] [TOKEN token] [FOLLOWUP]"
                   + " [TIMEOUT ms | NOWAIT] VALUES n payload [payload ...]")
           .insertsInto(1)
@@ -83,7 +84,7 @@ final class QMPut implements Command {
     if (options.waits(call, queue, n)) {
       return;
     }
-    options.reserveHeaders(call, n);
+    options.reserveAttributes(call, n);
     options.reserveIds(call, n);
     QueueValue target = queue == null ? QCreate.implicitly(call, warning) : queue;
     long due = options.due(call);

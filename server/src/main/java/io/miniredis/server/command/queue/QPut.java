@@ -26,7 +26,8 @@ import java.nio.ByteBuffer;
  * MAXDELAY is the longest wait of a debounced job, counted from its first put.
  *
  * <p>With TTL the job is dropped unless it was delivered within that many milliseconds. Each HEADER
- * stays with the job, apart from its payload.
+ * stays with the job, apart from its payload. MAXDELIVERIES and TIMELIMIT override the queue's
+ * options for this job. AT is the delay as a Unix time in milliseconds.
  *
  * <p>A put with the {@linkplain PutToken TOKEN} of an earlier one changes nothing, and gets the
  * same reply; it is an error if its payload, id, group or priority differs. FOLLOWUP marks the put
@@ -47,8 +48,9 @@ final class QPut implements Command {
       CommandSpec.queue(
               "Q.PUT",
               -3,
-              "key payload [PRIORITY p] [DELAY ms] [ID id [REPLACE [MAXDELAY ms] [RESET]]]"
+              "key payload [PRIORITY p] [DELAY ms | AT unix-time-ms] [ID id [REPLACE [MAXDELAY ms] [RESET]]]"
                   + " [GROUP name] [TTL ms]"
+                  + " [MAXDELIVERIES n] [TIMELIMIT ms]"
                   + " [HEADER name value [HEADER name value ...]] [TOKEN token] [FOLLOWUP]"
                   + " [TIMEOUT ms | NOWAIT]")
           .insertsInto(1)

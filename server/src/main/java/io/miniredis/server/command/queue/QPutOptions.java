@@ -8,6 +8,7 @@ import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.queue.JobAttribute;
 import io.miniredis.server.value.queue.JobHeaders;
+import io.miniredis.server.value.queue.JobLimits;
 import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueOrder;
 import io.miniredis.server.value.queue.QueueValue;
@@ -28,8 +29,8 @@ final class QPutOptions {
               + MAX_PREFIX_LENGTH
               + " bytes, and must not be a number");
 
-  /** The heap of a job's headers beyond their bytes, or their record in the log. */
-  private static final int HEADERS_OVERHEAD = 128;
+  /** The heap of an attribute beyond its bytes, or its record in the log. */
+  private static final long ATTRIBUTE_OVERHEAD = 128;
 
   final PutToken token = new PutToken();
 
@@ -55,6 +56,10 @@ final class QPutOptions {
   long priority;
   long delay;
   private long maxDelay; // 0 for no limit
+  private boolean hasDelay;
+  private boolean hasInstant;
+  private int maxDeliveries;
+  private long timeLimit;
   private long timeout;
   private boolean followUp;
   private boolean noWait;
@@ -88,7 +93,7 @@ final class QPutOptions {
     if ((o.reset || o.maxDelay > 0) && !o.replace) {
       throw QueueErrors.NEEDS_REPLACE;
     }
-    if (o.maxDelay > 0 && (o.delay == 0 || o.delay > o.maxDelay)) {
+    if (o.maxDelay > 0 && (o.hasInstant || o.delay == 0 || o.delay > o.maxDelay)) {
       throw QueueErrors.MAX_DELAY;
     }
     if (o.ttl > 0 && o.ttl <= o.delay) {
@@ -115,6 +120,10 @@ final class QPutOptions {
     replace = false;
     reset = false;
     maxDelay = 0;
+    hasDelay = false;
+    hasInstant = false;
+    maxDeliveries = 0;
+    timeLimit = 0;
     ttl = 0;
     hasPriority = false;
     priority = 0;
@@ -133,7 +142,15 @@ final class QPutOptions {
     } else if (options.option("PRIORITY")) {
       hasPriority = true;
       priority = QueueArguments.integer(call, options.value(), "PRIORITY");
-    } else if (options.option("DELAY")) {
+    } else if (!hasDelay && options.option("AT")) {
+      hasInstant = true;
+      delay = QueueArguments.millisUntil(call, options.value(), "AT");
+    } else if (options.option("MAXDELIVERIES")) {
+      maxDeliveries = QueueArguments.positive(call, options.value(), "MAXDELIVERIES");
+    } else if (options.option("TIMELIMIT")) {
+      timeLimit = QueueArguments.millis(call, options.value(), "TIMELIMIT", 1);
+    } else if (!hasInstant && options.option("DELAY")) {
+      hasDelay = true;
       delay = QueueArguments.millis(call, options.value(), "DELAY", 0);
     } else if (options.option("TTL")) {
       ttl = QueueArguments.millis(call, options.value(), "TTL", 1);
@@ -180,10 +197,12 @@ final class QPutOptions {
     JobHeaders.pack(headers, call.arg(name + 1));
   }
 
-  /** Reserves memory for a copy of the headers in each job of a batch. */
-  void reserveHeaders(Call call, long jobs) {
-    if (headers != null && headers.position() > 0) {
-      long bytes = jobs * (HEADERS_OVERHEAD + headers.position());
+  /** Reserves memory for the headers and the limits of each job of a batch. */
+  void reserveAttributes(Call call, long jobs) {
+    int headerBytes = headers == null ? 0 : headers.position();
+    int attributes = (headerBytes > 0 ? 1 : 0) + (maxDeliveries > 0 || timeLimit > 0 ? 1 : 0);
+    if (attributes > 0) {
+      long bytes = jobs * (attributes * ATTRIBUTE_OVERHEAD + headerBytes);
       call.memory().reserve(bytes);
       call.memory().reserveEffects(bytes);
     }
@@ -291,6 +310,10 @@ final class QPutOptions {
     if (headers != null && headers.position() > 0) {
       Slice packed = new Slice().wrap(headers.array(), 0, headers.position());
       setAttribute(call, queue, job, JobAttribute.HEADERS, packed);
+    }
+    if (maxDeliveries > 0 || timeLimit > 0) {
+      setAttribute(
+          call, queue, job, JobAttribute.LIMITS, new JobLimits(maxDeliveries, timeLimit).text());
     }
     if (ttl > 0) {
       Slice expiry = new Slice().number(call.monotonicMillis().after(ttl));

@@ -44,6 +44,25 @@ final class QueueArguments {
     return text.asLong();
   }
 
+  /** The milliseconds from now until a Unix time in milliseconds; 0 if it has passed. */
+  static long millisUntil(Call call, int arg, String name) {
+    long at = integer(call, arg, name);
+    if (at < 0 || at - call.time() > QueueOptions.MAX_MILLIS) {
+      throw CommandError.of(
+          "ERR " + name + " must be a Unix time in milliseconds within the next 100 years");
+    }
+    return Math.max(0, at - call.time());
+  }
+
+  /** The value of an option as a positive 32-bit integer. */
+  static int positive(Call call, int arg, String name) {
+    long value = integer(call, arg, name);
+    if (value < 1 || value > Integer.MAX_VALUE) {
+      throw CommandError.of("ERR " + name + " must be from 1 to " + Integer.MAX_VALUE);
+    }
+    return (int) value;
+  }
+
   /** The value of an option as an integer. */
   static long integer(Call call, int arg, String name) {
     long value = Numbers.parseLong(call.buffer(), call.offset(arg), call.length(arg), 0);

@@ -592,14 +592,17 @@ final class QueueOperations {
 
   static final class Repeat extends QueueOperation {
     private Repeat() {
-      super("REPEAT name payload every cron runs-missed at [id]", QueueEvents.REPEAT);
+      super(
+          "REPEAT name payload every cron runs-missed group priority at [id]", QueueEvents.REPEAT);
     }
 
     void write(Call call, RepeatingJob repeat) {
       RepeatSchedule schedule = repeat.schedule();
       OperationWriter out = begin(call, 1).text(repeat.name(call.scratch()));
       out.text(repeat.payload(call.scratch())).number(schedule.every()).text(schedule.cron());
-      out.number(schedule.runsMissed() ? 1 : 0);
+      out.number(schedule.runsMissed() ? 1 : 0)
+          .text(schedule.groupName())
+          .number(schedule.priority());
       Next.writeTime(out, repeat);
     }
 
@@ -612,7 +615,9 @@ final class QueueOperations {
       if (every == 0 ? CronExpression.parse(cron) == null : !cron.isEmpty()) {
         throw in.invalid("must be a cron expression if every is 0, and empty otherwise");
       }
-      RepeatSchedule schedule = new RepeatSchedule(every, cron, in.number(0, 1) == 1);
+      boolean runsMissed = in.number(0, 1) == 1;
+      String group = in.word().toString();
+      RepeatSchedule schedule = new RepeatSchedule(every, cron, runsMissed, group, in.number());
       long at = in.time();
       Next.schedule(in, in.queue().repeats().put(name, payload, schedule), at);
     }

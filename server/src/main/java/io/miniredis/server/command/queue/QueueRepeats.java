@@ -6,6 +6,7 @@ import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.queue.CronExpression;
 import io.miniredis.server.value.queue.QueueJob;
+import io.miniredis.server.value.queue.QueueOrder;
 import io.miniredis.server.value.queue.QueueValue;
 import io.miniredis.server.value.queue.RepeatSchedule;
 import io.miniredis.server.value.queue.RepeatingJob;
@@ -23,8 +24,8 @@ final class QueueRepeats {
       CommandSpec.queue(
               "Q.REPEAT",
               -6,
-              "key name <EVERY ms | CRON expression [ZONE zone]> [MISSED <SKIP | RUN>] [NX]"
-                  + " payload")
+              "key name <EVERY ms | CRON expression [ZONE zone]> [MISSED <SKIP | RUN>]"
+                  + " [GROUP name] [PRIORITY p] [NX] payload")
           .insertsInto(1)
           .denyOom()
           .docs("1.0.0", "O(1)", "Enqueues a job on a schedule.");
@@ -44,14 +45,15 @@ final class QueueRepeats {
    * is nil if the name exists, or if Q.UNREPEAT or Q.SHUTDOWN has removed it.
    *
    * <p>Checked in this order: the name, the options in their order, the key's type, that the queue
-   * is not shut down (QUEUESHUTDOWN).
+   * is not shut down (QUEUESHUTDOWN), that it has priorities if one is given.
    */
   static void repeat(Call call) {
-    Slice name = QueueArguments.id(call, 2);
+    QueueArguments.id(call, 2);
     int end = call.argc() - 1;
     boolean ifMissing = (end - FIRST_OPTION) % 2 == 1 && call.argIs(end - 1, "NX");
     RepeatSchedule schedule = schedule(call, ifMissing ? end - 1 : end);
     QueueValue queue = call.findOrCreate(1, QueueValue.TYPE);
+    Slice name = call.arg(2);
     RepeatingJob old = queue.repeats().find(name);
     if (ifMissing && (old != null || queue.repeats().wasRemoved(name) || queue.isShutDown())) {
       call.reply().nil();
@@ -59,6 +61,9 @@ final class QueueRepeats {
     }
     if (queue.isShutDown()) {
       throw QueueErrors.SHUT_DOWN;
+    }
+    if (schedule.priority() != 0 && queue.options().order() != QueueOrder.PRIORITY) {
+      throw QueueErrors.NO_PRIORITIES;
     }
     Slice payload = call.arg(call.argc() - 1);
     if (old == null
@@ -84,6 +89,8 @@ final class QueueRepeats {
       throw QueueArguments.unexpected(call.arg(3));
     }
     boolean runsMissed = false;
+    String group = "";
+    long priority = 0;
     for (int i = FIRST_OPTION; i < end; i += 2) {
       if (i + 1 == end) {
         throw QueueArguments.unexpected(call.arg(i));
@@ -92,6 +99,10 @@ final class QueueRepeats {
         if (CronExpression.parse(cron) == null) {
           throw QueueErrors.ZONE;
         }
+      } else if (call.argIs(i, "GROUP")) {
+        group = QueueArguments.id(call, i + 1).toString();
+      } else if (call.argIs(i, "PRIORITY")) {
+        priority = QueueArguments.integer(call, i + 1, "PRIORITY");
       } else if (call.argIs(i, "MISSED")) {
         runsMissed = call.argIs(i + 1, "RUN");
         if (!runsMissed && !call.argIs(i + 1, "SKIP")) {
@@ -101,7 +112,7 @@ final class QueueRepeats {
         throw QueueArguments.unexpected(call.arg(i));
       }
     }
-    return new RepeatSchedule(every, cron, runsMissed);
+    return new RepeatSchedule(every, cron, runsMissed, group, priority);
   }
 
   private static void repeat(Call call, QueueValue queue, Slice payload, RepeatSchedule schedule) {
@@ -120,7 +131,8 @@ final class QueueRepeats {
    * Replies with the repeating jobs of a queue, in no defined order: an array of maps, each of
    * name, every (milliseconds, or nil), cron and zone (or nil), missed, payload, next (milliseconds
    * since the epoch), pending (the id of the job that was put last and is neither done nor dead, or
-   * nil), skipped (the number of times at which no job was run). Empty if the key does not exist.
+   * nil), skipped (the number of times at which no job was run), and group and priority if they are
+   * set. Empty if the key does not exist.
    *
    * <p>Checked: the key's type.
    */
@@ -156,6 +168,12 @@ final class QueueRepeats {
     QueueJob pending = repeat.pending();
     map.put("pending", pending == null ? null : pending.id(text));
     map.put("skipped", repeat.skipped());
+    if (!schedule.group().isEmpty()) {
+      map.put("group", schedule.groupName());
+    }
+    if (schedule.priority() != 0) {
+      map.put("priority", schedule.priority());
+    }
     map.end();
   }
 
@@ -186,7 +204,7 @@ final class QueueRepeats {
       call.memory().reserve(bytes);
       call.memory().reserveEffects(bytes);
       job = RepeatScheduler.put(call, queue, repeat);
-      QueueOperations.PUT.write(call, job, 0);
+
       QueueOperations.NEXT.write(call, repeat);
       call.changed(1, QueueEvents.PUT);
     } else if (job.awaitsRetry()) {

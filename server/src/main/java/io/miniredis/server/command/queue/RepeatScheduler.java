@@ -5,6 +5,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.queue.CronExpression;
+import io.miniredis.server.value.queue.JobAttribute;
 import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueValue;
 import io.miniredis.server.value.queue.RepeatSchedule;
@@ -52,8 +53,7 @@ final class RepeatScheduler {
       QueueTimedWork.endDelay(call, queue, pending);
     }
     if (put) {
-      QueueJob job = put(call, queue, repeat);
-      QueueOperations.PUT.write(call, job, 0);
+      put(call, queue, repeat);
     }
     schedule(call, queue, repeat, next(call, repeat));
     QueueOperations.NEXT.write(call, repeat);
@@ -83,10 +83,16 @@ final class RepeatScheduler {
         && DeadLetters.hasRoomForCopy(call, repeat.payload(new Slice()));
   }
 
-  /** Puts the next job of a repeating job. */
+  /** Puts and propagates the next job of a repeating job. */
   static QueueJob put(Call call, QueueValue queue, RepeatingJob repeat) {
     long now = call.monotonicMillis().now();
-    QueueJob job = queue.put(null, repeat.payload(new Slice()), 0, 0, now, call.time());
+    RepeatSchedule schedule = repeat.schedule();
+    QueueJob job =
+        queue.put(null, repeat.payload(new Slice()), schedule.priority(), 0, now, call.time());
+    QueueOperations.PUT.write(call, job, 0);
+    if (!schedule.group().isEmpty()) {
+      QPutOptions.setAttribute(call, queue, job, JobAttribute.GROUP, schedule.groupName());
+    }
     queue.repeats().pending(repeat, job);
     return job;
   }

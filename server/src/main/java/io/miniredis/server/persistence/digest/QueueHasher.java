@@ -64,7 +64,7 @@ final class QueueHasher implements QueueVisitor {
   public void repeat(Slice name, Slice payload, RepeatSchedule schedule, long at, Slice pending) {
     out.begin(seed).add(REPEAT).add(name).add(payload).add(at);
     out.add(schedule.every()).add(Slice.of(schedule.cron())).add(schedule.runsMissed() ? 1 : 0);
-    out.end();
+    out.add(schedule.groupName()).add(schedule.priority()).end();
   }
 
   @Override

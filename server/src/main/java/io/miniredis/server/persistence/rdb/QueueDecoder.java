@@ -115,14 +115,15 @@ final class QueueDecoder {
     Slice payload = copy();
     long every = time();
     String cron = string().toString();
-    boolean missed = within(1) == 1;
+    RepeatSchedule schedule =
+        new RepeatSchedule(every, cron, within(1) == 1, string().toString(), number());
     if (every == 0 == cron.isEmpty()) {
       throw in.corrupt("a repeating job without a schedule");
     }
     if (every == 0 && CronExpression.parse(cron) == null) {
       throw in.corrupt("a repeating job with an invalid cron expression or an unknown time zone");
     }
-    queue.repeat(name, payload, new RepeatSchedule(every, cron, missed), time(), string());
+    queue.repeat(name, payload, schedule, time(), string());
   }
 
   private long number() throws IOException {

@@ -120,6 +120,8 @@ final class QueueEncoder implements QueueVisitor {
     number(schedule.every());
     text(schedule.cron());
     number(schedule.runsMissed() ? 1 : 0);
+    text(schedule.group());
+    number(schedule.priority());
     time(at);
     string(pending);
   }

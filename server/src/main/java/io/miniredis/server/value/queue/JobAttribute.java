@@ -29,6 +29,8 @@ public enum JobAttribute {
 
   /** The name of the {@link JobIsolation}. */
   ISOLATION,
+  /** The {@link JobLimits}. */
+  LIMITS,
   /**
    * The job starts afresh, without its deliveries, errors and backoff; a successor does so when it
    * takes its place. No text.

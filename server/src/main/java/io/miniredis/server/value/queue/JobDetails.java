@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The optional attributes of a job. They have an object of their own, since most jobs have none.
  */
 final class JobDetails {
-  private static final int OBJECT_BYTES = 48;
+  private static final int OBJECT_BYTES = 56;
   private static final int ORIGIN_BYTES = 72;
 
   /** The message of the last failure. */
@@ -31,6 +31,7 @@ final class JobDetails {
   @Nullable QueueJob successor;
 
   JobIsolation isolation = JobIsolation.NONE;
+  JobLimits limits = JobLimits.NONE;
 
   long bytes() {
     byte[] e = error;
@@ -42,6 +43,7 @@ final class JobDetails {
         + (attempts == null ? 0 : PackedRecord.heapBytes(attempts))
         + (headers == null ? 0 : PackedRecord.heapBytes(headers))
         + (expiry == null ? 0 : JobExpiry.BYTES)
+        + (limits.isEmpty() ? 0 : JobLimits.BYTES)
         + (o == null
             ? 0
             : ORIGIN_BYTES
@@ -54,6 +56,9 @@ final class JobDetails {
   void showPutOptions(BiConsumer<JobAttribute, Slice> visitor) {
     if (expiry != null) {
       visitor.accept(JobAttribute.EXPIRY, new Slice().number(expiry.due));
+    }
+    if (!limits.isEmpty()) {
+      visitor.accept(JobAttribute.LIMITS, limits.text());
     }
     if (headers != null) {
       visitor.accept(JobAttribute.HEADERS, Slice.of(headers));

@@ -182,6 +182,11 @@ public class QueueJob extends QueueNode {
     return d == null ? null : d.successor;
   }
 
+  public final JobLimits limits() {
+    JobDetails d = details;
+    return d == null ? JobLimits.NONE : d.limits;
+  }
+
   public final JobIsolation isolation() {
     JobDetails d = details;
     return d == null ? JobIsolation.NONE : d.isolation;

@@ -331,6 +331,9 @@ final class QueueJobs {
   void clearPutOptions(QueueJob job) {
     clearExpiry(job);
     headers(job, null);
+    if (!job.limits().isEmpty()) {
+      details(job, details -> details.limits = JobLimits.NONE);
+    }
   }
 
   /** Drops the successor of a job, if it has one. */
@@ -485,6 +488,10 @@ final class QueueJobs {
         scheduled(job, false);
       }
       case ISOLATION -> restoreIsolation(job, value);
+      case LIMITS -> {
+        JobLimits limits = JobLimits.parse(value);
+        details(job, details -> details.limits = limits);
+      }
       case RESET -> reset(job);
       case ORIGIN -> {
         JobOrigin origin = JobOrigin.parse(value);

@@ -586,9 +586,25 @@ public final class QueueValue extends Value {
    * @param begin the tick from which the delivery counts
    */
   public long latestEnd(QueueJob job, long begin) {
-    long limit = options().value(QueueOption.TIMELIMIT);
+    long limit = timeLimit(job);
     long end = limit == 0 ? Long.MAX_VALUE : begin + limit;
     return job.state == JobState.LEASED ? Math.max(end, job.due) : end;
+  }
+
+  /** The maximum duration of a delivery of a job, in milliseconds; 0 for no limit. */
+  public long timeLimit(QueueJob job) {
+    long own = ownLimits(job).timeLimit();
+    return own > 0 ? own : options.value(QueueOption.TIMELIMIT);
+  }
+
+  private long maxDeliveries(QueueJob job) {
+    long own = ownLimits(job).maxDeliveries();
+    return own > 0 ? own : options.maxDeliveries();
+  }
+
+  /** A dead letter keeps its limits only for its return to the queue that it comes from. */
+  private static JobLimits ownLimits(QueueJob job) {
+    return job.origin() == null ? job.limits() : JobLimits.NONE;
   }
 
   /** Changes the end of a job's lease. */
@@ -688,7 +704,7 @@ public final class QueueValue extends Value {
     if (options.value(QueueOption.ISOLATE) == 0) {
       return JobIsolation.NONE;
     }
-    boolean hasOneLeft = job.deliveries + 1L == options.maxDeliveries();
+    boolean hasOneLeft = job.deliveries + 1L == maxDeliveries(job);
     return job.isSuspect() || hasOneLeft ? JobIsolation.ALONE : JobIsolation.SPACED;
   }
 
@@ -708,12 +724,12 @@ public final class QueueValue extends Value {
 
   /** Whether a job has reached the maximum number of deliveries. */
   public boolean isSpent(QueueJob job) {
-    return options().maxDeliveries() > 0 && job.deliveries >= options().maxDeliveries();
+    return maxDeliveries(job) > 0 && job.deliveries >= maxDeliveries(job);
   }
 
   /** As {@link #isSpent} after {@link #resume}, which counts at least one delivery. */
   public boolean isSpentIfHeld(QueueJob job) {
-    return isSpent(job) || options().maxDeliveries() == 1;
+    return isSpent(job) || maxDeliveries(job) == 1;
   }
 
   /** Returns a job to the end of the queue, now or at a later time. See {@link #drops}. */

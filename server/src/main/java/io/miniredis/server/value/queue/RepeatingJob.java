@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 public final class RepeatingJob extends QueueNode {
   private static final int OBJECT_BYTES = 168; // including the id of the last job
 
+  private static final int SCHEDULE_BYTES = 104; // with its two strings
+
   private final QueueJobs jobs;
   private final RepeatSchedule schedule;
   long skipped;
@@ -83,7 +85,8 @@ public final class RepeatingJob extends QueueNode {
   long bytes() {
     return OBJECT_BYTES
         + PackedRecord.heapBytes(record)
-        + 56
-        + HeapSize.ofContent(schedule.cron().length());
+        + SCHEDULE_BYTES
+        + HeapSize.ofContent(schedule.cron().length())
+        + HeapSize.ofContent(schedule.group().length());
   }
 }

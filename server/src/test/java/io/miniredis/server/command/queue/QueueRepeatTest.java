@@ -158,7 +158,7 @@ class QueueRepeatTest extends QueueTestBase {
   /** The effects that a restarted server replays. */
   @Test
   void anIntervalGoesOnIfTheClockWasSetBackWhileTheServerWasDown() {
-    client.send("Q.APPLY", "q", "REPEAT", "n", "p", "1000", "", "0", "1700007200000");
+    client.send("Q.APPLY", "q", "REPEAT", "n", "p", "1000", "", "0", "", "0", "1700007200000");
     pass(1);
     pass(1000);
     assertThat(send("Q.LEN q")).isEqualTo(":1");
@@ -171,7 +171,7 @@ class QueueRepeatTest extends QueueTestBase {
     "1, 1699999000000, :1",
   })
   void aTimeThatWasMissedLongAgoNeedsMissedRun(String runsMissed, String at, String length) {
-    client.send("Q.APPLY", "q", "REPEAT", "n", "p", "0", "@daily", runsMissed, at);
+    client.send("Q.APPLY", "q", "REPEAT", "n", "p", "0", "@daily", runsMissed, "", "0", at);
     pass(1);
     assertThat(send("Q.LEN q")).isEqualTo(length);
     assertThat(send("Q.REPEATS q")).contains("next :1700006400000"); // midnight

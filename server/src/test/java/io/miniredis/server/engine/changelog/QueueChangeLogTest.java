@@ -217,7 +217,7 @@ class QueueChangeLogTest extends ChangeLogTestBase {
   @Test
   void repeatingJobsAreLoggedWithTheirNextTime() throws Exception {
     assertThat(logged("Q.REPEAT q n EVERY 100 p"))
-        .contains("Q.APPLY q REPEAT n p 100  0 1700000000100");
+        .contains("Q.APPLY q REPEAT n p 100  0  0 1700000000100");
     int before = commands().size();
     local.advance(Duration.ofMillis(100));
     assertThat(later(before))

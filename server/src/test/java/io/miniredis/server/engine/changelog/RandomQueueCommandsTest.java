@@ -31,7 +31,7 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
             + perhaps("GROUPRATE 2 GROUPWINDOW 40")
             + perhaps("HISTORYBYTES 900"));
     send("Q.CREATE d");
-    send("Q.REPEAT q daily CRON @yearly p");
+    send("Q.REPEAT q daily CRON @yearly" + perhaps("GROUP a PRIORITY 1") + " p");
     for (int i = 0; i < 300; i++) {
       step();
     }
@@ -55,6 +55,7 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
                   + oneOf("", " ID " + id, " ID " + id + " REPLACE" + perhaps("RESET"))
                   + oneOf("", " GROUP a", " GROUP b")
                   + perhaps("TTL 30")
+                  + perhaps("MAXDELIVERIES 3 TIMELIMIT 25")
                   + perhaps("HEADER from " + id)
                   + perhaps("TOKEN t" + random.nextInt())
                   + change);

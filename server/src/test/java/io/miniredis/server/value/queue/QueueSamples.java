@@ -5,7 +5,7 @@ import java.util.Random;
 
 /** Random queues for tests. */
 public final class QueueSamples {
-  static final RepeatSchedule EVERY = new RepeatSchedule(70, "", false);
+  static final RepeatSchedule EVERY = new RepeatSchedule(70, "", false, "", 0);
 
   private QueueSamples() {}
 
@@ -24,7 +24,12 @@ public final class QueueSamples {
       queue.repeats().pending(repeat, queue.first());
       queue.repeats().next(repeat, now + 70, now + 70, now);
       repeat =
-          queue.repeats().put(Slice.of("c"), Slice.of("q"), new RepeatSchedule(0, "@daily", true));
+          queue
+              .repeats()
+              .put(
+                  Slice.of("c"),
+                  Slice.of("q"),
+                  new RepeatSchedule(0, "@daily", true, "reports", -3));
       queue.repeats().next(repeat, now + 7000, now + 70, now);
       queue.skip(repeat, 3);
       queue.repeats().end(queue.repeats().put(Slice.of("gone"), Slice.of("p"), EVERY));

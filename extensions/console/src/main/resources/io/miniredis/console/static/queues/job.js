@@ -102,7 +102,8 @@ const facts = (job) => ({
   Finished: job.finished && dateTime(job.finished),
   [job.state === 'leased' ? 'Lease expires in' : 'Ready in']:
     job['due-in'] >= 0 && duration(job['due-in']),
-  Deliveries: job.deliveries,
+  Deliveries: job.maxdeliveries ? `${job.deliveries} of ${job.maxdeliveries}` : job.deliveries,
+  'Time limit': job.timelimit && duration(job.timelimit),
   Priority: job.priority || null,
   Group: job.group && mono(job.group),
   Consumer: job.consumer && mono(job.consumer),

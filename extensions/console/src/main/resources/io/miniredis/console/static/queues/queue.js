@@ -139,6 +139,8 @@ const REPEAT_COLUMN = column(
   (job) => [
     mono(job.name),
     div({ class: 'muted' }, schedule(job)),
+    job.group && div({ class: 'muted' }, `group ${show(job.group, 40)}`),
+    job.priority !== undefined && div({ class: 'muted' }, `priority ${job.priority}`),
     job.next > 0 && div({ class: 'muted' }, `next: ${dateTime(job.next)}`),
   ],
   'name',
