@@ -100,6 +100,7 @@ type JobTotal = 'put' | 'done' | 'failed';
 
 interface QueueInfo extends Record<JobState | `total-${JobTotal}`, number> {
   paused: number;
+  'resumes-in'?: number;
   shutdown: number;
   order: string;
   lease: number;

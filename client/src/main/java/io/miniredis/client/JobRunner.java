@@ -140,6 +140,9 @@ final class JobRunner {
   }
 
   private void failed(LeasedJob job, Throwable failure) {
+    if (verdict(failure) instanceof PauseQueueException pause && pause.delay().toMillis() > 0) {
+      pauseQueue(job, pause);
+    }
     if (job.lost) {
       LOG.debug("{} failed after its lease was lost", job, failure);
       return;
@@ -177,6 +180,22 @@ final class JobRunner {
               }
             });
     send(job, request);
+  }
+
+  private void pauseQueue(LeasedJob job, PauseQueueException pause) {
+    options.warnings().warn(job + " pauses its queue: " + pause.getMessage(), null);
+    Request<String> request = QueueCommands.pause(job.raw.key(), pause.delay());
+    unacknowledged.add(request);
+    link.send(request)
+        .whenComplete(
+            (answer, problem) -> {
+              unacknowledged.remove(request);
+              if (problem != null) {
+                options
+                    .warnings()
+                    .warn("cannot pause queue " + job.queue + ": " + problem.getMessage(), null);
+              }
+            });
   }
 
   private void warn(String message, @Nullable Throwable failure) {

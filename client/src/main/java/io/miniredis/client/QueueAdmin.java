@@ -48,6 +48,16 @@ public final class QueueAdmin<T> {
   }
 
   /**
+   * Like {@link #pause()}, but the server resumes the queue after a time. It never shortens another
+   * pause.
+   *
+   * @param duration at least 1 ms, in whole milliseconds
+   */
+  public void pause(Duration duration) {
+    Queue.await(link.send(QueueCommands.pause(key, duration)));
+  }
+
+  /**
    * Resumes the delivery of jobs.
    *
    * @throws QueueShutDownException if the queue is shut down, unless it is paused with jobs left: a

@@ -1,6 +1,7 @@
 package io.miniredis.client;
 
 import io.lettuce.core.protocol.CommandArgs;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -61,6 +62,10 @@ final class QueueCommands {
         nowait ? job.add("NOWAIT") : new WaitArguments(job),
         true,
         reply -> reply == null ? Optional.empty() : Optional.of(Replies.bytes(reply)));
+  }
+
+  static Request<String> pause(byte[] key, Duration duration) {
+    return text(Keyword.PAUSE, Request.arguments().addKey(key).add("FOR").add(duration.toMillis()));
   }
 
   static Request<String> shutdown(byte[] key, boolean immediate) {

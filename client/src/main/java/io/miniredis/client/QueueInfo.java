@@ -17,6 +17,7 @@ public final class QueueInfo {
   private final long dead;
   private final long unfinished;
   private final boolean paused;
+  private final Optional<Duration> resumesIn;
   private final boolean shutDown;
   private final Optional<Duration> nextAge;
   private final long put;
@@ -45,6 +46,7 @@ public final class QueueInfo {
     dead = facts.number("dead");
     unfinished = facts.number("unfinished");
     paused = facts.number("paused") != 0;
+    resumesIn = facts.optional("resumes-in").map(Long::valueOf).map(Duration::ofMillis);
     shutDown = facts.number("shutdown") != 0;
     nextAge = age < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(age));
     put = facts.number("total-put");
@@ -98,6 +100,11 @@ public final class QueueInfo {
   /** Whether deliveries are paused. */
   public boolean paused() {
     return paused;
+  }
+
+  /** The time until the pause ends; empty if it has no end, or the queue is not paused. */
+  public Optional<Duration> resumesIn() {
+    return resumesIn;
   }
 
   /** Whether the queue is shut down. */
@@ -217,6 +224,8 @@ public final class QueueInfo {
         unfinished,
         "paused",
         paused,
+        "resumesIn",
+        resumesIn,
         "shutDown",
         shutDown,
         "nextAge",

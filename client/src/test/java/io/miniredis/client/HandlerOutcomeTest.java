@@ -220,4 +220,26 @@ class HandlerOutcomeTest {
         .filter(thread -> thread.getName().startsWith("mini-redis-worker"))
         .count();
   }
+
+  @Test
+  void aHandlerPausesItsQueueForAWhile() throws Exception {
+    queue.put("a");
+    AtomicBoolean limited = new AtomicBoolean(true);
+    Handler<String> handler =
+        job -> {
+          if (limited.getAndSet(false)) {
+            throw new IllegalStateException(new PauseQueueException(HOUR));
+          }
+        };
+    try (Worker worker = Worker.builder(queue, handler).concurrency(1).start()) {
+      Await.until("the job is postponed", () -> queue.admin().info().delayed() == 1);
+      queue.put("b");
+      assertThat(queue.admin().info().resumesIn()).contains(HOUR);
+      assertThat(queue.admin().info().ready()).isOne();
+
+      server.clock.advance(HOUR);
+      queue.join();
+    }
+    assertThat(queue.admin().info().failed()).isZero();
+  }
 }

@@ -56,7 +56,7 @@ final class QCreate implements Command {
       return;
     }
     if (queue != null) {
-      QueueArguments.checkNotClosed(call, queue);
+      QueueArguments.checkNotClosed(queue);
     }
     if (queue == null) {
       call.put(1, new QueueValue(options));

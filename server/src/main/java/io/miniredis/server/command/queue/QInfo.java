@@ -16,7 +16,7 @@ import io.miniredis.server.value.queue.QueueValue;
  * Replies with a map of a queue's options, the number of jobs in each state, counters since its
  * creation, the numbers of blocked clients, and crash-loses: the jobs that a crash would lose. That
  * is {@code everything} without files, {@code since-snapshot}, {@code since-fsync} if the machine
- * crashes, or {@code nothing}. Times are milliseconds.
+ * crashes, or {@code nothing}. A pause with an end adds resumes-in. Times are milliseconds.
  *
  * <p>Checked: that the queue exists (NOQUEUE) and is one.
  */
@@ -49,6 +49,9 @@ final class QInfo implements Command {
     reply.put("waiting-joins", call.block().waiting(1, QueueValue.TYPE, QueueValue.JOIN));
     reply.put("finished", queue.countFinished(call.monotonicMillis().now()));
     reply.put("throttled", queue.isThrottled() ? 1 : 0);
+    if (queue.pauseEnd() != 0) {
+      reply.put("resumes-in", Math.max(0, queue.pauseEnd() - call.monotonicMillis().now()));
+    }
     reply.put("crash-loses", crashLoses());
     reply.end();
   }

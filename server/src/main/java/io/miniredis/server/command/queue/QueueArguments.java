@@ -152,7 +152,7 @@ final class QueueArguments {
   }
 
   /** Refuses a command whose OK would suggest that a closed queue works again. */
-  static void checkNotClosed(Call call, QueueValue queue) {
+  static void checkNotClosed(QueueValue queue) {
     if (queue.isClosed()) {
       throw QueueErrors.CLOSED;
     }

@@ -295,6 +295,21 @@ final class QueueOperations {
           new OfNumber(
               "SLIDE at", QueueEvents.READY, OperationReader.LATEST, QueueValue::slideRate));
 
+  /** The queue is paused until a time, unless it is paused for longer. */
+  static final OfNumber PAUSE =
+      register(
+          new OfNumber(
+              "PAUSE until", QueueEvents.PAUSE, OperationReader.LATEST, QueueValue::pauseUntil));
+
+  /** The pause of the queue has ended. */
+  static final OfNumber RESUME =
+      register(
+          new OfNumber(
+              "RESUME at",
+              QueueEvents.RESUME,
+              OperationReader.LATEST,
+              (queue, at) -> queue.pause(false)));
+
   /** The delay of a job is over. */
   static final OfJob READY =
       register(

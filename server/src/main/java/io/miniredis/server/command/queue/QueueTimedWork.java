@@ -15,9 +15,9 @@ import io.miniredis.server.value.queue.QueueValue;
 import io.miniredis.server.value.queue.RepeatingJob;
 
 /**
- * The timed work of queues: delayed jobs become ready, leases end, which is a failed delivery, and
- * repeating jobs are put. Surplus dead jobs and idle queues are deleted, and the history makes
- * room.
+ * The timed work of queues: delayed jobs become ready, leases end, which is a failed delivery,
+ * pauses end, and repeating jobs are put. Surplus dead jobs and idle queues are deleted, and the
+ * history makes room.
  */
 final class QueueTimedWork implements TimedWork {
   private static final long AFTER_FAILURE = 1000; // milliseconds until the next attempt
@@ -47,6 +47,11 @@ final class QueueTimedWork implements TimedWork {
       StatePropagation.ofExpiry(call, 1);
       call.changed(1, KeyspaceEvent.DEL);
       return 1;
+    }
+    if (queue.pauseEnd() != 0 && queue.pauseEnd() <= now) {
+      queue.pause(false);
+      QueueOperations.RESUME.write(call, now);
+      call.changed(1, QueueEvents.RESUME);
     }
     relaxLimits(call, queue, now);
     if (queue.history().hasExpired(now)) {

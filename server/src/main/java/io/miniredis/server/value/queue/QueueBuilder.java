@@ -167,6 +167,7 @@ public final class QueueBuilder implements QueueVisitor {
       case RATE, GROUP_RATE -> queue.rates().restore(kind, key, value, time);
       case TOKEN -> queue.history.token(key, value, time);
       case SKIPPED -> queue.repeats().restoreSkipped(key, value);
+      case PAUSE_END -> queue.restorePauseEnd(time);
       case UNREPEATED -> queue.repeats().rememberRemoved(key);
     }
   }

@@ -16,5 +16,7 @@ public enum QueueEntry {
   SKIPPED,
 
   /** The name of a repeating job that was removed. No value and no time. */
-  UNREPEATED
+  UNREPEATED,
+  /** The end of the pause of the queue. No key and no value. */
+  PAUSE_END
 }

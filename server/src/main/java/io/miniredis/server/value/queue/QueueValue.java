@@ -34,7 +34,7 @@ public final class QueueValue extends Value {
           QueueValue.class,
           limits -> new QueueValue(QueueOptions.DEFAULT, new QueueStats(), true));
 
-  private static final int OBJECT_BYTES = 464; // including options and counters
+  private static final int OBJECT_BYTES = 472; // including options and counters
 
   private QueueOptions options;
   private byte[] deadLetterKey;
@@ -48,6 +48,7 @@ public final class QueueValue extends Value {
   private long lastDelivery;
   private boolean implicit; // created by a put, not by Q.CREATE
   private boolean paused;
+  private long pauseEnd; // a tick; 0 unless the queue is paused until then
   private boolean shutDown;
   private long idleCheck; // the tick of the next one
   private long activity; // at the last one
@@ -242,8 +243,27 @@ public final class QueueValue extends Value {
     return last[0];
   }
 
+  /** Pauses the queue indefinitely, or resumes it. */
   public void pause(boolean on) {
     paused = on;
+    pauseEnd = 0;
+  }
+
+  /** Pauses the queue until a tick, unless it is paused for longer already. */
+  public void pauseUntil(long end) {
+    if (!paused || pauseEnd != 0) {
+      pauseEnd = Math.max(pauseEnd, end);
+    }
+    paused = true;
+  }
+
+  /** The tick at which the pause ends; 0 if it has no end, or the queue is not paused. */
+  public long pauseEnd() {
+    return pauseEnd;
+  }
+
+  void restorePauseEnd(long end) {
+    pauseEnd = paused ? end : 0;
   }
 
   // ---- jobs
@@ -372,6 +392,7 @@ public final class QueueValue extends Value {
     long next =
         Math.min(
             Math.min(jobs.nextDue(), history.nextDue()), Math.min(nextDeadDue(), nextIdleCheck()));
+    next = pauseEnd == 0 ? next : Math.min(next, pauseEnd);
     return rates == null ? next : Math.min(next, rates.nextDue(options));
   }
 
@@ -933,7 +954,7 @@ public final class QueueValue extends Value {
    * rest in no order.
    */
   public SnapshotIterator walk(QueueVisitor image) {
-    image.queue(options, lastId, lastDelivery, flags() | QueueVisitor.UNORDERED, totals.all());
+    showHead(image, flags() | QueueVisitor.UNORDERED);
     return QueueSnapshotIterator.of(jobs, history, repeats, rates, image);
   }
 
@@ -949,7 +970,7 @@ public final class QueueValue extends Value {
 
   /** Passes the whole contents to a visitor. */
   public void show(QueueVisitor image) {
-    image.queue(options, lastId, lastDelivery, flags(), totals.all());
+    showHead(image, flags());
     jobs.show(image);
     history.show(image);
     repeats.show(image);
@@ -957,6 +978,13 @@ public final class QueueValue extends Value {
       rates.show(image);
     }
     image.end();
+  }
+
+  private void showHead(QueueVisitor image, int flags) {
+    image.queue(options, lastId, lastDelivery, flags, totals.all());
+    if (pauseEnd != 0) {
+      image.entry(QueueEntry.PAUSE_END, new Slice(), new Slice(), pauseEnd);
+    }
   }
 
   void restore(long lastId, long lastDelivery, int flags) {

@@ -95,6 +95,7 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
         send("RENAME copy q");
       }
       case 3, 4 -> send("Q.TRIGGER q daily");
+      case 5 -> send("Q.PAUSE q FOR 15");
       case 2 -> {
         send("Q.ALTER q ORDER LIFO");
         send("Q.ALTER q ORDER PRIORITY");

@@ -25,11 +25,14 @@ const TONES = { ready: 'info', delayed: 'warn', leased: 'violet', dead: 'bad', d
 /** @param {QueueJob['state']} state */
 export const stateBadge = (state) => h(Badge, { tone: TONES[state] }, state);
 
+/** @param {number | undefined} left */
+const pause = (left) => (left === undefined ? 'paused' : `paused for ${duration(left)}`);
+
 /** @param {QueueInfo} info */
 export const statusBadge = (info) =>
   info.shutdown
     ? h(Badge, { tone: 'bad' }, 'shut down')
-    : info.paused > 0 && h(Badge, { tone: 'warn' }, 'paused');
+    : info.paused > 0 && h(Badge, { tone: 'warn' }, pause(info['resumes-in']));
 
 /** @param {QueueInfo} info */
 export const oldest = (info) => (info['next-age'] < 0 ? '–' : duration(info['next-age']));
