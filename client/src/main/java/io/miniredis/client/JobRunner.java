@@ -3,6 +3,7 @@ package io.miniredis.client;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,6 +26,7 @@ final class JobRunner {
   private final DelayedExecutor timer;
   private final LeasedJobs held;
   private final WorkerOptions options;
+  private final Interceptors interceptors;
   private final Body body;
   private final ConcurrentHashMap<String, AckBatcher> batches = new ConcurrentHashMap<>();
   private final Function<String, AckBatcher> newBatcher;
@@ -36,12 +38,18 @@ final class JobRunner {
     byte @Nullable [] run(RawJob job) throws Exception;
   }
 
-  JobRunner(ClientContext context, LeasedJobs held, WorkerOptions options, Body body) {
+  JobRunner(
+      ClientContext context,
+      LeasedJobs held,
+      WorkerOptions options,
+      Interceptors interceptors,
+      Body body) {
     this.link = context.link();
     this.pool = context.pool();
     this.timer = context.timer();
     this.held = held;
     this.options = options;
+    this.interceptors = interceptors;
     this.body = body;
     this.newBatcher = queue -> new AckBatcher(context.link(), this::lost);
   }
@@ -79,7 +87,7 @@ final class JobRunner {
     job.enterHandler();
     Runnable stopTimer = startTimeLimit(job);
     try {
-      result = body.run(job.raw);
+      result = interceptors.run(job.raw, body);
     } catch (Throwable thrown) {
       failure = thrown;
     }
@@ -88,14 +96,45 @@ final class JobRunner {
     if (options.hasListener()) {
       notifyListener(job, failure, System.nanoTime() - start);
     }
-    if (!job.end()) {
+    if (failure == null ? !succeed(job, result) : !fail(job, failure)) {
       LOG.debug("{} had ended before its handler", job);
-    } else if (failure == null) {
-      succeeded(job, result);
-    } else {
-      failed(job, failure);
+    }
+    Function<Throwable, Body> onDead = options.onDead();
+    if (onDead != null) {
+      job.awaitDeath().map(onDead).ifPresent(hook -> runHook(job, hook));
     }
     held.remove(job); // after sending the outcome: until then the job is unfinished
+  }
+
+  private void runHook(LeasedJob job, Body hook) {
+    try {
+      interceptors.run(job.raw, hook);
+    } catch (Throwable thrown) {
+      warn("the hook for the dead " + job + " failed: " + ErrorText.summary(thrown), thrown);
+    }
+    Thread.interrupted(); // for the thread's next job
+  }
+
+  /** Acknowledges a job. Returns false if it has ended already. */
+  private boolean succeed(LeasedJob job, byte @Nullable [] result) {
+    boolean isFirst = job.end();
+    if (isFirst) {
+      succeeded(job, result);
+    }
+    return isFirst;
+  }
+
+  /** Fails a job. Returns false if it has ended already. */
+  private boolean fail(LeasedJob job, Throwable failure) {
+    CompletableFuture<Optional<Throwable>> death = job.endWithFailure();
+    if (death != null) {
+      failed(job, failure)
+          .whenComplete(
+              (died, problem) ->
+                  death.complete(
+                      problem == null && died ? Optional.of(failure) : Optional.empty()));
+    }
+    return death != null;
   }
 
   private Runnable startTimeLimit(LeasedJob job) {
@@ -107,8 +146,7 @@ final class JobRunner {
 
   /** Fails the job before its handler ends, since that may ignore the interrupt. */
   void timeOut(LeasedJob job, String limit) {
-    if (job.end()) {
-      failed(job, new TimeoutException("the handler exceeded " + limit));
+    if (fail(job, new TimeoutException("the handler exceeded " + limit))) {
       job.interrupt();
     }
   }
@@ -139,18 +177,19 @@ final class JobRunner {
     }
   }
 
-  private void failed(LeasedJob job, Throwable failure) {
+  /** Reports a failure. The result is whether the job has died of it. */
+  private CompletableFuture<Boolean> failed(LeasedJob job, Throwable failure) {
     if (verdict(failure) instanceof PauseQueueException pause && pause.delay().toMillis() > 0) {
       pauseQueue(job, pause);
     }
     if (job.lost) {
       LOG.debug("{} failed after its lease was lost", job, failure);
-      return;
+      return CompletableFuture.completedFuture(false);
     }
     String summary = ErrorText.summary(failure);
     if (job.raw.isAtMostOnce()) {
       warn(job + " failed, and is not retried, as its queue has no lease: " + summary, failure);
-      return;
+      return CompletableFuture.completedFuture(false);
     }
     Duration delay = postponement(failure);
     if (delay != null) {
@@ -161,25 +200,30 @@ final class JobRunner {
         options.warnings().warn(message, null);
       }
       send(job, Acknowledgements.postpone(job.raw, delay));
-      return;
+      return CompletableFuture.completedFuture(false);
     }
     warn(job + " failed in delivery " + job.raw.deliveries() + ": " + summary, failure);
     Request<String> request =
         Acknowledgements.fail(job.raw.key(), job.raw.id(), job.raw.delivery(), how(job, failure));
-    request
-        .result
-        .exceptionallyCompose(
-            problem ->
-                wasRepeated(problem) ? stateOf(job) : CompletableFuture.failedFuture(problem))
-        .thenAccept(
-            state -> {
-              if (state.equals("dead") || state.equals("moved")) {
-                warn(
-                    job + " is dead after delivery " + job.raw.deliveries() + ": " + summary, null);
-                options.listener().died(job.queue, job.raw.id());
-              }
-            });
+    CompletableFuture<Boolean> died =
+        request
+            .result
+            .exceptionallyCompose(
+                problem ->
+                    wasRepeated(problem) ? stateOf(job) : CompletableFuture.failedFuture(problem))
+            .thenApply(
+                state -> {
+                  boolean isDead = state.equals("dead") || state.equals("moved");
+                  if (isDead) {
+                    warn(
+                        job + " is dead after delivery " + job.raw.deliveries() + ": " + summary,
+                        null);
+                    options.listener().died(job.queue, job.raw.id());
+                  }
+                  return isDead;
+                });
     send(job, request);
+    return died;
   }
 
   private void pauseQueue(LeasedJob job, PauseQueueException pause) {

@@ -1,5 +1,7 @@
 package io.miniredis.client;
 
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,7 @@ final class LeasedJob {
   int index;
 
   private final AtomicBoolean ended = new AtomicBoolean();
+  private @Nullable CompletableFuture<Optional<Throwable>> death; // null unless it has failed
   private @Nullable Thread handler;
   private boolean interrupted;
 
@@ -70,6 +73,26 @@ final class LeasedJob {
    */
   boolean end() {
     return ended.compareAndSet(false, true);
+  }
+
+  /**
+   * As {@link #end}, with a failure. Returns the future for the caller to complete, if it is first.
+   */
+  synchronized @Nullable CompletableFuture<Optional<Throwable>> endWithFailure() {
+    if (!end()) {
+      return null;
+    }
+    death = new CompletableFuture<>();
+    return death;
+  }
+
+  /** Waits for the outcome of a failed delivery. Returns its failure if the job has died of it. */
+  Optional<Throwable> awaitDeath() {
+    CompletableFuture<Optional<Throwable>> outcome;
+    synchronized (this) {
+      outcome = death;
+    }
+    return outcome == null ? Optional.empty() : outcome.join();
   }
 
   boolean hasEnded() {

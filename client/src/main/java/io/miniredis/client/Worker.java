@@ -66,7 +66,7 @@ public final class Worker implements AutoCloseable {
     ClientContext context = client.context();
     timer = context.timer();
     held = new LeasedJobs(context, options, this::overtime);
-    runner = new JobRunner(context, held, options, job -> client.interceptors().run(job, body));
+    runner = new JobRunner(context, held, options, client.interceptors(), body);
     fetcher =
         new Fetcher(
             queue.pendingCalls(), names, options, this::arrived, this::isIdle, this::drained);

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +21,7 @@ public final class WorkerBuilder {
   private @Nullable String name;
   private @Nullable Duration timeLimit;
   private RetryPolicy retry = RetryPolicy.ofQueue();
+  private @Nullable Function<Throwable, JobRunner.Body> onDead;
   private Duration grace = Duration.ofSeconds(30);
   private Executor threads;
   private WorkerListener listener = WorkerOptions.NO_LISTENER;
@@ -110,6 +112,22 @@ public final class WorkerBuilder {
     return this;
   }
 
+  /**
+   * Sets a hook for the jobs that become dead after a failure in this worker. While it runs, it
+   * occupies the place of a handler.
+   *
+   * @param codec decodes the payloads; with {@link Codec#bytes} the hook also gets invalid ones
+   */
+  public <T> WorkerBuilder onDead(Codec<T> codec, DeadJobHandler<T> hook) {
+    this.onDead =
+        failure ->
+            job -> {
+              hook.handle(job.decode(codec), failure);
+              return null;
+            };
+    return this;
+  }
+
   /** Sets how long {@link Worker#close} waits for running handlers; default 30 seconds. */
   public WorkerBuilder grace(Duration grace) {
     this.grace = grace;
@@ -151,6 +169,7 @@ public final class WorkerBuilder {
                 leaseMillis,
                 timeLimit,
                 retry,
+                onDead,
                 grace,
                 threads,
                 listener,

@@ -2,6 +2,7 @@ package io.miniredis.client;
 
 import java.time.Duration;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param prefetch how many jobs may wait in the worker, in addition to the running ones
  * @param leaseMillis {@link AsyncQueue#LEASE_OF_QUEUE} for that of each queue
  * @param timeLimit the maximum run time of a handler, null for that of the queue
+ * @param onDead returns the hook for the last failure of a job; null for none
  */
 record WorkerOptions(
     String name,
@@ -18,6 +20,7 @@ record WorkerOptions(
     long leaseMillis,
     @Nullable Duration timeLimit,
     RetryPolicy retry,
+    @Nullable Function<Throwable, JobRunner.Body> onDead,
     Duration grace,
     Executor threads,
     WorkerListener listener,

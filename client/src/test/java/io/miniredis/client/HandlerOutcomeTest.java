@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.testkit.Await;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What a handler can say about its job, and how one bad job is kept from harming others. */
@@ -241,5 +243,41 @@ class HandlerOutcomeTest {
       queue.join();
     }
     assertThat(queue.admin().info().failed()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, IOException", "true, TimeoutException"})
+  void theHookGetsTheLastFailureAndLeavesTheJobDead(boolean hangs, String error) throws Exception {
+    queue.create(QueueOptions.defaults().maxDeliveries(2).backoff(Duration.ZERO));
+    String id = queue.put("a");
+    List<String> calls = new CopyOnWriteArrayList<>();
+    queues.interceptJobs(
+        (job, chain) -> {
+          calls.add("intercepted");
+          chain.proceed();
+        });
+    Handler<String> handler =
+        job -> {
+          new CountDownLatch(hangs ? 1 : 0).await();
+          throw new IOException("down");
+        };
+    DeadJobHandler<String> hook =
+        (job, failure) -> {
+          calls.add(job.payload() + job.deliveries() + " " + failure.getClass().getSimpleName());
+          throw new IllegalStateException("only logged");
+        };
+
+    try (Worker worker =
+        Worker.builder(queue, handler)
+            .timeLimit(hangs ? Duration.ofMillis(10) : HOUR)
+            .onDead(Codec.string(), hook)
+            .start()) {
+      queue.join();
+    }
+
+    assertThat(calls)
+        .containsExactlyInAnyOrder("intercepted", "intercepted", "intercepted", "a2 " + error);
+    assertThat(queue.admin().job(id).orElseThrow().state()).isEqualTo(JobState.DEAD);
+    assertThat(queue.admin().retry(id)).isTrue();
   }
 }

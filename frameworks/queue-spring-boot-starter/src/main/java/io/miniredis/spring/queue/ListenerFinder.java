@@ -86,6 +86,9 @@ record ListenerFinder(
     ListenerMethod call = new ListenerMethod(bean, type, method, payloads, observations);
     Queue<byte[]> queue = queues.queue(settings.queue(), Codec.bytes());
     WorkerBuilder worker = call.worker(queue);
+    if (!attributes.onDead().isEmpty()) {
+      worker.onDead(Codec.bytes(), call.onDead(type, attributes.onDead()));
+    }
     ListenerProperties properties = settings.properties();
     properties.configure(worker);
     worker.virtualThreads(

@@ -1,9 +1,12 @@
 package io.miniredis.spring.queue;
 
+import static java.util.stream.Collectors.joining;
+
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.ReceiverContext;
 import io.miniredis.client.Codec;
+import io.miniredis.client.DeadJobHandler;
 import io.miniredis.client.Job;
 import io.miniredis.client.Queue;
 import io.miniredis.client.QueueCodecException;
@@ -17,6 +20,7 @@ import java.lang.reflect.Type;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.slf4j.MDC;
@@ -26,6 +30,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Calls a {@link QueueListener} method for a job. */
@@ -53,11 +58,7 @@ final class ListenerMethod {
     this.bean = bean;
     this.observations = observations;
     name = name(type, method);
-    invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
-    ReflectionUtils.makeAccessible(invocable);
-    if (AopUtils.isCglibProxy(bean) && Modifier.isFinal(method.getModifiers())) {
-      throw new IllegalArgumentException("the bean has a proxy, so the method must not be final");
-    }
+    invocable = invocable(bean, method);
     takesJob = method.getParameterCount() == 1 && method.getParameterTypes()[0] == Job.class;
     payloadCodec =
         method.getParameterCount() == 0
@@ -67,6 +68,15 @@ final class ListenerMethod {
         ClassUtils.isVoidType(method.getReturnType())
             ? null
             : payloads.codec(GenericTypeResolver.resolveType(method.getGenericReturnType(), type));
+  }
+
+  private static Method invocable(Object bean, Method method) {
+    Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
+    ReflectionUtils.makeAccessible(invocable);
+    if (AopUtils.isCglibProxy(bean) && Modifier.isFinal(method.getModifiers())) {
+      throw new IllegalArgumentException("the bean has a proxy, so the method must not be final");
+    }
+    return invocable;
   }
 
   static String name(Class<?> type, Method method) {
@@ -108,6 +118,26 @@ final class ListenerMethod {
         : Worker.builder(queue, this::handle, Codec.bytes());
   }
 
+  /**
+   * Returns the hook that calls another method of the bean for a dead job.
+   *
+   * @throws IllegalArgumentException if there is no such method
+   */
+  DeadJobHandler<byte[]> onDead(Class<?> type, String methodName) {
+    Class<?>[] parameters =
+        ObjectUtils.<Class<?>, Class<?>>addObjectToArray(
+            invocable.getParameterTypes(), Throwable.class);
+    Method method = ReflectionUtils.findMethod(type, methodName, parameters);
+    if (method == null) {
+      throw new IllegalArgumentException(
+          "onDead needs the method "
+              + methodName
+              + Stream.of(parameters).map(Class::getSimpleName).collect(joining(", ", "(", ")")));
+    }
+    Method hook = invocable(bean, method);
+    return (job, failure) -> invoke(hook, ObjectUtils.addObjectToArray(arguments(job), failure));
+  }
+
   /** Throws if the method cannot take this payload. */
   void checkPayload(byte[] payload) {
     try {
@@ -133,7 +163,7 @@ final class ListenerMethod {
     try (Observation.Scope scope = observation.openScope();
         MDC.MDCCloseable queue = MDC.putCloseable("jobQueue", job.queue());
         MDC.MDCCloseable id = MDC.putCloseable("jobId", job.id())) {
-      Object result = invoke(arguments(job));
+      Object result = invoke(invocable, arguments(job));
       return result == null || resultCodec == null ? new byte[0] : resultCodec.encode(result);
     } catch (RetryLaterException noFailure) {
       throw noFailure;
@@ -167,9 +197,9 @@ final class ListenerMethod {
     return new Object[] {takesJob ? job.withPayload(payload) : payload};
   }
 
-  private @Nullable Object invoke(Object[] arguments) throws Exception {
+  private @Nullable Object invoke(Method method, Object[] arguments) throws Exception {
     try {
-      return invocable.invoke(bean, arguments);
+      return method.invoke(bean, arguments);
     } catch (InvocationTargetException e) {
       ReflectionUtils.rethrowException(e.getTargetException());
       throw e;

@@ -29,6 +29,13 @@ public @interface QueueListener {
   /** The name of the queue. */
   String value();
 
+  /**
+   * The name of a method of the same bean that is called after the last failure of a job, as a
+   * {@link io.miniredis.client.DeadJobHandler} is. It has the listener's parameter, if any, and
+   * then a {@code Throwable}. Unlike the other attributes, it has no property and no placeholders.
+   */
+  String onDead() default "";
+
   /** The maximum number of concurrent calls in this instance. The default is 10. */
   String concurrency() default "";
 

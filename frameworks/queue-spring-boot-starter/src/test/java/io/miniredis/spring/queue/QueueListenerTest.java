@@ -770,4 +770,43 @@ class QueueListenerTest {
                     .extracting(each -> each.options().group() + each.options().priority())
                     .containsExactly("acme-1"));
   }
+
+  static class Bounces extends Calls {
+    @QueueListener(value = "emails", maxDeliveries = "1", deadLetter = "dead", onDead = "bounced")
+    void send(Email email) {
+      throw new IllegalArgumentException("no such address");
+    }
+
+    void bounced(Email email, Throwable failure) {
+      calls.add(List.of(email, String.valueOf(failure.getMessage())));
+    }
+  }
+
+  @Test
+  void theMethodOfOnDeadGetsTheLastFailureAndTheDeadLetterStays() {
+    application
+        .withBean(Bounces.class)
+        .run(
+            context -> {
+              jobs(context).put("emails", EMAIL);
+              assertThat(Calls.next(context)).isEqualTo(List.of(EMAIL, "no such address"));
+              assertThat(admin(context, "dead").info().ready()).isOne();
+            });
+  }
+
+  static class WithoutHook {
+    @QueueListener(value = "emails", onDead = "bounced")
+    void send(Email email) {}
+  }
+
+  @Test
+  void aMissingMethodOfOnDeadFailsTheStart() {
+    application
+        .withBean(WithoutHook.class)
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasMessageContaining("onDead needs the method bounced(Email, Throwable)"));
+  }
 }
