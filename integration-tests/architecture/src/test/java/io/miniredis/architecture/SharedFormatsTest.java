@@ -43,7 +43,7 @@ class SharedFormatsTest {
 
   /** Their callers define a format. */
   private static final Set<String> ENCODERS =
-      Set.of("WireWriter", "RdbWriter", "RdbOutput", "ModuleOutput", "Effects");
+      Set.of("WireWriter", "RdbWriter", "RdbOutput", "ModuleOutput", "Effects", "OperationWriter");
 
   /** They encode by hand. */
   private static final Set<String> CODECS = Set.of("ReplicationEntry", "MemberStatus", "RaftCodec");
