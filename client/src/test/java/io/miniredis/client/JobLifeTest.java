@@ -329,6 +329,7 @@ class JobLifeTest {
 
   @Test
   void aDebouncedJobKeepsItsFailuresThroughARestartUntilItIsReset() throws Exception {
+    restart();
     PutOptions debounced = PutOptions.defaults().debounce("j", SECOND, SECOND);
     queue.put("first", debounced);
     server.clock.advance(SECOND.dividedBy(2));
@@ -350,6 +351,7 @@ class JobLifeTest {
 
   @Test
   void theOptionsOfAPutAndOfAScheduleSurviveARestart() throws Exception {
+    restart();
     queue.create(QueueOptions.defaults().order(io.miniredis.client.Order.PRIORITY));
     Instant soon = Instant.ofEpochMilli(server.clock.millis()).plus(SECOND);
     queue.put("p", PutOptions.defaults().id("j").at(soon).maxDeliveries(2).timeLimit(SECOND));
