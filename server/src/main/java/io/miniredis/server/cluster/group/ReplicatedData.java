@@ -207,7 +207,7 @@ public final class ReplicatedData implements CommittedEntry.History {
     sequence = trailer.number();
     offset.set(trailer.number());
     state.restore(trailer);
-    keyspace.replaceScripts(trailer.isAtEnd() ? List.of() : trailer.list(trailer::bytes));
+    keyspace.replaceScripts(trailer.list(trailer::bytes));
     snapshotOffset = offset();
     snapshotBytes = snapshot.size();
     keyspace.requireRoom(0, state.memoryLimit());

@@ -23,7 +23,7 @@ public final class WireReader {
     this(ByteBuffer.wrap(bytes));
   }
 
-  /** Whether all is read, as it is before a field that an earlier format lacks. */
+  /** Whether all bytes have been read. */
   public boolean isAtEnd() {
     return !in.hasRemaining();
   }
