@@ -2,7 +2,6 @@ package io.miniredis.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.miniredis.backport.Threads;
 import io.miniredis.server.acl.InitialUsers;
 import io.miniredis.server.admin.ConsoleDeployment;
 import io.miniredis.server.admin.ConsoleEngine;
@@ -585,12 +584,14 @@ final class EmbeddedServer implements MiniRedis {
 
     @Override
     public void fail() {
-      Threads.startDaemon(
-          "mini-redis-failure",
-          () -> {
-            shutdownSequence.close();
-            onFailure.run();
-          });
+      engine
+          .scheduler()
+          .background("mini-redis-failure")
+          .execute(
+              () -> {
+                shutdownSequence.close();
+                onFailure.run();
+              });
     }
   }
 

@@ -40,7 +40,7 @@ final class ConsoleEndpoint implements ConsoleProvider.Running {
     this.server = server;
     api = new Api(server);
     account = server.openMemory();
-    threads = new RequestThreads(System::nanoTime, this::handle);
+    threads = new RequestThreads(server.ticker()::nanos, this::handle);
     try {
       http = server.httpPorts().listen(bind, port, threads::execute);
     } catch (IOException e) {
@@ -52,10 +52,11 @@ final class ConsoleEndpoint implements ConsoleProvider.Running {
 
   private void handle(HttpExchange raw) {
     try (raw;
-        RequestMemory memory = new RequestMemory(account)) {
+        RequestMemory memory = new RequestMemory(account, server.ticker())) {
       InetSocketAddress browser = server.browserAddress(raw.peer(), raw.headers("X-Forwarded-For"));
       Exchange exchange =
-          new Exchange(raw, browser, threads, memory, files.contentSecurityPolicy());
+          new Exchange(
+              raw, browser, threads, memory, server.ticker(), files.contentSecurityPolicy());
       try {
         route(exchange);
       } catch (Refusal refusal) {

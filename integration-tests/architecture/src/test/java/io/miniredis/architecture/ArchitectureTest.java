@@ -18,6 +18,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.properties.HasName;
@@ -30,10 +31,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -357,6 +360,171 @@ class ArchitectureTest {
             .orShould()
             .callMethod(java.time.Instant.class, "now")
             .because("tests move the clock by hand"));
+  }
+
+  /**
+   * Time, timers, threads and chance come from the server's {@code Environment}, so that tests and
+   * simulations control them. Each rule names its exceptions.
+   */
+  @Nested
+  class TimeAndThreads {
+    private static final String CHECKED =
+        "io.miniredis.(server|protocol|lua|stack|search|console|monitoring)\\b.*";
+
+    /** The system's implementation. Raft and its TCP bus keep their threads and real time, too. */
+    private static final String OWNER = "io.miniredis.server.engine.clock";
+
+    @Test
+    void timeoutsUseTheTicker() {
+      assertThat(usersOf("System.nanoTime"))
+          .isSubsetOf(
+              // statistics
+              "MetricsEndpoint",
+              "ProcessSampler",
+              // slices of work
+              "ScriptWatchdog",
+              "Snapshot",
+              // a caller's wait for the operating system or for other threads
+              "EventLoops",
+              "PortReservation",
+              "ReplicationLag",
+              // waits for memory
+              "ConnectionInput",
+              "MemoryRetries",
+              "SnapshotLimiter");
+    }
+
+    @Test
+    void timersComeFromTheScheduler() {
+      assertThat(
+              usersOf(
+                  "(Scheduled\\w*Executor\\w*|\\w*EventLoop\\w*|\\w*EventExecutor\\w*).schedule\\w*",
+                  "Timer.<init>"))
+          .isSubsetOf(
+              "NettyLoop", // the scheduler's view of an event loop
+              // statistics
+              "LoopBalancer",
+              "MetricsEndpoint",
+              // no delay: they wait for the loop's next turn
+              "SourceWriter",
+              "TcpListener",
+              // polls the ticker
+              "RequestThreads");
+    }
+
+    @Test
+    void threadsComeFromTheScheduler() {
+      assertThat(
+              usersOf(
+                  "(Thread|\\w*ThreadPoolExecutor|ThreadPerTaskExecutor|\\w*EventLoopGroup).<init>",
+                  "Thread.(of|start)(Virtual|Platform)\\w*",
+                  "Threads.(startDaemon|daemons)",
+                  "Executors.new\\w+",
+                  "ForkJoinPool.\\w+",
+                  "CompletableFuture.\\w+Async\\((?!.*Executor\\)).*"))
+          .isSubsetOf(
+              // Netty's
+              "EventLoops",
+              "HttpPort",
+              "NettyWarmup",
+              "NetworkServer",
+              // pools with limits of their own
+              "HttpEndpoint",
+              "MetricsEndpoint",
+              "RequestThreads",
+              "SearchThreads",
+              "TlsHandshakes",
+              // threads that block on a file, a socket or a queue
+              "AofWriter",
+              "EncoderThread",
+              "MasterLink",
+              // requests to the JVM: large arrays, the size of the heap
+              "Arena",
+              "HeapSizer",
+              "KeyTable");
+    }
+
+    @Test
+    void fewClassesSleep() {
+      assertThat(usersOf("(Thread|TimeUnit).sleep", "LockSupport.park(Nanos|Until)"))
+          .isSubsetOf(
+              // a user has asked for the delay
+              "DebugServer",
+              "KeyDelay",
+              // they let other threads take a lock
+              "Shard",
+              "Snapshot",
+              "SnapshotLimiter",
+              // background threads that poll another thread or a peer
+              "AofWriter",
+              "DocumentDeletion",
+              "FullSync",
+              "Indexer",
+              "MasterLink",
+              "RequestMemory",
+              "SnapshotTransfer",
+              // a caller's wait for the operating system or for other threads
+              "ClockAdvancer",
+              "PortReservation",
+              "ReplicationLag",
+              "ShutdownDrain",
+              "UnixDatagrams");
+    }
+
+    @Test
+    void chanceComesFromTheEnvironment() {
+      assertThat(
+              usersOf(
+                  "ThreadLocalRandom.current",
+                  "(Secure|Splittable)?Random.<init>\\(\\)",
+                  "Math.random",
+                  "UUID.randomUUID"))
+          .isSubsetOf(
+              // secrets
+              "AclSubcommands",
+              "SelfSignedCertificate",
+              "SignIns",
+              "SignInThrottle",
+              // defenses against prepared input
+              "Hashing",
+              "RegexPattern",
+              "TableSort",
+              "UniversalHash",
+              // outside the engine
+              "CommandFaultScope",
+              "ConsoleTunnel",
+              "PendingRestore");
+    }
+
+    /**
+     * The top-level classes that call or refer to one of these methods.
+     *
+     * @param methods patterns for "Class.method", with or without the parameter list
+     */
+    private static Set<String> usersOf(String... methods) {
+      Pattern wanted =
+          Pattern.compile(
+              "(java|io.netty|io.miniredis.backport)[\\w.]*\\.("
+                  + String.join("|", methods)
+                  + ")(\\(.*)?");
+      Set<String> users = new TreeSet<>();
+      for (JavaClass type : ALL_MODULES) {
+        if (isChecked(type.getPackageName())
+            && type.getAccessesFromSelf().stream()
+                .map(JavaAccess::getTarget)
+                .anyMatch(target -> wanted.matcher(target.getFullName()).matches())) {
+          users.add(type.getName().replaceAll(".*\\.|\\$.*", ""));
+        }
+      }
+      assertThat(users).as("users of %s", wanted).isNotEmpty(); // else the pattern is wrong
+      return users;
+    }
+
+    private static boolean isChecked(String packageName) {
+      return packageName.matches(CHECKED)
+          && !packageName.startsWith("io.miniredis.server.cluster")
+          && !packageName.equals(OWNER);
+    }
   }
 
   @Test

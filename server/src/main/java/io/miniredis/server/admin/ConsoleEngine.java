@@ -7,6 +7,7 @@ import io.miniredis.server.console.ConsolePermissions;
 import io.miniredis.server.console.ConsoleProvider;
 import io.miniredis.server.console.ConsoleServer;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.engine.journal.CommandJournal;
 import io.miniredis.server.engine.journal.RecordedCommand;
 import io.miniredis.server.http.HttpListener;
@@ -60,6 +61,11 @@ public record ConsoleEngine(Engine engine, NetworkServer network, ConsoleNodes n
         network.tlsContext() == null ? "http" : "https",
         host.contains(":") ? "[" + host + "]" : host,
         engine.config().integer(Settings.CONSOLE_PORT));
+  }
+
+  @Override
+  public Ticker ticker() {
+    return engine.ticker();
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.miniredis.server.cluster.rpc.ClusterRpc.Request;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.console.ConsoleConnection;
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.net.NetworkServer;
 import java.io.ByteArrayOutputStream;
@@ -30,19 +31,22 @@ final class ConsoleTunnels {
 
   private static final class FarEnd {
     final ConsoleConnection connection;
-    volatile long usedNanos = System.nanoTime();
+    volatile long usedNanos;
 
-    FarEnd(ConsoleConnection connection) {
+    FarEnd(ConsoleConnection connection, long nanos) {
+      this.usedNanos = nanos;
       this.connection = connection;
     }
   }
 
   private final NetworkServer network;
+  private final Ticker ticker;
   private final boolean isOnLoopback;
   private final Map<String, FarEnd> open = new ConcurrentHashMap<>();
 
   private ConsoleTunnels(ClusterNode node, NetworkServer network) {
     this.network = network;
+    this.ticker = node.loop();
     this.isOnLoopback = node.self().host().matches("localhost|::1|127[.\\d]+");
   }
 
@@ -64,7 +68,10 @@ final class ConsoleTunnels {
         // it is local to the other node; protected mode and the value "local" must not trust it
         browser = InetAddress.getByAddress(new byte[4]);
       }
-      open.put(id, new FarEnd(network.connect(new InetSocketAddress(browser, (int) in.number()))));
+      open.put(
+          id,
+          new FarEnd(
+              network.connect(new InetSocketAddress(browser, (int) in.number())), ticker.nanos()));
     } catch (IOException e) {
       throw CommandError.of("ERR " + e.getMessage());
     }
@@ -75,7 +82,7 @@ final class ConsoleTunnels {
     if (end == null) {
       throw CommandError.of("ERR The connection is closed");
     }
-    end.usedNanos = System.nanoTime();
+    end.usedNanos = ticker.nanos();
     return end.connection;
   }
 
@@ -106,7 +113,7 @@ final class ConsoleTunnels {
   private void closeAbandoned() {
     open.forEach(
         (id, end) -> {
-          if (System.nanoTime() - end.usedNanos > ABANDONED_NANOS) {
+          if (ticker.nanos() - end.usedNanos > ABANDONED_NANOS) {
             close(id);
           }
         });

@@ -1,5 +1,6 @@
 package io.miniredis.server.admission;
 
+import io.miniredis.server.engine.clock.Ticker;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -53,7 +54,7 @@ public final class PreAuthBudget {
   }
 
   private final long limit;
-  private final @Nullable LongSupplier clock;
+  private final Ticker ticker;
   private volatile @Nullable LongSupplier maxConnections;
 
   // The oldest is first in each.
@@ -70,21 +71,14 @@ public final class PreAuthBudget {
   private long unlogged;
 
   /** Creates the budget of a server from its share of the working memory. */
-  public PreAuthBudget(long shareBytes) {
-    this(Math.max(MIN_BYTES, Math.min(MAX_BYTES, shareBytes)), null);
+  public static PreAuthBudget of(long shareBytes, Ticker ticker) {
+    return new PreAuthBudget(Math.max(MIN_BYTES, Math.min(MAX_BYTES, shareBytes)), ticker);
   }
 
-  /**
-   * @param clock in nanoseconds; null for real time, which a server's test clock must not stop
-   */
-  PreAuthBudget(long limit, @Nullable LongSupplier clock) {
+  PreAuthBudget(long limit, Ticker ticker) {
     this.limit = limit;
-    this.clock = clock;
-    nextLog = now();
-  }
-
-  private long now() {
-    return clock == null ? System.nanoTime() : clock.getAsLong();
+    this.ticker = ticker;
+    nextLog = ticker.nanos();
   }
 
   /** Limits the number of connections, by the file descriptors that clients leave. */
@@ -121,7 +115,7 @@ public final class PreAuthBudget {
       if (all.isEmpty()) {
         return;
       }
-      long now = now();
+      long now = ticker.nanos();
       grant(actions);
       if (withReservations) {
         for (Ticket holder : List.copyOf(reserving)) {
@@ -185,11 +179,11 @@ public final class PreAuthBudget {
   public void logClosed(@Nullable Object peer, @Nullable Object local, String reason) {
     long others;
     synchronized (this) {
-      if (now() - nextLog < 0) {
+      if (ticker.nanos() - nextLog < 0) {
         unlogged++;
         return;
       }
-      nextLog = now() + LOG_PAUSE_NANOS;
+      nextLog = ticker.nanos() + LOG_PAUSE_NANOS;
       others = unlogged;
       unlogged = 0;
     }
@@ -252,7 +246,7 @@ public final class PreAuthBudget {
     public void resume() {
       synchronized (PreAuthBudget.this) {
         if (all.contains(this) && awaited.add(this)) {
-          awaitedSince = now();
+          awaitedSince = ticker.nanos();
         }
       }
     }

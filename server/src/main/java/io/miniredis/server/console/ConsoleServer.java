@@ -1,5 +1,6 @@
 package io.miniredis.server.console;
 
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.engine.journal.RecordedCommand;
 import io.miniredis.server.http.HttpListener;
 import java.net.InetSocketAddress;
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * ConsoleNodes#connect}. Thread-safe.
  */
 public interface ConsoleServer {
+  /** The time of the console's timeouts. */
+  Ticker ticker();
+
   /** This node, and the others of its replication group or cluster. */
   ConsoleNodes nodes();
 

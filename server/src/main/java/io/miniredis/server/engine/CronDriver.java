@@ -38,9 +38,7 @@ public final class CronDriver {
     CronDriver driver = new CronDriver(engine, loop, hostWork);
     TimerWakeup.start(
         engine.clock(), engine.timerQueue(), engine.busy(), loop, driver.downtimeDetector);
-    if (engine.scheduler().ticksCron()) {
-      loop.execute(driver::scheduleTick);
-    }
+    loop.execute(driver::scheduleTick);
     return driver;
   }
 
@@ -48,12 +46,14 @@ public final class CronDriver {
   private void scheduleTick() {
     long millis = Math.max(1, SECOND_MILLIS / engine.config().integer(Settings.HZ));
     loop.schedule(this::tickAndRepeat, millis);
-    downtimeDetector.expect(TimeUnit.MILLISECONDS.toNanos(millis));
+    if (engine.scheduler().ticksCron()) {
+      downtimeDetector.expect(TimeUnit.MILLISECONDS.toNanos(millis));
+    }
   }
 
   private void tickAndRepeat() {
     try {
-      tick();
+      tick(engine.scheduler().ticksCron());
     } finally {
       scheduleTick();
     }
@@ -61,12 +61,21 @@ public final class CronDriver {
 
   /** Runs all periodic work once. For the loop's thread. */
   public void tick() {
+    tick(true);
+  }
+
+  /** Without the cron, only connections are looked after: their waits must end in any case. */
+  private void tick(boolean withCron) {
     try {
       downtimeDetector.check();
       engine.preAuthBudget().tick();
       hostWork.run();
-      engine.serverCron().tick();
-      slices.start();
+      if (withCron) {
+        engine.serverCron().tick();
+        slices.start();
+      } else {
+        engine.pausedCommands().tick();
+      }
     } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
       LOG.error("A periodic server task failed", e);
     }

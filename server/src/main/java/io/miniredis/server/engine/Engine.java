@@ -223,7 +223,7 @@ public final class Engine {
             blockedClient -> serverCron().serveAgain(blockedClient),
             id -> unblockedStats.ran(id, 0));
     memory = new MemoryBudget(heapLimits, shards.array(), sessionRegistry, busy);
-    preAuthBudget = new PreAuthBudget(memory.share(MemoryShare.UNAUTHENTICATED));
+    preAuthBudget = PreAuthBudget.of(memory.share(MemoryShare.UNAUTHENTICATED), ticker());
     monitorClients = new MonitorClients(clock, conditions, memory::room);
     memory.include(clientSideCaching::heapBytes);
     memory.include(users::heapBytes);

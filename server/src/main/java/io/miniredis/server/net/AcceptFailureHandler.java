@@ -1,5 +1,6 @@
 package io.miniredis.server.net;
 
+import io.miniredis.server.engine.clock.Scheduler;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -17,16 +18,22 @@ public final class AcceptFailureHandler extends ChannelInboundHandlerAdapter {
   private static final long PAUSE_MILLIS = 100;
   private static final long QUIET_SECONDS = 60; // after a line
 
+  private final Scheduler scheduler;
   private boolean quiet;
+
+  public AcceptFailureHandler(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     Channel listener = ctx.channel();
     listener.config().setAutoRead(false);
-    ctx.executor().schedule(() -> resume(listener), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    Scheduler.Loop loop = NettyLoop.of(scheduler, ctx.executor());
+    loop.schedule(() -> resume(listener), PAUSE_MILLIS);
     if (!quiet) {
       quiet = true;
-      ctx.executor().schedule(() -> quiet = false, QUIET_SECONDS, TimeUnit.SECONDS);
+      loop.schedule(() -> quiet = false, QUIET_SECONDS, TimeUnit.SECONDS);
       LOG.warn(
           "Cannot accept connections on {}: {}. They wait until it works again. If the process lacks"
               + " file descriptors, raise 'ulimit -n' or lower maxclients",

@@ -14,6 +14,7 @@ import io.miniredis.server.engine.client.LongScriptScheduler;
 import io.miniredis.server.engine.client.OffloadedTask;
 import io.miniredis.server.engine.client.OutputSource;
 import io.miniredis.server.engine.client.Session;
+import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.engine.memory.InputBufferLimiter;
 import io.miniredis.server.engine.memory.InputQueue;
 import io.miniredis.server.net.preauth.PreAuthGuard;
@@ -25,9 +26,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.unix.UnixChannel;
 import java.io.IOException;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -132,8 +131,8 @@ final class Connection extends ChannelInboundHandlerAdapter
   private int bytesAfterCommand;
   private boolean stopped; // closing: no more input is executed
   private CommandDispatcher activeDispatcher; // executes the commands of this connection
-  private @Nullable Future<?> inputPoll; // while it waits for room in the heap
-  private @Nullable Future<?> stallCheck; // while others lack the room that its input has
+  private Scheduler.@Nullable Timer inputPoll; // while it waits for room in the heap
+  private Scheduler.@Nullable Timer stallCheck; // while others lack the room that its input has
   private boolean running; // guards against reentrant calls
   private boolean guarded; // it has a PreAuthGuard
   private boolean removed; // the connection may close while a script of it runs
@@ -344,7 +343,7 @@ final class Connection extends ChannelInboundHandlerAdapter
    */
   private void makeRoomForInput() {
     if (inputPoll != null) {
-      inputPoll.cancel(false);
+      inputPoll.cancel();
       inputPoll = null;
     }
     if (stopped || running) {
@@ -366,8 +365,8 @@ final class Connection extends ChannelInboundHandlerAdapter
     }
   }
 
-  private Future<?> schedule(Runnable task, long millis) {
-    return channel.eventLoop().schedule(task, millis, TimeUnit.MILLISECONDS);
+  private Scheduler.Timer schedule(Runnable task, long millis) {
+    return NettyLoop.of(engine.scheduler(), channel.eventLoop()).schedule(task, millis);
   }
 
   /** Asks for room again, if the input still waits. An eviction for it is work of the loop. */
@@ -712,7 +711,7 @@ final class Connection extends ChannelInboundHandlerAdapter
               channel.close();
             }
           };
-      var unused = channel.eventLoop().schedule(end, HALF_CLOSED_MILLIS, TimeUnit.MILLISECONDS);
+      schedule(end, HALF_CLOSED_MILLIS);
     }
   }
 

@@ -3,6 +3,7 @@ package io.miniredis.server.net;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.miniredis.server.admission.PreAuthBudget;
+import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.http.HttpExchange;
 import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.netty.buffer.ByteBuf;
@@ -46,6 +47,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
   private final SocketChannel channel;
   private final PreAuthBudget budget;
+  private final Scheduler scheduler;
   private final Consumer<HttpExchange> handler;
   private ByteBuf input = Unpooled.EMPTY_BUFFER;
   private int scanned; // bytes of the input at which no empty line begins
@@ -54,9 +56,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   private boolean ending; // no further request is read
   private boolean outputEnded;
 
-  HttpConnection(SocketChannel channel, PreAuthBudget budget, Consumer<HttpExchange> handler) {
+  HttpConnection(
+      SocketChannel channel,
+      PreAuthBudget budget,
+      Scheduler scheduler,
+      Consumer<HttpExchange> handler) {
     this.channel = channel;
     this.budget = budget;
+    this.scheduler = scheduler;
     this.handler = handler;
     channel.config().setAllowHalfClosure(true);
   }
@@ -171,7 +178,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   private void closeIfEnded() {
     if (inputEnded && outputEnded && channel.isOpen()) {
       if (guard().hasSentMuch()) {
-        channel.eventLoop().schedule(() -> channel.close(), LINGER_SECONDS, TimeUnit.SECONDS);
+        NettyLoop.of(scheduler, channel.eventLoop())
+            .schedule(() -> channel.close(), LINGER_SECONDS, TimeUnit.SECONDS);
       } else {
         channel.close();
       }

@@ -1,6 +1,7 @@
 package io.miniredis.server.net;
 
 import io.miniredis.server.admission.PreAuthBudget;
+import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.http.HttpExchange;
 import io.miniredis.server.http.HttpListener;
 import io.miniredis.server.net.preauth.PreAuthGuard;
@@ -48,6 +49,7 @@ final class HttpPort implements HttpListener {
       String bind,
       int port,
       PreAuthBudget budget,
+      Scheduler scheduler,
       BiConsumer<Channel, Runnable> transport,
       Consumer<HttpExchange> handler)
       throws IOException {
@@ -60,7 +62,7 @@ final class HttpPort implements HttpListener {
         new ServerBootstrap()
             .group(loop)
             .channel(NioServerSocketChannel.class)
-            .handler(new AcceptFailureHandler())
+            .handler(new AcceptFailureHandler(scheduler))
             // No pool: it would keep direct memory that a small server needs for its clients.
             .childOption(ChannelOption.ALLOCATOR, new UnpooledByteBufAllocator(false))
             .childOption(
@@ -76,7 +78,7 @@ final class HttpPort implements HttpListener {
                         () ->
                             channel
                                 .pipeline()
-                                .addLast(new HttpConnection(channel, budget, handler)));
+                                .addLast(new HttpConnection(channel, budget, scheduler, handler)));
                   }
                 })
             .bind(address)

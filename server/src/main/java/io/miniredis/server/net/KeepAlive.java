@@ -1,5 +1,6 @@
 package io.miniredis.server.net;
 
+import io.miniredis.server.engine.clock.Scheduler;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelOption;
@@ -10,8 +11,6 @@ import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.uring.IoUringChannelOption;
 import io.netty.channel.uring.IoUringSocketChannel;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import jdk.net.ExtendedSocketOptions;
 
 /** TCP keepalive: detects peers that have disappeared. */
@@ -24,15 +23,14 @@ final class KeepAlive {
   private KeepAlive() {}
 
   /** Sets the seconds of silence before the first probe, after a short delay; 0: no probes. */
-  static void set(Channel channel, int seconds) {
+  static void set(Channel channel, int seconds, Scheduler scheduler) {
     if (seconds == 0 || !(channel instanceof SocketChannel)) {
       return;
     }
-    Future<?> task =
-        channel
-            .eventLoop()
-            .schedule(() -> enable(channel, seconds), DELAY_MILLIS, TimeUnit.MILLISECONDS);
-    channel.closeFuture().addListener(closed -> task.cancel(false));
+    Scheduler.Timer task =
+        NettyLoop.of(scheduler, channel.eventLoop())
+            .schedule(() -> enable(channel, seconds), DELAY_MILLIS);
+    channel.closeFuture().addListener(closed -> task.cancel());
   }
 
   private static void enable(Channel channel, int seconds) {

@@ -2,6 +2,7 @@ package io.miniredis.server.net;
 
 import io.miniredis.server.cluster.group.LeaderWatch;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
@@ -19,7 +20,6 @@ import io.netty.util.ReferenceCountUtil;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +53,7 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
   }
 
   private final SocketChannel client;
+  private final Scheduler scheduler;
   private final LeaderWatch watch;
   private final @Nullable InetSocketAddress configuredSource;
   private final ChannelHandler serveHere;
@@ -76,12 +77,14 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
    */
   LeaderRelay(
       SocketChannel client,
+      Scheduler scheduler,
       LeaderWatch watch,
       RelayBuffers buffers,
       @Nullable InetSocketAddress configuredSource,
       ChannelHandler serveHere,
       Consumer<String> refuse) {
     this.client = client;
+    this.scheduler = scheduler;
     this.watch = watch;
     this.buffers = buffers;
     this.configuredSource = configuredSource;
@@ -330,7 +333,7 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
   }
 
   private void after(int millis, Runnable task) {
-    var unused = client.eventLoop().schedule(task, millis, TimeUnit.MILLISECONDS);
+    NettyLoop.of(scheduler, client.eventLoop()).schedule(task, millis);
   }
 
   /** The leader's side of the relay. */

@@ -59,7 +59,7 @@ public final class NetworkServer implements AutoCloseable {
   private final EventLoops loops;
   private final ReentrantEventLoop acceptor;
   private final NettyTransport transport;
-  private final RejectionLog rejectionLog = new RejectionLog();
+  private final RejectionLog rejectionLog;
   private final TlsContextHolder tls;
   private final TlsHandshakes handshakes;
   private final NetworkBuffers buffers;
@@ -79,6 +79,7 @@ public final class NetworkServer implements AutoCloseable {
    */
   public NetworkServer(Engine engine, Transport wanted) {
     this.engine = engine;
+    rejectionLog = new RejectionLog(engine.ticker());
     OpenFileLimit files =
         OpenFileLimit.enforce(
             engine.config(), engine.dispatchers().size(), ProcessStats::maxOpenFiles);
@@ -130,7 +131,7 @@ public final class NetworkServer implements AutoCloseable {
             new ChannelInitializer<>() {
               @Override
               protected void initChannel(Channel listener) {
-                listener.pipeline().addLast(new AcceptFailureHandler());
+                listener.pipeline().addLast(new AcceptFailureHandler(engine.scheduler()));
                 setUpListener.accept(listener);
                 listener.pipeline().addLast(new HandOver(accepted));
                 pauseWhileDelayed(listener);
@@ -171,7 +172,7 @@ public final class NetworkServer implements AutoCloseable {
 
   private void tick() {
     engine.clientEviction().setOffHeapLimit(buffers.maxUnread());
-    tls.reloadIfDue(engine.clock().nanos());
+    tls.reloadIfDue(engine.clock().nanos(), engine.scheduler());
     listeners.warnIfOpen(engine.users().needPassword());
   }
 
@@ -312,7 +313,7 @@ public final class NetworkServer implements AutoCloseable {
     CompletableFuture<@Nullable Void> delay = new CompletableFuture<>();
     acceptDelay = delay;
     Runnable end = () -> delay.complete(null);
-    loops.first().schedule(end, ACCEPT_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+    NettyLoop.of(engine.scheduler(), loops.first()).schedule(end, ACCEPT_DELAY_MILLIS);
     return end;
   }
 
@@ -348,6 +349,7 @@ public final class NetworkServer implements AutoCloseable {
             bind,
             port,
             engine.preAuthBudget(),
+            engine.scheduler(),
             (channel, serve) -> {
               keepAlive(channel);
               TlsContext context = tls.context();
@@ -451,7 +453,7 @@ public final class NetworkServer implements AutoCloseable {
   }
 
   private void keepAlive(Channel channel) {
-    KeepAlive.set(channel, engine.config().integer(Settings.TCP_KEEPALIVE));
+    KeepAlive.set(channel, engine.config().integer(Settings.TCP_KEEPALIVE), engine.scheduler());
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.miniredis.server.net;
 
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.net.tls.TlsHandshakes;
 import io.netty.channel.Channel;
 import java.util.concurrent.TimeUnit;
@@ -19,13 +20,18 @@ final class RejectionLog implements TlsHandshakes.Failures {
   /** The number of rejections since a time, and of unlogged ones in the previous window. */
   private record Window(long begin, long count, long unlogged) {}
 
-  private final AtomicReference<Window> window =
-      new AtomicReference<>(new Window(System.nanoTime(), 0, 0));
+  private final Ticker ticker;
+  private final AtomicReference<Window> window;
+
+  RejectionLog(Ticker ticker) {
+    this.ticker = ticker;
+    window = new AtomicReference<>(new Window(ticker.nanos(), 0, 0));
+  }
 
   /** Logs a rejection. */
   @Override
   public void log(Channel channel, String why) {
-    long now = System.nanoTime();
+    long now = ticker.nanos();
     Window w = window.updateAndGet(before -> next(before, now));
     if (w.count > MAX_LINES) {
       return;

@@ -164,6 +164,7 @@ final class ReplicationGroupPorts {
       LeaderRelay relay =
           new LeaderRelay(
               channel,
+              engine.scheduler(),
               watch,
               relayBuffers,
               config.sourceAddress(),
@@ -216,7 +217,7 @@ final class ReplicationGroupPorts {
       close(channel, joined, AdmissionControl.TOO_MANY);
       return false;
     }
-    KeepAlive.set(channel, config.integer(Settings.TCP_KEEPALIVE));
+    KeepAlive.set(channel, config.integer(Settings.TCP_KEEPALIVE), engine.scheduler());
     return true;
   }
 

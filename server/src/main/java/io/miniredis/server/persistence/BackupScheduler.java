@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import io.miniredis.backport.Threads;
 import io.miniredis.backport.Timeouts;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
@@ -197,15 +196,17 @@ public final class BackupScheduler {
       return;
     }
     try {
-      Threads.startDaemon(
-          "mini-redis-backup",
-          () -> {
-            try {
-              work.run();
-            } finally {
-              own.complete(true);
-            }
-          });
+      engine
+          .scheduler()
+          .background("mini-redis-backup")
+          .execute(
+              () -> {
+                try {
+                  work.run();
+                } finally {
+                  own.complete(true);
+                }
+              });
     } catch (OutOfMemoryError e) { // no more threads
       failed(e);
       own.complete(true);

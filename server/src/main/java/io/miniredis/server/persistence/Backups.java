@@ -2,7 +2,6 @@ package io.miniredis.server.persistence;
 
 import static java.util.Objects.requireNonNull;
 
-import io.miniredis.backport.Threads;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.Engine;
@@ -184,8 +183,8 @@ public final class Backups {
     }
   }
 
-  private static void inBackground(Runnable work) {
-    Threads.startDaemon("mini-redis-backup", work);
+  private void inBackground(Runnable work) {
+    engine.scheduler().background("mini-redis-backup").execute(work);
   }
 
   /**

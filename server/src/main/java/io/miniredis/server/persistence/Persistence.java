@@ -72,7 +72,7 @@ public final class Persistence {
     this.disk = disk;
     appendsAtStart = engine.config().get(Settings.APPENDONLY);
     locks = new DataFileLocks(engine.config(), disk);
-    stallDetector = new StallDetector(disk);
+    stallDetector = new StallDetector(disk, engine.scheduler());
     saveStatus = new SaveStatus(engine.clock());
     misconfGuard =
         new MisconfGuard(engine.config(), engine.writeRefusal(), saveStatus, () -> appendOnly);
@@ -315,7 +315,7 @@ public final class Persistence {
   }
 
   private void load(DataDirectory.Source source, AppendOnlyFile aof) throws IOException {
-    long begin = System.nanoTime();
+    long begin = engine.ticker().nanos();
     switch (source) {
       case NOTHING -> LOG.debug("There is no snapshot at {}", file());
       case SNAPSHOT -> load(RdbLoader.Kind.WHOLE);
@@ -323,7 +323,9 @@ public final class Persistence {
       case PRELOAD_FILE -> backups.preload(bases());
       case APPEND_ONLY_FILE -> {
         aof.load();
-        LOG.info("DB loaded from append only file: {} seconds", SnapshotSaver.seconds(begin));
+        LOG.info(
+            "DB loaded from append only file: {} seconds",
+            SnapshotSaver.seconds(engine.ticker().nanos() - begin));
       }
     }
   }
@@ -391,11 +393,12 @@ public final class Persistence {
   }
 
   private void load(RdbLoader.Kind kind) throws IOException {
-    long begin = System.nanoTime();
+    long begin = engine.ticker().nanos();
     RdbLoader.Outcome outcome = RdbLoader.load(engine, functionStore, disk, file(), kind);
     lastLoad = outcome;
     saveStatus.changesPersisted(engine.changes());
-    LOG.info("DB loaded from disk: {} seconds", SnapshotSaver.seconds(begin));
+    LOG.info(
+        "DB loaded from disk: {} seconds", SnapshotSaver.seconds(engine.ticker().nanos() - begin));
   }
 
   /** The append-only file; null before the server has {@linkplain #start started}. */

@@ -86,7 +86,7 @@ record SnapshotJobs(
 
   /** Writes a new base of the append-only file. Returns false if it failed, which is logged. */
   boolean rewrite(AppendOnlyFile aof) {
-    long begin = System.nanoTime();
+    long begin = engine.ticker().nanos();
     try {
       LOG.info("Background append only file rewriting started");
       status.rewriteStarted();
@@ -111,7 +111,7 @@ record SnapshotJobs(
       }
       return false;
     } finally {
-      status.rewriteTook(System.nanoTime() - begin);
+      status.rewriteTook(engine.ticker().nanos() - begin);
       misconfGuard.update();
     }
   }

@@ -29,7 +29,7 @@ record SnapshotSaver(
    * @throws IOException if it failed, which is logged
    */
   void save(Path file) throws IOException {
-    long begin = System.nanoTime();
+    long begin = engine.ticker().nanos();
     Path fresh = TemporarySnapshots.of(file);
     try (SnapshotFile snapshot = SnapshotFile.beginAsRead(engine, functions, () -> {})) {
       jobs.cancelBy(snapshot::cancel);
@@ -44,7 +44,10 @@ record SnapshotSaver(
       disk.rename(fresh, file);
       disk.forceDirectory(file.resolveSibling(""));
       record.saved(snapshot.changes());
-      LOG.info("DB saved on disk: {} keys, {} seconds", snapshot.keys(), seconds(begin));
+      LOG.info(
+          "DB saved on disk: {} keys, {} seconds",
+          snapshot.keys(),
+          seconds(engine.ticker().nanos() - begin));
     } catch (IOException | RuntimeException | Error e) {
       if (jobs.isCancelled()) {
         LOG.info("Saving to {} was cancelled", file);
@@ -56,7 +59,7 @@ record SnapshotSaver(
       deleteQuietly(fresh);
       throw e instanceof IOException io ? io : new IOException(e);
     } finally {
-      record.saveTook(System.nanoTime() - begin);
+      record.saveTook(engine.ticker().nanos() - begin);
     }
   }
 
@@ -68,8 +71,8 @@ record SnapshotSaver(
     }
   }
 
-  /** Formats the time since {@code begin}, in seconds. */
-  static String seconds(long begin) {
-    return String.format(Locale.ROOT, "%.3f", (System.nanoTime() - begin) / NANOS_PER_SECOND);
+  /** Formats nanoseconds as seconds. */
+  static String seconds(long nanos) {
+    return String.format(Locale.ROOT, "%.3f", nanos / NANOS_PER_SECOND);
   }
 }

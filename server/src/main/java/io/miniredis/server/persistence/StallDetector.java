@@ -1,6 +1,6 @@
 package io.miniredis.server.persistence;
 
-import io.miniredis.backport.Threads;
+import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.persistence.disk.Disk;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Distinguishes a slow disk from a stuck one, which completes no operation. */
-record StallDetector(Disk disk) {
+record StallDetector(Disk disk, Scheduler scheduler) {
   private static final Logger LOG = LoggerFactory.getLogger(StallDetector.class);
 
   /**
@@ -22,7 +22,7 @@ record StallDetector(Disk disk) {
    */
   FinalSaveResult runWithTimeout(BooleanSupplier work, String loss, long patienceMillis) {
     FutureTask<Boolean> task = new FutureTask<>(work::getAsBoolean);
-    Threads.startDaemon("mini-redis-end", task);
+    scheduler.background("mini-redis-end").execute(task);
     boolean interrupted = false;
     try {
       long seen = disk.completedOperations();

@@ -1,6 +1,5 @@
 package io.miniredis.server.persistence;
 
-import io.miniredis.backport.Threads;
 import io.miniredis.server.config.type.FileErrors;
 import java.io.EOFException;
 import java.io.IOException;
@@ -9,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,18 +34,21 @@ public final class SyncFile implements AutoCloseable {
     }
   }
 
-  private SyncFile(FileChannel channel, Path directory) {
+  private final Executor background;
+
+  private SyncFile(FileChannel channel, Path directory, Executor background) {
+    this.background = background;
     this.channel = channel;
     this.directory = directory;
   }
 
   /** Creates an empty file in a directory; in the system's temporary one if that fails. */
-  static SyncFile create(Path directory) throws StorageException {
+  static SyncFile create(Path directory, Executor background) throws StorageException {
     try {
-      return createIn(directory);
+      return createIn(directory, background);
     } catch (IOException first) {
       try {
-        return createIn(systemDirectory());
+        return createIn(systemDirectory(), background);
       } catch (IOException second) {
         throw new StorageException(directory, FileErrors.reason(first));
       }
@@ -56,14 +59,15 @@ public final class SyncFile implements AutoCloseable {
     return Path.of(System.getProperty("java.io.tmpdir"));
   }
 
-  private static SyncFile createIn(Path directory) throws IOException {
+  private static SyncFile createIn(Path directory, Executor background) throws IOException {
     return new SyncFile(
         FileChannel.open(
             Files.createTempFile(directory, "temp-sync-", ".rdb"),
             StandardOpenOption.READ,
             StandardOpenOption.WRITE,
             StandardOpenOption.DELETE_ON_CLOSE),
-        directory);
+        directory,
+        background);
   }
 
   /**
@@ -127,7 +131,7 @@ public final class SyncFile implements AutoCloseable {
   @Override
   public void close() {
     if (users.decrementAndGet() == 0) {
-      Threads.startDaemon("mini-redis-sync", this::discard); // a large file is slow to delete
+      background.execute(this::discard); // a large file is slow to delete
     }
   }
 }

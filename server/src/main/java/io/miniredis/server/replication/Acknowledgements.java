@@ -1,5 +1,6 @@
 package io.miniredis.server.replication;
 
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
 import java.io.IOException;
@@ -11,29 +12,32 @@ final class Acknowledgements {
 
   private final MasterConnection master;
   private final Persistence persistence;
-  private long sentNanos = System.nanoTime() - PERIOD_NANOS;
+  private final Ticker ticker;
+  private long sentNanos;
   private long fsynced = -1;
 
   // an offset that waits for its fsync, and the position of the append-only file after it
   private long awaited = -1;
   private long awaitedPosition;
 
-  Acknowledgements(MasterConnection master, Persistence persistence) {
+  Acknowledgements(MasterConnection master, Persistence persistence, Ticker ticker) {
     this.master = master;
     this.persistence = persistence;
+    this.ticker = ticker;
+    sentNanos = ticker.nanos() - PERIOD_NANOS;
   }
 
   /**
    * Sends the offsets if the master has asked, a second has passed, or an awaited fsync is done.
    */
   void update(long applied, boolean isAsked) throws IOException {
-    boolean isDue = isAsked || System.nanoTime() - sentNanos >= PERIOD_NANOS;
+    boolean isDue = isAsked || ticker.nanos() - sentNanos >= PERIOD_NANOS;
     long before = fsynced;
     followFile(applied, isDue);
     if (!isDue && fsynced == before) {
       return;
     }
-    sentNanos = System.nanoTime();
+    sentNanos = ticker.nanos();
     if (fsynced < 0) {
       master.send("REPLCONF", "ACK", Long.toString(applied));
     } else {

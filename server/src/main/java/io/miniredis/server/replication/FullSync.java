@@ -1,6 +1,5 @@
 package io.miniredis.server.replication;
 
-import io.miniredis.backport.Threads;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
@@ -50,7 +49,7 @@ final class FullSync {
   void update() {
     if (!in(ReplicaFeed.State.WAITS_FOR_SNAPSHOT).isEmpty()) {
       if (running.compareAndSet(false, true)) {
-        Threads.startDaemon("mini-redis-sync", this::run);
+        engine.scheduler().background("mini-redis-sync").execute(this::run);
       }
     } else if (feeds.get().stream().noneMatch(ReplicaFeed::needsRunningSnapshot)) {
       abort.complete(true);
@@ -83,7 +82,7 @@ final class FullSync {
     return config.isOn(Settings.REPL_DISKLESS_SYNC)
         && !waiting.isEmpty()
         && (enough == 0 || waiting.size() < enough)
-        && System.nanoTime() - waiting.get(0).createdNanos
+        && engine.ticker().nanos() - waiting.get(0).createdNanos
             < TimeUnit.SECONDS.toNanos(config.integer(Settings.REPL_DISKLESS_SYNC_DELAY));
   }
 

@@ -3,6 +3,7 @@ package io.miniredis.server.replication;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.SurrogateEscape;
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.engine.stats.ServerStats;
 import io.miniredis.server.outbound.RemoteServer;
 import io.miniredis.server.outbound.RespConnection;
@@ -52,18 +53,22 @@ final class MasterConnection implements AutoCloseable {
 
   private final Config config;
   private final ServerStats stats;
+  private final Ticker ticker;
   private final RespConnection connection;
   private final ByteBuffer input = ByteBuffer.allocate(BUFFER).limit(0);
-  private volatile long contactNanos = System.nanoTime();
+  private volatile long contactNanos;
   private volatile long snapshotSize = -1;
   private volatile long snapshotReceived;
   private String timeoutReason = "Timeout connecting to the MASTER";
 
   /** Connects a socket, which another thread may close meanwhile. */
-  MasterConnection(Socket socket, String host, int port, Config config, ServerStats stats)
+  MasterConnection(
+      Socket socket, String host, int port, Config config, ServerStats stats, Ticker ticker)
       throws IOException {
     this.config = config;
     this.stats = stats;
+    this.ticker = ticker;
+    contactNanos = ticker.nanos();
     Config tls = config.isOn(Settings.TLS_REPLICATION) ? config : null;
     try {
       connection =
@@ -197,14 +202,14 @@ final class MasterConnection implements AutoCloseable {
     if (snapshotSize <= maxBytes) {
       file.requireRoom(snapshotSize);
     }
-    long reportedNanos = System.nanoTime();
+    long reportedNanos = ticker.nanos();
     while (!(hasLength ? copyCounted(file) : copyUntil(mark, file))) {
       if (Math.max(snapshotSize, snapshotReceived) > maxBytes) {
         throw new UnusableDataException(
             "its snapshot has more than " + maxBytes + " bytes, too many for this server's heap");
       }
-      if (System.nanoTime() - reportedNanos >= PROGRESS_NANOS) {
-        reportedNanos = System.nanoTime();
+      if (ticker.nanos() - reportedNanos >= PROGRESS_NANOS) {
+        reportedNanos = ticker.nanos();
         LOG.info("MASTER <-> REPLICA sync: {} bytes received so far", snapshotReceived);
       }
       fill();
@@ -253,7 +258,7 @@ final class MasterConnection implements AutoCloseable {
   /** Begins to wait for the stream. The time before does not count as the master's silence. */
   void expectStream() {
     timeoutReason = "MASTER timeout: no data nor PING received";
-    contactNanos = System.nanoTime();
+    contactNanos = ticker.nanos();
   }
 
   /** Reads bytes of the stream; 0 if none has arrived within a tenth of a second. */
@@ -278,7 +283,7 @@ final class MasterConnection implements AutoCloseable {
       if (received < 0) {
         throw new EOFException("Connection with master lost");
       }
-      contactNanos = System.nanoTime();
+      contactNanos = ticker.nanos();
       stats.replicationInputBytes.add(received);
       return received;
     } catch (SocketTimeoutException e) {
@@ -291,7 +296,7 @@ final class MasterConnection implements AutoCloseable {
 
   /** The seconds since the master has sent anything. */
   long silentSeconds() {
-    return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - contactNanos);
+    return TimeUnit.NANOSECONDS.toSeconds(ticker.nanos() - contactNanos);
   }
 
   @Override

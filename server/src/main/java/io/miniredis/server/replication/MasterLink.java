@@ -41,6 +41,7 @@ public final class MasterLink {
   private static final long MAX_RETRY_MILLIS = 300_000;
   private static final long WAIT_MILLIS = 5;
   private static final long JOIN_MILLIS = 2000;
+  private static final long MAX_PARK_NANOS = 100_000_000; // the ticker need not show real time
   private static final long MORE_ROOM = 1 << 20;
 
   /** The steps of a link. ROLE has their names. */
@@ -178,7 +179,7 @@ public final class MasterLink {
 
   /** The seconds since the link went down; -1 if it has never been up. */
   public long downSeconds() {
-    return hasBeenUp ? TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - changedNanos) : -1;
+    return hasBeenUp ? TimeUnit.NANOSECONDS.toSeconds(engine.ticker().nanos() - changedNanos) : -1;
   }
 
   /** The seconds since the master has sent anything; -1 without a connection. */
@@ -231,9 +232,9 @@ public final class MasterLink {
   }
 
   private void pause(long millis) {
-    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-    while (!stopped && end - System.nanoTime() > 0) {
-      LockSupport.parkNanos(end - System.nanoTime());
+    long end = engine.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(millis);
+    while (!stopped && end - engine.ticker().nanos() > 0) {
+      LockSupport.parkNanos(Math.min(end - engine.ticker().nanos(), MAX_PARK_NANOS));
     }
   }
 
@@ -279,9 +280,9 @@ public final class MasterLink {
     boolean wasUp = state == State.CONNECTED;
     if (wasUp) {
       boolean wasStable =
-          TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - changedNanos) > MAX_RETRY_MILLIS;
+          TimeUnit.NANOSECONDS.toMillis(engine.ticker().nanos() - changedNanos) > MAX_RETRY_MILLIS;
       backoffMillis = wasStable ? RETRY_MILLIS : backoffMillis;
-      changedNanos = System.nanoTime();
+      changedNanos = engine.ticker().nanos();
     }
 
     data.runIf(
@@ -318,7 +319,7 @@ public final class MasterLink {
     state = State.CONNECTING;
     Config config = engine.config();
     try (MasterConnection master =
-        new MasterConnection(current.socket, host, port, config, engine.stats())) {
+        new MasterConnection(current.socket, host, port, config, engine.stats(), engine.ticker())) {
       current.connection = master;
       state = State.HANDSHAKE;
       ServerControl server = engine.serverControl();
@@ -396,7 +397,7 @@ public final class MasterLink {
     engine.sessionRegistry().admit(Long.MAX_VALUE);
     engine.sessionRegistry().opened(session);
     failure = "";
-    changedNanos = System.nanoTime();
+    changedNanos = engine.ticker().nanos();
     engine.role().linkIsUp(true); // first: whoever sees the link up may read
     hasBeenUp = true;
     state = State.CONNECTED;
@@ -405,8 +406,8 @@ public final class MasterLink {
   private void follow(Attempt current, MasterConnection master, Session session)
       throws IOException {
     Backlog backlog = feeds.backlog;
-    Acknowledgements acknowledgements = new Acknowledgements(master, persistence);
-    StreamDelay.Arrivals arrivals = delay.new Arrivals();
+    Acknowledgements acknowledgements = new Acknowledgements(master, persistence, engine.ticker());
+    StreamDelay.Arrivals arrivals = delay.new Arrivals(engine.ticker());
     long offset = backlog.offset();
     master.expectStream();
     try (MasterStream stream =

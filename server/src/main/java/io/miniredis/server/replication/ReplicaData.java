@@ -35,13 +35,14 @@ final class ReplicaData {
   private final SyncSnapshots snapshots;
   private final ReplicaFeeds feeds;
   private final CommandReplay replay;
-  private long nextWarningNanos = System.nanoTime();
+  private long nextWarningNanos;
 
   ReplicaData(Engine engine, DataReplacer replacer, SyncSnapshots snapshots, ReplicaFeeds feeds) {
     this.engine = engine;
     this.replacer = replacer;
     this.snapshots = snapshots;
     this.feeds = feeds;
+    nextWarningNanos = engine.ticker().nanos();
     replay = new CommandReplay(engine);
     replay.followMaster(this::skipsFailure);
   }
@@ -55,8 +56,8 @@ final class ReplicaData {
       return false;
     }
     engine.stats().unexpectedErrors.increment();
-    if (System.nanoTime() - nextWarningNanos >= 0) {
-      nextWarningNanos = System.nanoTime() + WARNING_PERIOD_NANOS;
+    if (engine.ticker().nanos() - nextWarningNanos >= 0) {
+      nextWarningNanos = engine.ticker().nanos() + WARNING_PERIOD_NANOS;
       LOG.warn(
           "== CRITICAL == This replica is sending an error to its master: {} after processing the"
               + " command '{}'. It is skipped, since this replica has changed or evicted keys;"

@@ -3,6 +3,7 @@ package io.miniredis.server.replication;
 import io.miniredis.server.engine.client.OutputSource;
 import io.miniredis.server.engine.client.ReplicaOptions;
 import io.miniredis.server.engine.client.Session;
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.engine.keyspace.ReplicationRole;
 import io.miniredis.server.engine.stats.ServerStats;
 import io.miniredis.server.outbound.RespConnection;
@@ -47,10 +48,11 @@ final class ReplicaFeed implements OutputSource {
 
   final Session session;
   final ReplicaOptions options;
-  final long createdNanos = System.nanoTime();
+  final long createdNanos;
 
   private final boolean knowsPsync;
   private final ServerStats stats;
+  private final Ticker ticker;
   private final Consumer<ReplicaFeed> onChange;
   private final String host;
   private final String name;
@@ -70,7 +72,7 @@ final class ReplicaFeed implements OutputSource {
   private volatile boolean isUnconfirmed; // from the moment of its snapshot until it has the data
   private volatile long acknowledged = -1;
   private volatile long fsynced = -1;
-  private volatile long contactNanos = createdNanos;
+  private volatile long contactNanos;
   private long received; // for the periodic check
 
   // for the event loop
@@ -86,12 +88,16 @@ final class ReplicaFeed implements OutputSource {
       Session session,
       boolean knowsPsync,
       ServerStats stats,
+      Ticker ticker,
       SyncBackoff backoff,
       Consumer<ReplicaFeed> onChange) {
     this.session = session;
     this.options = session.replicaOptions();
     this.knowsPsync = knowsPsync;
     this.stats = stats;
+    this.ticker = ticker;
+    createdNanos = ticker.nanos();
+    contactNanos = createdNanos;
     this.onChange = onChange;
     this.backoff = backoff;
     host = hostOf(session);
@@ -149,7 +155,7 @@ final class ReplicaFeed implements OutputSource {
 
   /** Whether that delay has passed. */
   boolean isDue() {
-    return System.nanoTime() - createdNanos >= TimeUnit.SECONDS.toNanos(delaySeconds);
+    return ticker.nanos() - createdNanos >= TimeUnit.SECONDS.toNanos(delaySeconds);
   }
 
   /** Whether the snapshot that is being written may be its own. */
@@ -181,7 +187,7 @@ final class ReplicaFeed implements OutputSource {
   /** Sends a snapshot, and closes it afterwards. */
   void send(SyncFile file) {
     snapshot.set(file);
-    contactNanos = System.nanoTime();
+    contactNanos = ticker.nanos();
     state = State.SENDS_SNAPSHOT;
     if (isClosed()) {
       releaseSnapshot();
@@ -199,7 +205,7 @@ final class ReplicaFeed implements OutputSource {
   /** Begins a snapshot whose bytes follow by {@link #enqueue}, and end with a mark. */
   void beginDiskless(String mark) {
     isDiskless = true;
-    contactNanos = System.nanoTime();
+    contactNanos = ticker.nanos();
     state = State.SENDS_SNAPSHOT; // first: no newline may follow the header
     enqueue(line("$EOF:" + mark));
   }
@@ -271,7 +277,7 @@ final class ReplicaFeed implements OutputSource {
     if (line != null) {
       queuedBytes.addAndGet(-line.length);
       if (isDiskless) {
-        contactNanos = System.nanoTime();
+        contactNanos = ticker.nanos();
       }
     }
     ByteBuffer bytes = line != null ? ByteBuffer.wrap(line) : next(now);
@@ -306,7 +312,7 @@ final class ReplicaFeed implements OutputSource {
     if (file == null) {
       return null;
     }
-    contactNanos = System.nanoTime();
+    contactNanos = ticker.nanos();
     ByteBuffer buffer = piece;
     if (buffer == null) {
       piece = ByteBuffer.allocate(PIECE);
@@ -372,7 +378,7 @@ final class ReplicaFeed implements OutputSource {
   void acknowledge(long applied, long onDisk) {
     acknowledged = Math.max(acknowledged, applied);
     fsynced = onDisk;
-    contactNanos = System.nanoTime();
+    contactNanos = ticker.nanos();
     if (isUnconfirmed) {
       confirm();
       wake(); // the stream follows a diskless snapshot from here on
@@ -400,7 +406,7 @@ final class ReplicaFeed implements OutputSource {
 
   /** The seconds since the replica has sent anything, or has read a part of its snapshot. */
   long silentSeconds() {
-    return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - contactNanos);
+    return TimeUnit.NANOSECONDS.toSeconds(ticker.nanos() - contactNanos);
   }
 
   /** Whether the replica has been silent for too long. One that loads sends newlines. */
@@ -408,7 +414,7 @@ final class ReplicaFeed implements OutputSource {
     long bytes = session.clientConnection().bytesReceived();
     if (bytes != received) {
       received = bytes;
-      contactNanos = System.nanoTime();
+      contactNanos = ticker.nanos();
     }
     return (state == State.SENDS_SNAPSHOT || (state == State.ONLINE && knowsPsync))
         && silentSeconds() > seconds;
@@ -436,7 +442,7 @@ final class ReplicaFeed implements OutputSource {
   /** As {@link #close}, for a cause that a new full synchronization may meet again. */
   boolean closeAsFailed() {
     if (!isClosed()) {
-      backoff.failed(name, System.nanoTime()); // before the replica can ask again
+      backoff.failed(name, ticker.nanos()); // before the replica can ask again
     }
     return close();
   }

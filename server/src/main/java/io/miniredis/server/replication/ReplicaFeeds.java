@@ -1,6 +1,5 @@
 package io.miniredis.server.replication;
 
-import io.miniredis.backport.Threads;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
@@ -95,10 +94,10 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
       changeLog.betweenUnits(
           () -> {
             writtenOffset = backlog.offset();
-            pingNanos = System.nanoTime();
+            pingNanos = engine.ticker().nanos();
           });
       follows = true;
-      lastReplicaNanos = System.nanoTime();
+      lastReplicaNanos = engine.ticker().nanos();
       engine.follow(this);
     }
   }
@@ -231,7 +230,9 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
     if (!options.snapshotOnly && !options.holdsQueues) {
       refuseIfDataIsBeyondRedis(session);
     }
-    ReplicaFeed feed = new ReplicaFeed(session, id != null, engine.stats(), backoff, this::changed);
+    ReplicaFeed feed =
+        new ReplicaFeed(
+            session, id != null, engine.stats(), engine.ticker(), backoff, this::changed);
     feed.start();
     if (!options.wantsKeys) { // a snapshot with keys waits by itself
       feed.holdUntil(engine.readGate().confirm());
@@ -334,7 +335,7 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
   private void changed(ReplicaFeed feed) {
     if (feed.isClosed()) {
       feeds.updateAndGet(all -> all.stream().filter(other -> other != feed).toList());
-      lastReplicaNanos = System.nanoTime();
+      lastReplicaNanos = engine.ticker().nanos();
     }
     countGoodReplicas();
     fullSync.update();
@@ -468,7 +469,7 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
     if (!backlog.isActive() && feeds.get().isEmpty()) {
       return;
     }
-    long now = System.nanoTime();
+    long now = engine.ticker().nanos();
     changeLog.betweenUnits(
         () -> {
           dropLagging();
@@ -479,7 +480,10 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
     countGoodReplicas();
     releaseWaiters();
     if (hasExpired()) {
-      Threads.startDaemon("mini-redis-sync", () -> engine.shards().exclusively(this::expire));
+      engine
+          .scheduler()
+          .background("mini-redis-sync")
+          .execute(() -> engine.shards().exclusively(this::expire));
     }
   }
 
@@ -516,7 +520,7 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
         && ttl > 0
         && feeds.get().isEmpty()
         && !engine.busy().isRunning()
-        && (System.nanoTime() - lastReplicaNanos) / NANOS_PER_SECOND >= ttl;
+        && (engine.ticker().nanos() - lastReplicaNanos) / NANOS_PER_SECOND >= ttl;
   }
 
   private void expire() {

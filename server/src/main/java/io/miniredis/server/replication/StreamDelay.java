@@ -1,5 +1,6 @@
 package io.miniredis.server.replication;
 
+import io.miniredis.server.engine.clock.Ticker;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -32,12 +33,17 @@ public final class StreamDelay {
   /** The times at which the bytes of one connection have arrived. For one thread. */
   final class Arrivals {
     private final Deque<Arrival> waiting = new ArrayDeque<>();
+    private final Ticker ticker;
     private long received;
     private long due;
 
+    Arrivals(Ticker ticker) {
+      this.ticker = ticker;
+    }
+
     /** Notes the offset that has arrived by now, and returns the one that may be applied. */
     long due(long offset) {
-      long now = System.nanoTime();
+      long now = ticker.nanos();
       if (offset > received) {
         received = offset;
         waiting.add(new Arrival(now, offset));

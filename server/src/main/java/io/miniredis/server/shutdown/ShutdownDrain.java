@@ -3,6 +3,7 @@ package io.miniredis.server.shutdown;
 import io.miniredis.server.engine.client.PausedCommands;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.client.SessionRegistry;
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.engine.keyspace.BusyScript;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -22,16 +23,19 @@ final class ShutdownDrain {
   private final PausedCommands pausedCommands;
   private final BusyScript busy;
   private final List<Executor> loops;
+  private final Ticker ticker;
 
   ShutdownDrain(
       SessionRegistry sessionRegistry,
       PausedCommands pausedCommands,
       BusyScript busy,
-      List<Executor> loops) {
+      List<Executor> loops,
+      Ticker ticker) {
     this.sessionRegistry = sessionRegistry;
     this.pausedCommands = pausedCommands;
     this.busy = busy;
     this.loops = loops;
+    this.ticker = ticker;
   }
 
   /**
@@ -40,17 +44,17 @@ final class ShutdownDrain {
    * @return false if the script has written and still runs: half of its changes must not be saved
    */
   boolean script(long millis) {
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    long deadline = ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(millis);
     boolean killed = false;
     while (busy.isRunning()) {
-      if (System.nanoTime() - deadline >= 0) {
+      if (ticker.nanos() - deadline >= 0) {
         if (killed || busy.hasWritten()) {
           return !busy.hasWritten();
         }
         killed = true;
         busy.kill(BusyScript.Kind.SCRIPT);
         busy.kill(BusyScript.Kind.FUNCTION);
-        deadline = System.nanoTime() + IDLE_NANOS;
+        deadline = ticker.nanos() + IDLE_NANOS;
       }
       pause();
     }
@@ -62,11 +66,11 @@ final class ShutdownDrain {
    * all replies are sent, or no client reads any more.
    */
   void commands(long millis) {
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    long deadline = ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(millis);
     pausedCommands.begin(Long.MAX_VALUE, false);
     CountDownLatch idle = whenLoopsAreIdle();
     try {
-      if (idle.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+      if (idle.await(deadline - ticker.nanos(), TimeUnit.NANOSECONDS)) {
         replies(deadline);
       }
     } catch (InterruptedException e) {
@@ -89,13 +93,13 @@ final class ShutdownDrain {
 
   private void replies(long deadline) {
     long last = unsentReplyBytes();
-    long since = System.nanoTime();
-    while (last > 0 && System.nanoTime() - deadline < 0 && System.nanoTime() - since < IDLE_NANOS) {
+    long since = ticker.nanos();
+    while (last > 0 && ticker.nanos() - deadline < 0 && ticker.nanos() - since < IDLE_NANOS) {
       pause();
       long now = unsentReplyBytes();
       if (now != last) {
         last = now;
-        since = System.nanoTime();
+        since = ticker.nanos();
       }
     }
   }

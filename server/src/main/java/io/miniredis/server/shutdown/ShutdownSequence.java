@@ -68,7 +68,11 @@ public final class ShutdownSequence {
     this.replicas = parts.replication().feeds();
     this.shutdownDrain =
         new ShutdownDrain(
-            engine.sessionRegistry(), engine.pausedCommands(), engine.busy(), network.eventLoops());
+            engine.sessionRegistry(),
+            engine.pausedCommands(),
+            engine.busy(),
+            network.eventLoops(),
+            engine.ticker());
   }
 
   /** Registers an action that runs after everything else has stopped. */
@@ -103,7 +107,7 @@ public final class ShutdownSequence {
     ReplicaWait wait = waiting.get();
     return wait == null
         ? -1
-        : Math.max(0, TimeUnit.NANOSECONDS.toMillis(wait.deadline - System.nanoTime()));
+        : Math.max(0, TimeUnit.NANOSECONDS.toMillis(wait.deadline - engine.ticker().nanos()));
   }
 
   /** Cancels a shutdown that waits for replicas; false if there is none. */
@@ -127,7 +131,7 @@ public final class ShutdownSequence {
    * @return false if the shutdown was aborted
    */
   private boolean awaitReplicas(Collection<String> options) {
-    long begin = System.nanoTime();
+    long begin = engine.ticker().nanos();
     long timeout = TimeUnit.SECONDS.toNanos(engine.config().integer(Settings.SHUTDOWN_TIMEOUT));
     if (options.contains("now") || timeout == 0 || replicas.isEmpty()) {
       return true;
@@ -159,9 +163,9 @@ public final class ShutdownSequence {
         (engine.busy().isOn() ? !awaitsScript : idle.getCount() == 0) && replicas.askIfInSync();
   }
 
-  private static boolean await(BooleanSupplier condition, long deadline) {
+  private boolean await(BooleanSupplier condition, long deadline) {
     while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - deadline >= 0) {
+      if (engine.ticker().nanos() - deadline >= 0) {
         return false;
       }
       ShutdownDrain.pause();
@@ -177,7 +181,7 @@ public final class ShutdownSequence {
     Attempt(boolean hasTime) {
       long seconds = hasTime ? engine.config().integer(Settings.SHUTDOWN_TIMEOUT) : 0;
       millis = Math.max(MIN_MILLIS, TimeUnit.SECONDS.toMillis(seconds));
-      deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+      deadline = engine.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
     /** The time that a script or a command may take. */
@@ -189,7 +193,7 @@ public final class ShutdownSequence {
     long diskTimeoutMillis() {
       return Math.max(
           millis / PARTS,
-          TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()) - THREADS_MILLIS);
+          TimeUnit.NANOSECONDS.toMillis(deadline - engine.ticker().nanos()) - THREADS_MILLIS);
     }
 
     Outcome end(boolean quiet, boolean stuck) {
@@ -229,7 +233,7 @@ public final class ShutdownSequence {
       engine.pausedCommands().pauseWritesForShutdown(true);
       await(
           replicasAreInSync(false),
-          System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_MILLIS));
+          engine.ticker().nanos() + TimeUnit.MILLISECONDS.toNanos(CLOSE_MILLIS));
     }
     return drainAndEnd(new Attempt(true));
   }

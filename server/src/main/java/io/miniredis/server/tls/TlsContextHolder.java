@@ -1,9 +1,9 @@
 package io.miniredis.server.tls;
 
-import io.miniredis.backport.Threads;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.settings.ConfigException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -104,7 +104,7 @@ public final class TlsContextHolder {
    * Starts a check of the files if {@code tls-auto-reload-interval} has passed. It does not block.
    * One thread calls it periodically.
    */
-  public void reloadIfDue(long nanos) {
+  public void reloadIfDue(long nanos, Scheduler scheduler) {
     int seconds = config.integer(Settings.TLS_AUTO_RELOAD_INTERVAL);
     if (seconds == 0 || reloading || loaded.get() == null) {
       return;
@@ -112,7 +112,7 @@ public final class TlsContextHolder {
     if (checkedNanos == null || nanos - checkedNanos >= TimeUnit.SECONDS.toNanos(seconds)) {
       checkedNanos = nanos;
       reloading = true;
-      Threads.daemons("mini-redis-tls-reload").newThread(this::reloadIfChanged).start();
+      scheduler.background("mini-redis-tls-reload").execute(this::reloadIfChanged);
     }
   }
 

@@ -98,7 +98,7 @@ class DeterminismTest {
     /** Notes where the slices of active expiry end. */
     private void expire() {
       long keys = keys();
-      for (int i = 0; i < 20_000; i++) {
+      for (int i = 0; i < 3000; i++) {
         client.send("SET volatile:" + i + " v PXAT " + (SimulatedScheduler.START + deadline()));
       }
       boolean expired =

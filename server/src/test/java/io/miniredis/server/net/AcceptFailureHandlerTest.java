@@ -2,6 +2,7 @@ package io.miniredis.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.testing.TestLogs;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class AcceptFailureHandlerTest {
   @Test
   void failuresPauseAcceptingAndAreLoggedOnce() {
-    EmbeddedChannel listener = new EmbeddedChannel(new AcceptFailureHandler());
+    EmbeddedChannel listener = new EmbeddedChannel(new AcceptFailureHandler(Scheduler.system()));
     listener.freezeTime();
     TestLogs.takeWarnings();
 

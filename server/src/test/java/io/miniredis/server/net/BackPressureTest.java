@@ -159,6 +159,7 @@ class BackPressureTest {
         "the pipeline is sent",
         () -> {
           server.advance(Duration.ofSeconds(1));
+          server.tick();
           return !writer.isAlive();
         });
     for (int i = 0; i < commands; i++) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.testing.TestServer;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,15 +20,9 @@ class KeepAliveTest {
       var session = server.engine().sessionRegistry().all().iterator().next();
       Channel channel = ((Connection) session.clientConnection()).channel;
 
-      var later =
-          channel
-              .eventLoop()
-              .schedule(
-                  () -> channel.config().getOption(ChannelOption.SO_KEEPALIVE),
-                  KeepAlive.DELAY_MILLIS,
-                  TimeUnit.MILLISECONDS);
+      server.skip(Duration.ofMillis(KeepAlive.DELAY_MILLIS));
 
-      assertThat(later.get()).isEqualTo(probed);
+      assertThat(channel.config().getOption(ChannelOption.SO_KEEPALIVE)).isEqualTo(probed);
     }
   }
 }

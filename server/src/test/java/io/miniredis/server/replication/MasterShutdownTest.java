@@ -152,13 +152,16 @@ class MasterShutdownTest extends ReplicationTestBase {
   }
 
   @Test
-  @Tag("slow")
   void itEndsAtTheTimeout() {
-    MiniRedis master = server("shutdown-timeout 1");
+    MiniRedis master = server(PATIENT, "repl-timeout 6000");
     laggingReplicaOf(master);
+    TestClient stopper = client(master);
+    stopper.write("SHUTDOWN", "FORCE");
+    awaitWaiting(master);
 
-    assertThat(run(master, "SHUTDOWN FORCE")).isEqualTo("closed");
+    skipTime(Duration.ofSeconds(600));
 
+    assertThat(stopper.read()).isEqualTo("closed");
     assertThat(laggingLines()).hasSize(1);
   }
 

@@ -9,7 +9,6 @@ import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -121,7 +120,7 @@ class ReplicaFeedsTest extends ReplicationTestBase {
     assertThat(run(replica, "GET k")).isEqualTo("v");
 
     replica.close();
-    Await.patiently("writes are refused", () -> run(master, "SET k v").startsWith("-NOREPLICAS"));
+    skipTimeUntil("writes are refused", () -> run(master, "SET k v").startsWith("-NOREPLICAS"));
   }
 
   @Test
@@ -130,7 +129,8 @@ class ReplicaFeedsTest extends ReplicationTestBase {
     foreignReplica(master); // it acknowledges nothing
     Await.patiently("writes are refused", () -> run(master, "SET k v").startsWith("-NOREPLICAS"));
 
-    assertThat(run(master, "CONFIG SET min-replicas-max-lag 600", "SET k v")).isEqualTo("+OK");
+    assertThat(run(master, "CONFIG SET min-replicas-max-lag 2000000000", "SET k v"))
+        .isEqualTo("+OK");
     assertThat(run(master, "CONFIG SET min-replicas-max-lag 1", "SET k v"))
         .startsWith("-NOREPLICAS");
   }
@@ -260,12 +260,12 @@ class ReplicaFeedsTest extends ReplicationTestBase {
 
   @Test
   void aSilentReplicaTimesOutAndThenTheBacklogEnds() {
-    MiniRedis master = server("repl-timeout 1", "repl-backlog-ttl 1");
+    MiniRedis master = server();
     TestClient replica = foreignReplica(master);
 
-    replica.timeout(Duration.ofMinutes(1)).readToEnd();
+    skipTimeUntil("the backlog ends", () -> info(master, "repl_backlog_active").equals("0"));
 
-    awaitInfo(master, "repl_backlog_active", "0");
+    replica.readToEnd();
   }
 
   @Test

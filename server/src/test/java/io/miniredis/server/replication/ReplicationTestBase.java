@@ -2,15 +2,19 @@ package io.miniredis.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.EngineAccess;
 import io.miniredis.server.MiniRedis;
+import io.miniredis.server.engine.clock.SkippingScheduler;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -19,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 /** Starts servers and clients for a test, and closes them after it. */
 abstract class ReplicationTestBase {
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+  private final SkippingScheduler scheduler = new SkippingScheduler(true);
 
   @AfterEach
   void closeAll() throws Exception {
@@ -44,7 +49,22 @@ abstract class ReplicationTestBase {
   }
 
   MiniRedis server(String... settings) {
-    return closing(builder(settings).start());
+    return closing(EngineAccess.scheduler(builder(settings), scheduler).start());
+  }
+
+  /** Advances the ticker of each {@link #server}. */
+  void skipTime(Duration time) {
+    scheduler.skip(time);
+  }
+
+  /** Skips time, a minute at a time, until a timeout has had its effect. */
+  void skipTimeUntil(String description, BooleanSupplier condition) {
+    Await.until(
+        description,
+        () -> {
+          skipTime(Duration.ofMinutes(1));
+          return condition.getAsBoolean();
+        });
   }
 
   MiniRedis replicaOf(MiniRedis master, String... settings) {

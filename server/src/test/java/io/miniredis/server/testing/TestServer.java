@@ -6,6 +6,7 @@ import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.EngineInvariants;
 import io.miniredis.server.engine.clock.ManualClock;
+import io.miniredis.server.engine.clock.SkippingScheduler;
 import io.miniredis.server.faults.Faults;
 import io.miniredis.server.net.NetworkServer;
 import io.miniredis.testkit.TestClient;
@@ -21,7 +22,8 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A server on a free port, with one event loop and a clock that only advances on demand.
+ * A server on a free port, with one event loop. Its clock advances and its cron ticks only on
+ * demand.
  *
  * <p>As an extension in a field, it starts before each test and ends after it:
  *
@@ -45,6 +47,7 @@ public final class TestServer implements BeforeEachCallback, AfterEachCallback, 
   private final List<String> settings;
   private final List<TestClient> clients = new ArrayList<>();
   private ManualClock clock = new ManualClock(START);
+  private SkippingScheduler scheduler = new SkippingScheduler(false);
   private long heapLimit; // 0 for the default
   private MiniRedis server;
 
@@ -59,15 +62,20 @@ public final class TestServer implements BeforeEachCallback, AfterEachCallback, 
     this.settings = List.of(settings);
   }
 
-  /** Sets the server's {@link MiniRedis.Builder#heapLimit}, before it starts. */
+  /**
+   * Sets the server's {@link MiniRedis.Builder#heapLimit}, before it starts. Its cron then ticks in
+   * real time, since a full heap needs its accounting and eviction.
+   */
   public TestServer heapLimit(long bytes) {
     heapLimit = bytes;
+    scheduler = new SkippingScheduler(true);
     return this;
   }
 
   public TestServer start() {
     clock = new ManualClock(START);
     MiniRedis.Builder builder = MiniRedis.builder().port(0).clock(clock).config("io-threads", "1");
+    EngineAccess.scheduler(builder, scheduler);
     for (String line : settings) {
       String[] words = line.split(" ");
       if (line.equals("tls-port free")) {
@@ -139,12 +147,19 @@ public final class TestServer implements BeforeEachCallback, AfterEachCallback, 
     return clock;
   }
 
-  /**
-   * Advances the clock only. The periodic work still runs in real time, so it may remove an expired
-   * key at any moment: see {@link #activeExpiry}.
-   */
+  /** Advances the data's clock only. Expired keys exist until they are accessed, or a tick. */
   public void advance(Duration time) {
     clock.advance(time);
+  }
+
+  /**
+   * Advances the ticker of timeouts and retries, but not the data's clock. Returns when the event
+   * loop has run the timers that are due then, and one tick of all periodic work.
+   */
+  public void skip(Duration time) {
+    scheduler.skip(time);
+    network().eventLoops().getFirst().execute(network().cron()::tick);
+    network().awaitQuiescence();
   }
 
   /** Turns active expiry on or off. Without it, expired keys exist until they are accessed. */

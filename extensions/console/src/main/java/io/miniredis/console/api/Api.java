@@ -21,15 +21,18 @@ public final class Api {
   }
 
   private final ConsoleServer server;
-  private final SignIns signIns = new SignIns();
+  private final SignIns signIns;
   private final RequestLimits limits = new RequestLimits();
-  private final SignInThrottle throttle = new SignInThrottle(System::nanoTime);
-  private final Terminals terminals = new Terminals(throttle);
+  private final SignInThrottle throttle;
+  private final Terminals terminals;
   private final DeploymentHealth health;
   private final Map<String, Handler> handlers;
 
   public Api(ConsoleServer server) {
     this.server = server;
+    signIns = new SignIns(server.ticker());
+    throttle = new SignInThrottle(server.ticker()::nanos);
+    terminals = new Terminals(throttle);
     health = new DeploymentHealth(server.nodes());
     handlers =
         Map.ofEntries(

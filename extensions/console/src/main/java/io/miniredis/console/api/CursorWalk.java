@@ -2,6 +2,7 @@ package io.miniredis.console.api;
 
 import io.miniredis.console.http.Refusal;
 import io.miniredis.console.http.RequestMemory;
+import io.miniredis.server.engine.clock.Ticker;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -44,7 +45,8 @@ final class CursorWalk {
    */
   static void run(UserRequest request, Function<String, List<String>> step, Visitor visitor)
       throws IOException {
-    long lastReport = System.nanoTime();
+    Ticker ticker = request.exchange().ticker();
+    long lastReport = ticker.nanos();
     RequestMemory.Share memory = request.exchange().memory().newShare();
     String cursor = "0";
     do {
@@ -55,9 +57,9 @@ final class CursorWalk {
       cursor = page.get(0).text();
       visitor.visit(page.get(1).elements());
       memory.resize(visitor.heapBytes());
-      if (System.nanoTime() - lastReport > REPORT_NANOS) {
+      if (ticker.nanos() - lastReport > REPORT_NANOS) {
         request.exchange().emit(report(request, visitor));
-        lastReport = System.nanoTime();
+        lastReport = ticker.nanos();
       }
     } while (!cursor.equals("0") && !visitor.hasStopped());
     Map<String, Object> result = report(request, visitor);

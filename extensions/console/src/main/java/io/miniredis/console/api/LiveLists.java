@@ -3,6 +3,7 @@ package io.miniredis.console.api;
 import io.miniredis.console.http.RequestMemory;
 import io.miniredis.server.console.ConsolePermissions;
 import io.miniredis.server.console.ConsoleServer;
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.engine.journal.RecordedCommand;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -96,13 +97,14 @@ final class LiveLists {
       throws IOException {
     request.exchange().emit(Map.of("entries", List.of(), "skipped", 0));
     RequestMemory.Share memory = request.exchange().memory().newShare();
+    Ticker ticker = request.exchange().ticker();
     while (true) {
       Deque<Object> entries = new ArrayDeque<>();
       long bytes = 0;
       memory.resize(0);
       long skipped = 0;
-      long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(BATCH_MILLIS);
-      while (System.nanoTime() - end < 0) {
+      long end = ticker.nanos() + TimeUnit.MILLISECONDS.toNanos(BATCH_MILLIS);
+      while (ticker.nanos() - end < 0) {
         RespValue message = request.client().poll(BATCH_MILLIS);
         Object entry = message == null ? null : toEntry.apply(message);
         if (entry != null) {

@@ -2,6 +2,7 @@ package io.miniredis.console.api;
 
 import io.miniredis.console.api.UserClient.Credentials;
 import io.miniredis.console.http.Refusal;
+import io.miniredis.server.engine.clock.Ticker;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -25,6 +26,11 @@ final class SignIns {
 
   private final SecureRandom random = new SecureRandom();
   private final Map<String, SignIn> byToken = new LinkedHashMap<>(16, 0.75f, true);
+  private final Ticker ticker;
+
+  SignIns(Ticker ticker) {
+    this.ticker = ticker;
+  }
 
   /** Returns a new token. An old one may end for it. */
   synchronized String add(Credentials credentials) {
@@ -34,7 +40,7 @@ final class SignIns {
     byte[] bytes = new byte[32];
     random.nextBytes(bytes);
     String token = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
-    byToken.put(token, new SignIn(credentials, System.nanoTime()));
+    byToken.put(token, new SignIn(credentials, ticker.nanos()));
     return token;
   }
 
@@ -44,7 +50,7 @@ final class SignIns {
    * @throws Refusal if the token is unknown
    */
   synchronized Credentials use(String token) {
-    long now = System.nanoTime();
+    long now = ticker.nanos();
     byToken.values().removeIf(signIn -> now - signIn.lastUse > MAX_IDLE_NANOS);
     SignIn signIn = byToken.get(token);
     if (signIn == null) {

@@ -2,6 +2,7 @@ package io.miniredis.console.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.http.HttpExchange;
 import java.io.BufferedWriter;
 import java.io.ByteArrayOutputStream;
@@ -35,13 +36,14 @@ public final class Exchange {
   private final HttpExchange http;
   private final InetSocketAddress peer;
   private final RequestThreads threads;
+  private final Ticker ticker;
   private final RequestMemory memory;
   private final RequestMemory.Share bodyMemory;
   private Runnable check = () -> {};
   private ByteArrayOutputStream body = new ByteArrayOutputStream();
   private boolean authenticated;
   private @Nullable OutputStream stream; // once the response has begun
-  private long lastWrite = System.nanoTime();
+  private long lastWrite;
 
   /** Wraps a request, and sets the headers that every response has. */
   public Exchange(
@@ -49,12 +51,15 @@ public final class Exchange {
       InetSocketAddress peer,
       RequestThreads threads,
       RequestMemory memory,
+      Ticker ticker,
       String contentSecurityPolicy) {
     this.memory = memory;
     this.bodyMemory = memory.newShare();
     this.http = http;
     this.peer = peer;
     this.threads = threads;
+    this.ticker = ticker;
+    lastWrite = ticker.nanos();
     http.setHeader("Content-Security-Policy", contentSecurityPolicy);
     http.setHeader("Cache-Control", "no-store");
     http.setHeader("X-Content-Type-Options", "nosniff");
@@ -188,12 +193,17 @@ public final class Exchange {
     writeLine(event);
   }
 
+  /** The time of timeouts and periodic reports. */
+  public Ticker ticker() {
+    return ticker;
+  }
+
   /**
    * Sends an empty line if the stream was silent for a second. That keeps proxies from closing it,
    * and fails once the browser has left.
    */
   public void keepAlive() throws IOException {
-    if (System.nanoTime() - lastWrite > HEARTBEAT_NANOS) {
+    if (ticker.nanos() - lastWrite > HEARTBEAT_NANOS) {
       writeLine(null);
     }
   }
@@ -219,7 +229,7 @@ public final class Exchange {
       JsonWriter.write(value, out);
     }
     out.append(end).flush();
-    lastWrite = System.nanoTime();
+    lastWrite = ticker.nanos();
     threads.progress();
   }
 }

@@ -1,6 +1,7 @@
 package io.miniredis.console.http;
 
 import io.miniredis.server.console.ConsoleMemory;
+import io.miniredis.server.engine.clock.Ticker;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -38,11 +39,13 @@ public final class RequestMemory implements AutoCloseable {
   }
 
   private final ConsoleMemory account;
+  private final Ticker ticker;
   private long used;
   private long reserved;
 
-  public RequestMemory(ConsoleMemory account) {
+  public RequestMemory(ConsoleMemory account, Ticker ticker) {
     this.account = account;
+    this.ticker = ticker;
   }
 
   public Share newShare() {
@@ -66,10 +69,10 @@ public final class RequestMemory implements AutoCloseable {
   }
 
   private void reserve(long bytes) {
-    long start = System.nanoTime();
+    long start = ticker.nanos();
     while (!account.tryReserve(bytes)) {
       if (reserved > MAX_BYTES_WHILE_WAITING
-          || System.nanoTime() - start > MAX_WAIT_NANOS
+          || ticker.nanos() - start > MAX_WAIT_NANOS
           || Thread.currentThread().isInterrupted()) {
         throw new Refusal(
             503,

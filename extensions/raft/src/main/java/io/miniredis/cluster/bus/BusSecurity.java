@@ -6,6 +6,7 @@ import io.miniredis.server.cluster.spi.BusAccess;
 import io.miniredis.server.cluster.spi.BusSecrets;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.settings.ConfigException;
 import io.miniredis.server.tls.TlsContext;
 import io.miniredis.server.tls.TlsContextHolder;
@@ -77,7 +78,7 @@ final class BusSecurity implements BusAccess {
 
   void reloadTlsIfDue(long nanos) {
     if (tls != null) {
-      tls.reloadIfDue(nanos);
+      tls.reloadIfDue(nanos, Scheduler.system());
     }
   }
 

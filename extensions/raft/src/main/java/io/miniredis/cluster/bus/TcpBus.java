@@ -10,6 +10,8 @@ import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.clock.Scheduler;
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.net.AcceptFailureHandler;
 import io.miniredis.server.net.preauth.PreAuthGuard;
 import io.netty.bootstrap.Bootstrap;
@@ -79,7 +81,8 @@ public final class TcpBus implements ClusterBus {
       new ConcurrentHashMap<>();
   private final Map<Route, OutboundLink> links = new HashMap<>();
   private final Set<OutboundLink> draining = new HashSet<>(); // already replaced in links
-  private volatile PreAuthBudget budget = new PreAuthBudget(0); // until it shares a server's
+  private volatile PreAuthBudget budget =
+      PreAuthBudget.of(0, Ticker.system()); // until it shares a server's
   private @Nullable Renewal renewal; // of the bus thread
   private volatile Consumer<NodeAddress> disconnectListener = node -> {};
   private volatile boolean quarantined = true;
@@ -139,7 +142,7 @@ public final class TcpBus implements ClusterBus {
         new ServerBootstrap()
             .group(loop)
             .channel(NioServerSocketChannel.class)
-            .handler(new AcceptFailureHandler())
+            .handler(new AcceptFailureHandler(Scheduler.system()))
             .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childHandler(pipeline(this::accept))
             .bind(address)

@@ -11,6 +11,7 @@ import io.miniredis.server.cluster.spi.BusSecrets;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.clock.Ticker;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -222,7 +223,7 @@ class TcpBusTest {
 
   @Test
   void silentStrangersHoldFewDescriptorsAndLockNoNodeOut() throws IOException {
-    PreAuthBudget budget = new PreAuthBudget(0);
+    PreAuthBudget budget = PreAuthBudget.of(0, Ticker.system());
     budget.limitConnections(() -> 8);
     echo(address, secret("same")).share(budget);
     List<Socket> strangers = new ArrayList<>();

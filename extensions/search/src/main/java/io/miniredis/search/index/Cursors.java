@@ -10,7 +10,6 @@ import io.miniredis.server.engine.spec.CommandError;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /** The open cursors of a server. Commands and the cron use them from different threads. */
@@ -147,7 +146,8 @@ public final class Cursors {
 
   /** Ids are random, so that one from before a restart finds no other client's cursor. */
   private synchronized long unusedId() {
-    return ThreadLocalRandom.current()
+    return engine
+        .entropy()
         .longs(1, MAX_ID)
         .filter(id -> !byId.containsKey(id))
         .findFirst()

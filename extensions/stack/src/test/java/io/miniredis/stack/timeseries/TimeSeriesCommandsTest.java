@@ -161,6 +161,7 @@ class TimeSeriesCommandsTest extends TranscriptTest {
     TestClient reader = waiter("TS.READ k - BLOCK 1000 5");
     send("TS.ADD k 1 1");
     server.advance(Duration.ofSeconds(2));
+    server.tick();
     assertThat(reader.read()).isEqualTo("[[:1 +1]]");
   }
 

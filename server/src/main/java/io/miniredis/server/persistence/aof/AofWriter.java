@@ -7,6 +7,7 @@ import io.miniredis.server.config.type.AppendFsync;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.memory.MemoryShare;
 import io.miniredis.server.engine.stats.SlowCommandRecorder;
@@ -97,6 +98,7 @@ final class AofWriter implements ChangeLog.Follower {
   private final ChangeLog changeLog;
   private final SlowCommandRecorder slowCommandRecorder;
   private final Clock clock;
+  private final Ticker ticker;
   private final Owner owner;
   private final long maxPending; // bytes at which writes wait
   private final DebugSwitches debug;
@@ -153,6 +155,7 @@ final class AofWriter implements ChangeLog.Follower {
   AofWriter(
       Config config,
       Clock clock,
+      Ticker ticker,
       ChangeLog changeLog,
       SlowCommandRecorder slowCommandRecorder,
       MemoryBudget memory,
@@ -165,6 +168,7 @@ final class AofWriter implements ChangeLog.Follower {
     this.changeLog = changeLog;
     this.slowCommandRecorder = slowCommandRecorder;
     this.clock = clock;
+    this.ticker = ticker;
     this.owner = owner;
     maxPending =
         Math.min(MAX_PENDING_BYTES, memory.share(MemoryShare.CHANGE_LOG) / 2); // see heapBytes
@@ -348,12 +352,12 @@ final class AofWriter implements ChangeLog.Follower {
     long wanted = appended;
     wantedDurable = wanted;
     wake();
-    long begin = System.nanoTime(); // a test's clock may be frozen
+    long begin = ticker.nanos();
     while (durable < wanted
         && failure() == null
         && !closing
         && !defersFsync()
-        && System.nanoTime() - begin < MAX_UNSAFE_NANOS) {
+        && ticker.nanos() - begin < MAX_UNSAFE_NANOS) {
       LockSupport.parkNanos(PAUSE_NANOS);
     }
     return syncedFile >= firstNeededFile ? syncedBytes : 0;

@@ -155,6 +155,7 @@ public final class AppendOnlyFile {
         new AofWriter(
             engine.config(),
             engine.clock(),
+            engine.ticker(),
             engine.changeLog(),
             engine.slowCommandRecorder(),
             engine.memory(),
@@ -217,6 +218,7 @@ public final class AppendOnlyFile {
         new AofWriter(
             engine.config(),
             engine.clock(),
+            engine.ticker(),
             engine.changeLog(),
             engine.slowCommandRecorder(),
             engine.memory(),

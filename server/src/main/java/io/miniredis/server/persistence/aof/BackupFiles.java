@@ -48,6 +48,7 @@ public final class BackupFiles {
         new AofWriter(
             engine.config(),
             engine.clock(),
+            engine.ticker(),
             engine.changeLog(),
             engine.slowCommandRecorder(),
             engine.memory(),

@@ -209,6 +209,7 @@ class MigrateTest {
     assertThat(there.send("DBSIZE")).isEqualTo(":20");
     assertThat(client.send("INFO", "stats")).contains("migrate_cached_sockets:1");
     server.advance(Duration.ofSeconds(10));
+    server.tick();
     Await.until("it is closed", () -> other.engine().sessionRegistry().count() == 1);
   }
 

@@ -211,6 +211,7 @@ class KeyspaceNotificationsTest {
     listener.send("SUBSCRIBE", "__subkeyspace@0__:h");
 
     server.advance(Duration.ofSeconds(1));
+    server.tick();
 
     assertThat(read(listener)).isEqualTo("[message __subkeyspace@0__:h hexpired|1:a,2:bb]");
   }

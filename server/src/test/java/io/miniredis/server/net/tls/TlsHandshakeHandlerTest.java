@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.admission.PreAuthBudget;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.testing.TestCertificates;
 import io.miniredis.server.testing.TestCertificates.Issued;
 import io.miniredis.server.tls.TlsContext;
@@ -32,7 +33,7 @@ class TlsHandshakeHandlerTest {
   @TempDir private Path directory;
   private TestCertificates authority;
   private TlsContext context;
-  private final PreAuthBudget budget = new PreAuthBudget(0);
+  private final PreAuthBudget budget = PreAuthBudget.of(0, Ticker.system());
   private final List<String> refused = new ArrayList<>();
   private final TlsHandshakes handshakes =
       new TlsHandshakes(budget, (channel, why) -> refused.add(why));

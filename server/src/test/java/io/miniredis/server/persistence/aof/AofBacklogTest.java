@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.persistence.disk.DiscardingAppender;
 import io.miniredis.testkit.Await;
 import java.io.IOException;
@@ -36,6 +37,7 @@ class AofBacklogTest {
         new AofWriter(
             local.engine.config(),
             local.engine.clock(),
+            Ticker.system(),
             local.engine.changeLog(),
             local.engine.slowCommandRecorder(),
             local.engine.memory(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.AppendFsync;
 import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.persistence.disk.DiscardingAppender;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
@@ -28,6 +29,7 @@ class AofWriterTest {
       return new AofWriter(
           local.engine.config(),
           local.engine.clock(),
+          Ticker.system(),
           local.engine.changeLog(),
           local.engine.slowCommandRecorder(),
           local.engine.memory(),
