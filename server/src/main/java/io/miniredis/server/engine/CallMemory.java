@@ -7,6 +7,7 @@ import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.memory.MemoryLimiter;
 import io.miniredis.server.engine.memory.MemoryUse;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.value.HeapReservation;
 
 /**
@@ -85,20 +86,18 @@ public final class CallMemory {
   }
 
   /**
-   * Admits state that the client keeps for each argument, such as a watched key.
+   * Admits state that the client keeps for each argument, such as a watched key. Subscriptions also
+   * count for {@code maxmemory}.
    *
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
   public void admitClientState(int bytesPerArgument) {
+    if (keys.spec.group() == CommandGroup.PUBSUB) {
+      limiter.admission().admitSubscriptions(keys.args);
+    }
     limiter
         .admission()
         .admitClientState(keys.args.bytes() + (long) bytesPerArgument * keys.args.argc());
-  }
-
-  /** As {@link #admitClientState}, for subscriptions, which also count for {@code maxmemory}. */
-  public void admitSubscriptions(int bytesPerArgument) {
-    limiter.admission().admitSubscriptions(keys.args);
-    admitClientState(bytesPerArgument);
   }
 
   /**

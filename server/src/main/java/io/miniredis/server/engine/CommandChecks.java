@@ -18,7 +18,7 @@ import io.miniredis.server.engine.memory.CommandAdmission;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.memory.MemoryCredit;
 import io.miniredis.server.engine.memory.MemoryLimiter;
-import io.miniredis.server.engine.memory.SnapshotLimiter;
+import io.miniredis.server.engine.memory.MemoryWaits;
 import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
@@ -47,7 +47,7 @@ public final class CommandChecks {
   private final BusyScript busy;
   private final WriteRefusal writeRefusal;
   private final PausedCommands pausedCommands;
-  private final SnapshotLimiter snapshots;
+  private final MemoryWaits memoryWaits;
   private final ClientSideCaching clientSideCaching;
   private final Supplier<ClusterGate> gateFactory;
   private final ServerConditions conditions;
@@ -67,7 +67,6 @@ public final class CommandChecks {
       BusyScript busy,
       WriteRefusal writeRefusal,
       PausedCommands pausedCommands,
-      SnapshotLimiter snapshots,
       ClientSideCaching clientSideCaching,
       Supplier<ClusterGate> gateFactory) {
     credit = memory.credit();
@@ -77,7 +76,7 @@ public final class CommandChecks {
     this.busy = busy;
     this.writeRefusal = writeRefusal;
     this.pausedCommands = pausedCommands;
-    this.snapshots = snapshots;
+    memoryWaits = memory.waits();
     this.clientSideCaching = clientSideCaching;
     this.gateFactory = gateFactory;
     conditions = parts.conditions();
@@ -214,39 +213,19 @@ public final class CommandChecks {
         || (changes.isOverloaded()
             && mayWrite(session, row, call)
             && pausedCommands.holdWhile(session, HoldReason.CHANGE_LOG, changes::isOverloaded))
-        || (conditions.has(ServerConditions.SNAPSHOT | ServerConditions.SNAPSHOT_LAGS)
+        || (conditions.has(ServerConditions.SNAPSHOT_LAGS)
             && mayWrite(session, row, call)
-            && isHeldBySnapshot(session, row.spec, call.bytes()));
+            && isHeldBySnapshot(session, row.spec));
   }
 
   /** A script or a transaction may change any key, and cannot wait once it has begun. */
-  private boolean isHeldBySnapshot(Session session, CommandSpec spec, int bytes) {
-    if (conditions.has(ServerConditions.SNAPSHOT_LAGS)) {
-      snapshots.relieve(admission);
-      boolean isUnit =
-          session.isInTransaction()
-              ? spec.locks() == CommandSpec.Locks.TRANSACTION
-              : spec.runsScripts;
-      if (pausedCommands.holdWhile(
-              session, HoldReason.SNAPSHOT, () -> snapshots.holdsWriteOf(session))
-          || (isUnit && holdsChangeOf(session, budget.stored()))) {
-        return true;
-      }
-    }
-    boolean delayed = snapshots.delaysWriteOf(session, bytes, admission);
-    if (delayed) {
-      holdUntilTick(session);
-    }
-    return delayed;
-  }
-
-  /**
-   * Holds a write back if a snapshot that has priority lacks the room to copy the given number of
-   * bytes.
-   */
-  boolean holdsChangeOf(Session session, long bytes) {
-    return pausedCommands.holdWhile(
-        session, HoldReason.SNAPSHOT, () -> snapshots.holdsChangeOf(bytes));
+  private boolean isHeldBySnapshot(Session session, CommandSpec spec) {
+    boolean isUnit =
+        session.isInTransaction()
+            ? spec.locks() == CommandSpec.Locks.TRANSACTION
+            : spec.runsScripts;
+    return memoryWaits.holdsForSnapshot(session)
+        || (isUnit && memoryWaits.holdsForCopy(session, budget.stored()));
   }
 
   /**
@@ -316,11 +295,6 @@ public final class CommandChecks {
       return readOnly;
     }
     return loading.isOn() && !spec.is(CommandFlag.LOADING, call) ? LoadingState.REPLY : null;
-  }
-
-  /** Holds back a write that lacks memory, until the next tick. */
-  void holdUntilTick(Session session) {
-    pausedCommands.holdUntilTick(session);
   }
 
   /** The check of role and hash slots; null on a single server. */

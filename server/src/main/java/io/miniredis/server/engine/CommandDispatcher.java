@@ -19,7 +19,7 @@ import io.miniredis.server.engine.keyspace.Prefetcher;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.memory.MemoryCredit;
-import io.miniredis.server.engine.memory.MemoryRetryPolicy;
+import io.miniredis.server.engine.memory.MemoryWaits;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.stats.CommandTimer;
 import io.miniredis.server.engine.stats.MonitorClients;
@@ -48,7 +48,7 @@ public final class CommandDispatcher {
 
   private final ReplyWriter reply;
   private final MemoryCredit credit;
-  private final MemoryRetryPolicy retries;
+  private final MemoryWaits waits;
   private final PushMessages pushMessages;
   private final CommandTimer timer;
   private final ServerConditions conditions;
@@ -96,7 +96,7 @@ public final class CommandDispatcher {
     this.nestedFactory = nestedFactory;
     reply = loop.reply;
     credit = loop.memory.credit();
-    retries = loop.memory.retries();
+    waits = loop.memory.waits();
     pushMessages = loop.pushMessages;
     timer = loop.timer;
     conditions = parts.conditions();
@@ -363,7 +363,7 @@ public final class CommandDispatcher {
       blockedClientRunner.serveRest(loop.millis);
     }
     if (outcome == Outcome.HELD) {
-      return retries.takeRetry() ? retryWithMemory(row, session, index, bytes) : outcome;
+      return waits.takeRetry() ? retryWithMemory(row, session, index, bytes) : outcome;
     }
     if (outcome != Outcome.BLOCKED) {
       session.counters().countCommand();
@@ -394,11 +394,9 @@ public final class CommandDispatcher {
 
   /** Runs a write again that lacked memory: after the next tick, or after an eviction. */
   private Outcome retryWithMemory(CommandTable.Row row, Session session, int index, int bytes) {
-    if (retries.isWorthWaiting(session)) {
-      checks.holdUntilTick(session);
+    if (waits.holdOrEvict(session)) {
       return Outcome.HELD;
     }
-    retries.evictShortfall(session);
     batch.show(index, call);
     return run(row, session, reply.mark(), index, bytes);
   }

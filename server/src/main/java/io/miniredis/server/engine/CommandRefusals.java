@@ -59,6 +59,7 @@ final class CommandRefusals {
   }
 
   Outcome reject(Session session, CommandTable.Row row, String line) {
+    session.endMemoryWait();
     if (row.spec.locks() == CommandSpec.Locks.TRANSACTION) {
       watchedKeys.discard(session);
       refuse(session, ABORTED + (line.startsWith("ERR ") ? line.substring(4) : line));

@@ -332,7 +332,7 @@ public final class CommandRunner {
       }
       if (e != CommandError.OUT_OF_HEAP) {
         fail(call, reply, mark, e.line(), e.code());
-      } else if (call.mayRunAgain() && loop.memory.retries().shouldRetry(call.session())) {
+      } else if (call.mayRunAgain() && loop.memory.waits().shouldRetry(call.session())) {
         call.fail();
         reply.rewind(mark);
         return Outcome.HELD;
@@ -381,7 +381,7 @@ public final class CommandRunner {
   private boolean isHeldBySnapshot(Call call) {
     return call.mayRunAgain()
         && call.session().canWait()
-        && checks.holdsChangeOf(call.session(), bytesOfKeys(call));
+        && loop.memory.waits().holdsForCopy(call.session(), bytesOfKeys(call));
   }
 
   /** Applies the limits of the heap; a command that gathers may copy the values of its keys. */

@@ -231,7 +231,7 @@ public final class Engine {
     memory.includeWorking(changeLog::heapBytes);
     memory.includeWorking(pubsub::undeliveredBytes);
     clientSideCaching.limitTo(memory::isBeyondGrowth);
-    snapshotLimiter = new SnapshotLimiter(memory, clock, conditions, pausedCommands);
+    snapshotLimiter = new SnapshotLimiter(memory, ticker(), conditions, pausedCommands);
     memory.include(snapshotLimiter);
     clientEviction = new ClientEviction(config, clock, memory, sessionRegistry, stats);
     access = new AccessControl(users, commands, sessionRegistry, stats, config, clock);
@@ -291,7 +291,6 @@ public final class Engine {
             busy,
             writeRefusal,
             pausedCommands,
-            snapshotLimiter,
             clientSideCaching,
             this::newClusterGate);
     CommandLocks locks = new CommandLocks(shards, observedKeys, loop.memory, conditions, changeLog);
@@ -358,7 +357,15 @@ public final class Engine {
     return new EventLoopState(
         mailbox,
         lruClock,
-        MemoryLimiter.create(memory, shards, changeLog, conditions, eviction),
+        MemoryLimiter.create(
+            memory,
+            shards,
+            changeLog,
+            conditions,
+            eviction,
+            snapshotLimiter,
+            pausedCommands,
+            ticker()),
         new CommandTimer(clock, slowCommandRecorder, live),
         new CommandStats(CommandTable.MAX_ROWS),
         clock,
@@ -851,14 +858,15 @@ public final class Engine {
    * @param moment runs at the snapshot's point in time, under all locks: changes that are logged
    *     later are not in the snapshot
    */
-  public <I extends Snapshot.Images> Snapshot<I> snapshot(Supplier<I> images, Runnable moment) {
-    return snapshotLimiter.isRetry()
-        ? snapshotLimiter.withoutWrites(() -> beginSnapshot(images, moment))
-        : beginSnapshot(images, moment);
+  public <I extends Snapshot.Images> Snapshot<I> snapshot(
+      SnapshotLimiter.Kind kind, Supplier<I> images, Runnable moment) {
+    return snapshotLimiter.isRetry(kind)
+        ? snapshotLimiter.withoutWrites(() -> beginSnapshot(kind, images, moment))
+        : beginSnapshot(kind, images, moment);
   }
 
   private <I extends Snapshot.Images> Snapshot<I> beginSnapshot(
-      Supplier<I> images, Runnable moment) {
+      SnapshotLimiter.Kind kind, Supplier<I> images, Runnable moment) {
     shards.lock(shards.all());
     try {
       if (snapshot != null) {
@@ -866,12 +874,15 @@ public final class Engine {
       }
       Snapshot<I> begun =
           new Snapshot<>(
-              shards, dataset.lruLfuClock(), images, snapshotLimiter.begin(), this::snapshotEnded);
+              shards,
+              dataset.lruLfuClock(),
+              images,
+              snapshotLimiter.begin(kind),
+              this::snapshotEnded);
       snapshot = begun;
       conditions.update(ServerConditions.SNAPSHOT, () -> true);
       changeLog.forceSelect();
       try {
-        snapshotLimiter.firstKeys().forEach(begun::saveFirst);
         moment.run();
       } catch (RuntimeException | Error e) {
         begun.close();

@@ -45,8 +45,8 @@ import org.slf4j.LoggerFactory;
  * {@link HoldReason}, and the command's bytes stay at the front of the buffer. Later commands are
  * behind it, which keeps their order. {@link #resume} ends every hold in the same way: a task on
  * the loop decodes and checks the command again. It may then be held again, so a needless resume is
- * harmless. The first six reasons rely on that: they share the queue of {@code PausedCommands}, and
- * the end of any of them resumes all its clients.
+ * harmless. The first five reasons rely on that: they share the queue of {@code PausedCommands},
+ * and the end of any of them resumes all its clients.
  *
  * <pre>
  * reason          holds          begins when                     ends when
@@ -62,18 +62,15 @@ import org.slf4j.LoggerFactory;
  *                 all commands
  * CHANGE_LOG      writes         the append-only file or the     it has caught up
  *                                Raft log is far behind
- * SNAPSHOT        writes         a snapshot's copies fill the    its writer has caught up, or
- *                                working memory, or it needs a   the snapshot is given up
- *                                moment without writes; after
- *                                one was given up, the next may
- *                                lack room for a write's copies
- * MEMORY          one write      its data would fit, but others  the cron ticks; after its last
- *                                use the working memory          attempt it gets an OOM error
+ * MEMORY          writes         others use the working memory   there is room; at its deadline
+ *                                that a write needs, or a        the write gets an OOM error, or
+ *                                snapshot has no room for more   the snapshot is aborted
+ *                                copies
  * SCRIPT          one script,    it is decoded in a read         the loop runs its tasks, right
  *                 or its EXEC    handler, not in a task          after this round of reads
  * OFFLOADED_WORK  one command    it calls Call.offload           the work is done
  *
- * while held          the first six         SCRIPT                OFFLOADED_WORK
+ * while held          the first five        SCRIPT                OFFLOADED_WORK
  * ------------------  --------------------  --------------------  -------------------------------
  * socket is read      yes                   yes                   yes
  * earlier replies     are sent              are sent              are sent

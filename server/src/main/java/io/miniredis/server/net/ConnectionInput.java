@@ -175,7 +175,7 @@ final class ConnectionInput {
     long bytes = HeapSize.ofContent(capacity);
     InputBufferLimiter.Decision answer = InputBufferLimiter.Decision.WAIT;
     if (mayRun) {
-      answer = limiter.admit(openTicket(), bytes, heapBytes(), System.nanoTime());
+      answer = limiter.admit(openTicket(), bytes, heapBytes());
     } else if (limiter.admitsBacklog(bytes)) {
       answer = InputBufferLimiter.Decision.GRANTED;
     }

@@ -10,6 +10,7 @@ import io.miniredis.server.engine.client.ClusterRouting;
 import io.miniredis.server.engine.keyspace.Dataset;
 import io.miniredis.server.engine.keyspace.Snapshot;
 import io.miniredis.server.engine.keyspace.SnapshotProgress;
+import io.miniredis.server.engine.memory.SnapshotLimiter;
 import io.miniredis.server.engine.stats.RedisVersion;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
 import io.miniredis.server.persistence.disk.Disk;
@@ -86,10 +87,10 @@ final class SnapshotFile implements AppendOnlyFile.Base {
     out = new RdbOutput(compresses);
     writer = new RdbWriter(out);
     progress = engine.snapshotProgress();
-    engine.snapshotLimiter().announce(isBase);
     long begin = engine.clock().nanos();
     snapshot =
         engine.snapshot(
+            isBase ? SnapshotLimiter.Kind.REWRITE : SnapshotLimiter.Kind.SAVE,
             () ->
                 new SnapshotBuffer(
                     engine.config(),
@@ -262,7 +263,7 @@ final class SnapshotFile implements AppendOnlyFile.Base {
 
     /** Writes data that keeps the given bytes of the keyspace alive while it is encoded. */
     private void stream(Consumer<RdbOutput> encoding, long bytes) throws IOException {
-      if (bytes > engine.snapshotLimiter().allowance()) {
+      if (bytes > engine.snapshotLimiter().share()) {
         new EncoderThread(encoding, compresses).writeTo(this::addAndForce, snapshot.memory());
       } else {
         stream(encoding);

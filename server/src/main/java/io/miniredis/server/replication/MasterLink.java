@@ -9,6 +9,7 @@ import io.miniredis.server.engine.ServerControl;
 import io.miniredis.server.engine.client.NoConnection;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.keyspace.ReplicationRole;
+import io.miniredis.server.engine.memory.SnapshotLimiter;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.persistence.SyncFile;
 import java.io.IOException;
@@ -416,7 +417,7 @@ public final class MasterLink {
         acknowledgements.update(offset, false);
         if (isHeld()
             || engine.changeLog().isOverloaded()
-            || engine.snapshotLimiter().holdsWrites()
+            || isHeldBySnapshot()
             || !persistence.limitAppendOnlyBacklog()) {
           pause(WAIT_MILLIS);
           master.expectStream();
@@ -433,5 +434,11 @@ public final class MasterLink {
         }
       }
     }
+  }
+
+  /** Like a script, the master's stream may change any key. */
+  private boolean isHeldBySnapshot() {
+    SnapshotLimiter snapshots = engine.snapshotLimiter();
+    return snapshots.holdsWrites() || snapshots.holdsChangeOfAnyKey();
   }
 }

@@ -11,7 +11,9 @@ import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.clock.Environment;
 import io.miniredis.server.engine.clock.ManualClock;
+import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.engine.clock.SimulatedScheduler;
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.persistence.disk.Disk;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +62,31 @@ public final class LocalEngine {
   public LocalEngine(SimulatedScheduler.Host host, String... settings) {
     this(unused -> host.environment(), HeapLimits.ofEmbedded(SIMULATED_HEAP_BYTES), settings);
     CronDriver.start(engine, host.newLoop("mini-redis"), () -> {});
+  }
+
+  /** An engine whose timeouts pass only with {@link #advance}. */
+  public static LocalEngine withManualTicker(HeapLimits limits, String... settings) {
+    return new LocalEngine(
+        clock -> Environment.system().withClock(clock).withScheduler(new OnClock(clock)),
+        limits,
+        settings);
+  }
+
+  private record OnClock(Clock clock) implements Scheduler {
+    @Override
+    public Ticker ticker() {
+      return clock::nanos;
+    }
+
+    @Override
+    public Loop newLoop(String threadName) {
+      return Scheduler.system().newLoop(threadName);
+    }
+
+    @Override
+    public Executor background(String threadName) {
+      return Scheduler.system().background(threadName);
+    }
   }
 
   private LocalEngine(

@@ -186,7 +186,6 @@ class HeldCommandsTest {
       case CLUSTER -> noLeader();
       case MESSAGES -> fullMailbox();
       case CHANGE_LOG -> laggingLog();
-      case SNAPSHOT -> snapshotWithoutWrites();
       case MEMORY -> noWorkingMemory();
       case SCRIPT -> loopStoppedAfterARead();
       case OFFLOADED_WORK -> migrationToAPausedServer();
@@ -239,26 +238,8 @@ class HeldCommandsTest {
     return new Row("INCR k", ":1", catchUp);
   }
 
-  private Row snapshotWithoutWrites() {
-    CountDownLatch written = gate();
-    CountDownLatch begun = new CountDownLatch(1);
-    Runnable writer =
-        () ->
-            engine
-                .snapshotLimiter()
-                .withoutWrites(
-                    () -> {
-                      begun.countDown();
-                      Await.latch(written);
-                      return true;
-                    });
-    Thread.ofPlatform().start(writer);
-    Await.latch(begun);
-    return new Row("INCR k", ":1", written::countDown);
-  }
-
   private Row noWorkingMemory() {
-    engine.serverCron().pause(true); // each tick would use up one of the command's attempts
+    engine.serverCron().pause(true); // each tick would present the command again
     AtomicLong used = new AtomicLong(engine.memory().room() - MB);
     engine.memory().includeWorking(used::get);
     Runnable free =

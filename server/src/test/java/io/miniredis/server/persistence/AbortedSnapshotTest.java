@@ -21,7 +21,8 @@ class AbortedSnapshotTest {
   private static final String VALUE = " " + "x".repeat(5000);
 
   private final LocalEngine local =
-      new LocalEngine(HeapLimits.ofEmbedded(8 << 20), "save 100000 100000", "rdbcompression no");
+      LocalEngine.withManualTicker(
+          HeapLimits.ofEmbedded(8 << 20), "save 100000 100000", "rdbcompression no");
   private final LocalEngine.Client client = local.client();
   private final Persistence persistence = local.persistenceOn(new CrashingDisk());
 

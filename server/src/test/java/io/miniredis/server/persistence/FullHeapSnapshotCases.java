@@ -39,7 +39,7 @@ abstract class FullHeapSnapshotCases {
   private static final int SLACK = 3 * MB;
 
   @TempDir Path directory;
-  final LocalEngine local = new LocalEngine(HeapLimits.ofEmbedded(32 * MB));
+  final LocalEngine local = LocalEngine.withManualTicker(HeapLimits.ofEmbedded(32 * MB));
   private final MemoryBudget budget = local.engine.memory();
   final LocalEngine.Client client = local.client();
   private final Random random = new Random(30);
@@ -138,7 +138,7 @@ abstract class FullHeapSnapshotCases {
 
   @ParameterizedTest
   @MethodSource("wholeCopies")
-  void aValueThatCannotBeCopiedIsWrittenFirstByTheNextSnapshot(String creation, String change)
+  void theRetryHoldsTheChangeOfAValueThatCannotBeCopied(String creation, String change)
       throws IOException {
     client.send(creation);
     budget.recount();

@@ -28,7 +28,7 @@ class SnapshotPriorityTest {
       "EVAL for\ti=0,299\tdo\tredis.call('setrange',i,0,'y')\tend\treturn\t1 0";
 
   private final LocalEngine local =
-      new LocalEngine(HeapLimits.ofEmbedded(8 * MB), "rdbcompression no");
+      LocalEngine.withManualTicker(HeapLimits.ofEmbedded(8 * MB), "rdbcompression no");
   private final MemoryBudget budget = local.engine.memory();
   private final LocalEngine.Client client = local.client();
   private long heldByOthers;

@@ -3,8 +3,11 @@ package io.miniredis.server.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miniredis.server.EngineAccess;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.ServerSnapshot;
+import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.memory.SnapshotLimiter;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
@@ -52,6 +55,24 @@ class MasterLinkTest extends ReplicationTestBase {
     assertThat(run(replica, "CLIENT LIST TYPE master")).contains("flags=M");
     assertThat(run(master, "CLIENT LIST TYPE replica")).contains("flags=S");
     assertThat(run(replica, "INFO commandstats")).contains("cmdstat_lpop:calls=1,");
+  }
+
+  @Test
+  void theRetryOfASnapshotHoldsTheStreamIfItsCopiesMayNotFit() {
+    MiniRedis replica = replicaOf(master);
+    Engine engine = EngineAccess.of(replica);
+    SnapshotLimiter snapshots = engine.snapshotLimiter();
+    snapshots.abort(snapshots.begin(SnapshotLimiter.Kind.SAVE), 0);
+    assertThat(TestLogs.takeWarnings()).anyMatch(line -> line.contains("snapshot was aborted"));
+    long data = engine.memory().heapLimit() / 4 * 3;
+    engine.memory().include(() -> data);
+    snapshots.begin(SnapshotLimiter.Kind.SAVE);
+
+    assertThat(run(master, "SET k v", "WAIT 1 100")).isEqualTo(":0");
+    assertThat(run(replica, "GET k")).isEqualTo("nil");
+
+    snapshots.completed();
+    awaitInStep(replica, master);
   }
 
   @Test

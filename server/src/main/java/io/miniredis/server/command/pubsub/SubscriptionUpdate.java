@@ -110,7 +110,7 @@ final class SubscriptionUpdate {
     if (kind == ChannelKind.SHARD && call.isNested()) {
       throw NOT_HERE;
     }
-    call.memory().admitSubscriptions(SUBSCRIPTION_BYTES);
+    call.memory().admitClientState(SUBSCRIPTION_BYTES);
     Subscriptions subscriptions = call.messages().subscriptions();
     for (int i = 1; i < call.argc(); i++) {
       subscriptions.add(kind, call.arg(i));

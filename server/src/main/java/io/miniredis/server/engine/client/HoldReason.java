@@ -14,9 +14,7 @@ public enum HoldReason {
   MESSAGES,
   /** The append-only file or the Raft log is far behind the writes. */
   CHANGE_LOG,
-  /** A running snapshot has no room for the old state of more keys. */
-  SNAPSHOT,
-  /** Others use the working memory that a write needs. */
+  /** A write lacks working memory, for itself or for the copies that a snapshot would make. */
   MEMORY,
   /** A script runs only from a task of the event loop, where it can let other clients in. */
   SCRIPT,

@@ -154,10 +154,16 @@ public final class PausedCommands {
     return ticket;
   }
 
-  /** Holds back a write that lacks memory until the next {@link #tick}, or an earlier release. */
-  public void holdUntilTick(Session session) {
-    enqueue(session, HoldReason.MEMORY);
-    releasesAtTick.set(true);
+  /**
+   * As {@link #holdWhile}, for a write that lacks memory. Memory is freed in too many places to
+   * report it, so the next {@link #tick} presents the write again.
+   */
+  public boolean holdForMemory(Session session, BooleanSupplier lacksMemory) {
+    boolean isHeld = holdWhile(session, HoldReason.MEMORY, lacksMemory);
+    if (isHeld) {
+      releasesAtTick.set(true);
+    }
+    return isHeld;
   }
 
   /** Releases the commands that wait for a tick. */

@@ -10,7 +10,6 @@ import io.miniredis.server.pubsub.Mailbox;
 import io.miniredis.server.pubsub.Subscriber;
 import io.miniredis.server.pubsub.Subscriptions;
 import io.miniredis.server.value.HeapSize;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +64,7 @@ public final class Session implements Subscriber {
   private @Nullable Subscriptions subscriptions;
   private @Nullable HashFieldsets fieldsets; // made with the first HIMPORT
   private volatile BroadcastGroup.@Nullable Membership monitoring;
-  private @Nullable MemoryRetries memoryRetries; // of the last command that lacked memory
+  private @Nullable MemoryWait memoryWait; // of the last command that lacked memory
   private volatile @Nullable Mailbox mailbox;
   private volatile @Nullable TrackingState tracking;
   private @Nullable ReplicaOptions replicaOptions; // made with the first REPLCONF
@@ -470,26 +469,17 @@ public final class Session implements Subscriber {
         + (c == null ? 0 : c.heapBytes());
   }
 
-  /** Counts a refusal of the running command for lack of memory. */
-  public void countMemoryRefusal() {
-    memoryRetriesOf(counters.commands()).countRefusal();
-  }
-
-  /** Records that a snapshot holds the next command; returns the nanoseconds since it first did. */
-  public long countSnapshotHold() {
-    return memoryRetriesOf(counters.commands() + 1).countHold();
-  }
-
-  private MemoryRetries memoryRetriesOf(long command) {
-    if (memoryRetries == null || memoryRetries.command != command) {
-      memoryRetries = new MemoryRetries(command);
+  /** The wait for memory of its current command. It begins now, unless it has begun before. */
+  public MemoryWait memoryWait(long nowNanos) {
+    if (memoryWait == null || memoryWait.command != counters.commands()) {
+      memoryWait = new MemoryWait(counters.commands(), nowNanos);
     }
-    return memoryRetries;
+    return memoryWait;
   }
 
-  /** The attempts of the command that {@link #countMemoryRefusal} counted last. */
-  public MemoryRetries memoryRetries() {
-    return Objects.requireNonNull(memoryRetries);
+  /** Keeps the next command from inheriting the deadline of one that has not run. */
+  public void endMemoryWait() {
+    memoryWait = null;
   }
 
   /** Whether its commands can be held back until the server has caught up. */

@@ -20,7 +20,6 @@ public final class KeptValue {
   private static final long MAX_CREDIT = 64 * 1024;
 
   private final SnapshotMemory memory;
-  private final long hash;
   private final long size;
   private final CopyOnWriteMark mark = new CopyOnWriteMark(this::copy);
   private final Runnable drop = this::drop;
@@ -41,14 +40,12 @@ public final class KeptValue {
   private long arguments;
   private long deletedValue;
   private long deletedRecord;
-  private long urgent;
   private long counted;
   private boolean ended;
 
-  KeptValue(SnapshotMemory memory, DatabaseShard owner, long hash, SavedKey key) {
+  KeptValue(SnapshotMemory memory, DatabaseShard owner, SavedKey key) {
     this.memory = memory;
     this.owner = owner;
-    this.hash = hash;
     size = key.bytes();
     value = key.value;
     if (key.value != null) {
@@ -109,19 +106,10 @@ public final class KeptValue {
     frozen = true;
   }
 
-  /** Lets write commands wait until the value is written. */
-  void makeUrgent() {
-    synchronized (this) {
-      urgent = size;
-    }
-    memory.addUrgent(size);
-  }
-
   // ---- changes, with the key's shard locked
 
   void beforeChange() {
     if (frozen) {
-      memory.limit().saveFirstNextTime(hash);
       memory.limit().abort(memory, size);
     }
   }
@@ -133,9 +121,6 @@ public final class KeptValue {
 
   private void copy(long bytes) {
     update(() -> copied += bytes);
-    if (memory.isStopped() && bytes >= size / 2) {
-      memory.limit().saveFirstNextTime(hash);
-    }
   }
 
   /** The value has changed, and has grown by the given bytes, or shrunk. */
@@ -225,14 +210,6 @@ public final class KeptValue {
     memory.notOnStop(drop);
     drop();
     update(() -> ended = true);
-    long was;
-    synchronized (this) {
-      was = urgent;
-      urgent = 0;
-    }
-    if (was > 0) {
-      memory.addUrgent(-was);
-    }
   }
 
   private void drop() {

@@ -127,15 +127,6 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
     }
   }
 
-  /** Saves the keys of a hash before all others, while write commands wait. Needs all locks. */
-  public void saveFirst(long hash) {
-    for (SnapshotShard part : parts) {
-      if (part.shardSet() == shards.bit(hash)) {
-        part.saveFirst(hash);
-      }
-    }
-  }
-
   /** The account of the memory that this snapshot keeps alive. */
   public SnapshotMemory memory() {
     return memory;

@@ -20,16 +20,13 @@ public final class SnapshotMemory {
   /** Decides how much a snapshot may keep. */
   public interface Limit {
     /** Whether the snapshot may keep the given bytes in addition. */
-    boolean allows(SnapshotMemory memory, long more);
+    boolean allows(long more);
 
     /** Whether it may keep them without making writes wait. */
-    boolean affords(SnapshotMemory memory, long more);
+    boolean affords(long more);
 
     /** Aborts the snapshot, since {@link #allows} has refused the given bytes. */
     void abort(SnapshotMemory memory, long refused);
-
-    /** Notes a key whose change has ended the snapshot, by its hash. */
-    void saveFirstNextTime(long hash);
 
     /** The memory or the free room has changed. */
     void changed(SnapshotMemory memory);
@@ -41,7 +38,6 @@ public final class SnapshotMemory {
   private final Limit limit;
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicLong peak = new AtomicLong();
-  private final AtomicLong urgentBytes = new AtomicLong();
   private final Set<Runnable> holders = ConcurrentHashMap.newKeySet();
 
   /** The large values that are not written yet, by the identity of their value and record. */
@@ -80,16 +76,6 @@ public final class SnapshotMemory {
     return peak.get();
   }
 
-  /** The size of the values that must be written before any write command runs. */
-  public long urgentBytes() {
-    return stopped ? 0 : urgentBytes.get();
-  }
-
-  void addUrgent(long change) {
-    urgentBytes.addAndGet(change);
-    limit.changed(this);
-  }
-
   /**
    * Counts memory before it is allocated, or frees it if the change is negative. Aborts the
    * snapshot if there is no room.
@@ -98,7 +84,7 @@ public final class SnapshotMemory {
     if (stopped || change == 0) {
       return;
     }
-    if (change >= STEP && !limit.allows(this, change)) {
+    if (change >= STEP && !limit.allows(change)) {
       limit.abort(this, change);
       return;
     }
@@ -113,7 +99,7 @@ public final class SnapshotMemory {
 
   /** Whether the snapshot can keep the given bytes in addition, without making writes wait. */
   public boolean affords(long more) {
-    return limit.affords(this, more);
+    return limit.affords(more);
   }
 
   Limit limit() {

@@ -82,19 +82,6 @@ final class SnapshotShard {
     memory.add(-flushedBytes);
   }
 
-  /** Begins to save the key of this hash, and lets write commands wait until it is written. */
-  void saveFirst(long hash) {
-    DatabaseShard keys = Objects.requireNonNull(source).keys;
-    int address = keys.table.find(hash, any -> true);
-    int before = large.size();
-    if (address >= 0) {
-      save(keys, address);
-    }
-    if (large.size() > before) {
-      large.getLast().kept.makeUrgent();
-    }
-  }
-
   Shard shard() {
     return shard;
   }
@@ -219,7 +206,7 @@ final class SnapshotShard {
     key.protectedIn = keys.isProtected(address) ? database : SavedKey.UNPROTECTED;
     try {
       if (into.isLarge(key)) {
-        KeptValue kept = new KeptValue(memory, keys, records.hash(address), key);
+        KeptValue kept = new KeptValue(memory, keys, key);
         large.add(new Pending(into.begin(key, kept), kept));
         hasLarge = true;
       } else {

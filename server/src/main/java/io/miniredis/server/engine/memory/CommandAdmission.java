@@ -24,7 +24,7 @@ public final class CommandAdmission {
   private final MemoryBudget budget;
   private final MemoryCredit credit;
   private final MemoryReservations reservations;
-  private final MemoryRetryPolicy retries;
+  private final MemoryWaits waits;
   private final KeyEviction eviction;
   private final ChangeLog changeLog;
   private final ServerConditions conditions;
@@ -34,14 +34,14 @@ public final class CommandAdmission {
       MemoryBudget budget,
       MemoryCredit credit,
       MemoryReservations reservations,
-      MemoryRetryPolicy retries,
+      MemoryWaits waits,
       KeyEviction eviction,
       ChangeLog changeLog,
       ServerConditions conditions) {
     this.budget = budget;
     this.credit = credit;
     this.reservations = reservations;
-    this.retries = retries;
+    this.waits = waits;
     this.eviction = eviction;
     this.changeLog = changeLog;
     this.conditions = conditions;
@@ -187,7 +187,7 @@ public final class CommandAdmission {
    */
   public void admitClientState(long bytes) {
     if ((credit.isSpent() || bytes >= ADMITTED) && budget.roomAbove(Watermark.MIN) < bytes) {
-      throw retries.refusal(0, 0);
+      throw waits.refusal(0, 0);
     }
   }
 
@@ -229,11 +229,6 @@ public final class CommandAdmission {
     }
     missing -= Math.max(0, beyondGrowth);
     return missing <= 0 || eviction.freeWorking(missing, bytes);
-  }
-
-  /** Evicts up to so many bytes for the copies of a snapshot. No shard may be locked. */
-  public void evictForSnapshot(long bytes) {
-    eviction.freeSpare(bytes);
   }
 
   /**

@@ -1,18 +1,17 @@
 package io.miniredis.server.engine.memory;
 
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Applies backpressure to clients that send large commands, so that their input buffers leave room
- * to run them. See {@link MemoryLimiter}.
+ * to run them. Such a command cannot wait in {@link MemoryWaits}, since it has not been read. It
+ * waits in the {@link InputQueue}, by the same rules. See {@link MemoryLimiter}.
  *
- * <p>While memory is ample, every buffer is granted at once. Otherwise commands take turns in the
- * order of the {@link InputQueue}, and only the first one is considered. It waits for the command
- * before it. If it then lacks the room to run, keys are evicted for the memory that others hold,
- * and stalled senders lose their buffers. At last it settles for the room to be read.
- *
- * <p>Times are those of {@link System#nanoTime}: the clock of an embedded server may stand still.
+ * <p>Above {@link Watermark#LOW}, every buffer is granted at once. Below it, commands take turns. A
+ * command waits for the room to run as long as others hold it, and then settles for the room to be
+ * read: that suffices for one that stores nothing.
  */
 public final class InputBufferLimiter {
   /** The answer to a connection that needs a larger buffer for its input. */
@@ -23,108 +22,106 @@ public final class InputBufferLimiter {
     REFUSED
   }
 
-  /** The longest wait of a command; docs/reference/memory.md names it. */
-  private static final long MAX_WAIT = TimeUnit.SECONDS.toNanos(5);
-
-  /** The wait for the room to be read. It is shorter, so that later commands have time left. */
-  private static final long MAX_WAIT_TO_READ = TimeUnit.SECONDS.toNanos(3);
-
-  /** The wait for the room to run, which a command that stores nothing does not need. */
-  private static final long MAX_WAIT_TO_RUN = TimeUnit.SECONDS.toNanos(1);
-
-  // The wait for the previous command, if there is room for one more, and otherwise:
-  private static final long SHORT_TURN = TimeUnit.MILLISECONDS.toNanos(10);
-  private static final long LONG_TURN = TimeUnit.MILLISECONDS.toNanos(250);
-
-  /** A key that a snapshot has yet to write frees its memory only a moment after its eviction. */
-  private static final long RELIEF_INTERVAL = TimeUnit.MILLISECONDS.toNanos(100);
-
-  static final int COPIES = 3; // of a command: its input, its value and its effect
+  /** The time in which a command can be read and run, or an eviction can take effect. */
+  private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final MemoryBudget budget;
   private final InputQueue queue;
   private final KeyEviction eviction;
+  private final SnapshotLimiter snapshots;
   private final ServerConditions conditions;
+  private final Ticker ticker;
 
-  InputBufferLimiter(MemoryBudget budget, KeyEviction eviction, ServerConditions conditions) {
+  InputBufferLimiter(
+      MemoryBudget budget,
+      KeyEviction eviction,
+      SnapshotLimiter snapshots,
+      ServerConditions conditions,
+      Ticker ticker) {
     this.budget = budget;
     this.queue = budget.inputQueue();
     this.eviction = eviction;
+    this.snapshots = snapshots;
     this.conditions = conditions;
+    this.ticker = ticker;
   }
 
   /** Whether a client whose commands cannot run now may have a buffer for further ones. */
   public boolean admitsBacklog(long bytes) {
-    return !queue.hasWaiters() && budget.roomAbove(Watermark.MIN) >= COPIES * bytes;
+    return !queue.hasWaiters() && budget.roomAbove(Watermark.MIN) >= bytesToRun(bytes);
   }
 
   /**
    * Decides about a larger buffer for a client's next command. No shard may be locked.
    *
    * @param own bytes that the client's buffers have now
-   * @param now the time in nanoseconds
    */
-  public Decision admit(InputQueue.Ticket ticket, long bytes, long own, long now) {
-    ticket.ask(now);
-    if (budget.isSnapshotFirst()) { // the commands before it may be held until the snapshot ends
-      ticket.waitedNanos = Math.min(ticket.waitedNanos, MAX_WAIT_TO_RUN);
-    }
-    Decision decision = ticket.isFirst() ? admitFirst(ticket, bytes, own, now) : Decision.WAIT;
-    if (decision == Decision.WAIT) {
-      if (ticket.waitedNanos < MAX_WAIT && (ticket.waits() || hasRoomToWait(own))) {
-        ticket.await(own);
-        return decision;
+  public Decision admit(InputQueue.Ticket ticket, long bytes, long own) {
+    long now = ticker.nanos();
+    boolean isOverdue = ticket.waitedUntil(now) >= MemoryWaits.MAX_WAIT_NANOS;
+    if (isOverdue || !shouldWait(ticket, bytes, own, now)) {
+      if (makeRoomToRead(bytes, own)) {
+        ticket.grant(now);
+        return Decision.GRANTED;
       }
-      decision = Decision.REFUSED;
-    }
-    if (decision == Decision.GRANTED) {
-      ticket.grant(now);
-    }
-    ticket.endWait();
-    return decision;
-  }
-
-  private Decision admitFirst(InputQueue.Ticket ticket, long bytes, long own, long now) {
-    boolean isSpare = budget.roomAbove(Watermark.MIN) >= COPIES * bytes;
-    boolean leavesHalf = budget.room() - bytes >= (budget.hardLimit() - budget.stored()) / 2;
-    if (!(isSpare && leavesHalf) && ticket.followsWithin(isSpare ? SHORT_TURN : LONG_TURN, now)) {
-      return Decision.WAIT;
-    }
-    return isSpare ? Decision.GRANTED : admitScarce(ticket, bytes, own);
-  }
-
-  private Decision admitScarce(InputQueue.Ticket ticket, long bytes, long own) {
-    long toRun = bytes * (2 + CommandAdmission.effectCopies(conditions));
-    boolean couldBeStored = toRun <= budget.hardLimit();
-    if (couldBeStored && ticket.waitedNanos >= ticket.nextReliefNanos) {
-      ticket.nextReliefNanos = ticket.waitedNanos + RELIEF_INTERVAL;
-      eviction.freeSpare(
-          Math.min(COPIES * bytes - budget.roomAbove(Watermark.MIN), budget.heldByOthers(own)));
-      if (budget.room() < toRun) {
-        queue.checkProgress();
+      // A snapshot with priority may hold the earlier commands, with their buffers, until it ends.
+      if (!isOverdue || !snapshots.hasPriority()) {
+        ticket.endWait();
+        return Decision.REFUSED;
       }
     }
-    if (budget.room() >= toRun) {
-      return Decision.GRANTED;
+    if (!ticket.waits() && !makeRoomToWait(own)) {
+      return Decision.REFUSED;
     }
+    ticket.await(own);
+    return Decision.WAIT;
+  }
+
+  private boolean shouldWait(InputQueue.Ticket ticket, long bytes, long own, long now) {
+    long toRun = bytesToRun(bytes);
+    if (!ticket.isFirst()) {
+      return true;
+    }
+    if (budget.roomAbove(Watermark.LOW) >= toRun) {
+      return false;
+    }
+    if (ticket.followsWithin(TURN_NANOS, now)) {
+      return true;
+    }
+    if (toRun <= budget.hardLimit() && ticket.mayReclaim(TURN_NANOS)) {
+      reclaim(toRun, own);
+    }
+    long notWaiting = ticket.waits() ? 0 : own; // the buffers of waiters never count as others'
+    return budget.othersWillFree(toRun - budget.room(), notWaiting)
+        || budget.othersWillFree(bytes - budget.room(), notWaiting);
+  }
+
+  /** A cache evicts for the memory that others hold, and stalled senders lose their buffers. */
+  private void reclaim(long toRun, long own) {
+    eviction.freeSpare(Math.min(toRun - budget.roomAbove(Watermark.MIN), budget.heldByOthers(own)));
+    if (budget.room() < toRun) {
+      queue.checkProgress();
+    }
+  }
+
+  /** Neither a snapshot nor keys are sacrificed for a command that could never be stored. */
+  private boolean makeRoomToRead(long bytes, long own) {
     long missing = bytes - budget.room();
-    long others = budget.heldByOthers(ticket.waits() ? 0 : own) - queue.waitingBytes();
-    boolean helps =
-        others >= MemoryBudget.LARGE && (missing <= others || (couldBeStored && eviction.isOn()));
-    if (helps && ticket.waitedNanos < (missing > 0 ? MAX_WAIT_TO_READ : MAX_WAIT_TO_RUN)) {
-      return Decision.WAIT;
-    }
-    boolean fits =
-        missing <= 0
-            || (couldBeStored && (budget.makeRoom(bytes) || eviction.freeWorking(missing, own)));
-    return fits ? Decision.GRANTED : Decision.REFUSED;
+    return missing <= 0
+        || (bytesToRun(bytes) <= budget.hardLimit()
+            && (budget.makeRoom(bytes) || eviction.freeWorking(missing, own)));
+  }
+
+  /** A command needs room for its input, its value, and the copies of its effect. */
+  private long bytesToRun(long bytes) {
+    return bytes * (2 + CommandAdmission.effectCopies(conditions));
   }
 
   /**
    * Each waiting command keeps its first reads. Together they must leave {@link Watermark#LOW} to
    * the commands before them, and must not overdraw the account.
    */
-  private boolean hasRoomToWait(long own) {
+  private boolean makeRoomToWait(long own) {
     if (!queue.hasWaiters()) {
       return true;
     }

@@ -18,7 +18,7 @@ public final class InputQueue {
     /** Asks for the buffer again, since the command may get it now. */
     void wake();
 
-    /** Gives the buffer up if the peer has stopped sending: other commands lack memory. */
+    /** Releases the buffer if the peer has stopped sending: other commands lack memory. */
     void checkProgress();
   }
 
@@ -69,8 +69,8 @@ public final class InputQueue {
     private boolean waits;
     private long bytes; // of its buffer, while it waits
     private long askedAt;
-    long waitedNanos; // for all steps of its buffer
-    long nextReliefNanos; // the wait after which memory is freed for it again
+    private long waitedNanos; // for all steps of its buffer
+    private long nextReclaimNanos; // the wait after which memory is freed for it again
 
     private Ticket(Reader reader) {
       this.reader = reader;
@@ -91,10 +91,20 @@ public final class InputQueue {
       return other != null && other.number != number && now - other.grantedAt < nanos;
     }
 
-    /** Adds the time since the last request to the wait. */
-    void ask(long now) {
+    /** Returns the nanoseconds that it has waited in all. */
+    long waitedUntil(long now) {
       waitedNanos += waits ? now - askedAt : 0;
       askedAt = now;
+      return waitedNanos;
+    }
+
+    /** Returns true once for each interval of its wait. */
+    boolean mayReclaim(long intervalNanos) {
+      boolean isDue = waitedNanos >= nextReclaimNanos;
+      if (isDue) {
+        nextReclaimNanos = waitedNanos + intervalNanos;
+      }
+      return isDue;
     }
 
     void await(long bufferBytes) {
@@ -109,6 +119,7 @@ public final class InputQueue {
     void grant(long now) {
       grantedAt = now;
       latest = this;
+      endWait();
     }
 
     /** Ends the wait, if any. The command keeps its place. */
@@ -121,7 +132,7 @@ public final class InputQueue {
       }
     }
 
-    /** Gives the place up: the command has run, or will never run. */
+    /** Leaves the queue: the command has run, or will never run. */
     public void close() {
       open.remove(this);
       if (equals(latest)) {

@@ -215,14 +215,18 @@ public final class MemoryBudget {
     return missing <= 0 || (snapshots != null && snapshots.yieldTo(missing) && room() >= bytes);
   }
 
-  /** Whether a snapshot holds writes for as long as it needs. */
-  boolean isSnapshotFirst() {
-    return snapshots != null && snapshots.hasPriority();
+  /** The reservations, buffers and copies in the heap, except for the given bytes of one client. */
+  long heldByOthers(long own) {
+    long bytes = taken.get() + buffered() - unread() - own;
+    for (int i = 0; i < workingParts.size(); i++) {
+      bytes += workingParts.get(i).getAsLong();
+    }
+    return bytes;
   }
 
-  /** The working memory and buffers in use, except for the given bytes of one client. */
-  long heldByOthers(long own) {
-    return taken.get() + passing() - own;
+  /** Whether a wait can help a command: others hold what it lacks, and do not wait to be read. */
+  boolean othersWillFree(long missing, long own) {
+    return missing > 0 && missing <= heldByOthers(own) - inputQueue.waitingBytes();
   }
 
   /** The large commands that are being read. */
@@ -408,16 +412,7 @@ public final class MemoryBudget {
 
   /** The bytes below {@link #hardLimit} that are neither used nor reserved; negative above it. */
   public long room() {
-    return limits.hard() - stored() - taken.get() - passing();
-  }
-
-  /** The bytes of the heap that outlast a command but are no data: buffers, backlogs and copies. */
-  private long passing() {
-    long bytes = buffered() - unread();
-    for (int i = 0; i < workingParts.size(); i++) {
-      bytes += workingParts.get(i).getAsLong();
-    }
-    return bytes;
+    return limits.hard() - stored() - heldByOthers(0);
   }
 
   /** Whether the heap may lack room for a copy of a large part of the data. */
@@ -441,23 +436,7 @@ public final class MemoryBudget {
         });
   }
 
-  /**
-   * Reserves memory for a large allocation, until it is counted or {@linkplain #release released}.
-   * A few bytes of input can ask for a string of half a gigabyte, and a JVM that runs out of memory
-   * takes down the program around an embedded server.
-   *
-   * @return whether there is enough; if not, nothing is reserved
-   */
-  boolean take(long bytes) {
-    taken.addAndGet(bytes);
-    if (makeRoom(0)) {
-      return true;
-    }
-    taken.addAndGet(-bytes);
-    return false;
-  }
-
-  /** Reserves memory as {@link #take} does, for an allocation that cannot be refused any more. */
+  /** Counts an allocation before it is made, until it is {@linkplain #release released}. */
   public void takeAnyway(long bytes) {
     taken.addAndGet(bytes);
   }

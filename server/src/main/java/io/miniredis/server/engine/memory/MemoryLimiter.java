@@ -1,6 +1,8 @@
 package io.miniredis.server.engine.memory;
 
 import io.miniredis.server.engine.changelog.ChangeLog;
+import io.miniredis.server.engine.client.PausedCommands;
+import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shards;
 
@@ -14,8 +16,8 @@ import io.miniredis.server.engine.keyspace.Shards;
  *   <li>{@link CommandAdmission} reserves what its arguments can become, once its keys are locked.
  *       Every command passes it: from a client, a transaction, a script or a wait.
  *   <li>{@link MemoryReservations} takes what its body allocates beyond the arguments.
- *   <li>{@link MemoryRetryPolicy} runs it again if 3 or 4 refused it, and eviction or a short wait
- *       can remove the shortfall.
+ *   <li>{@link MemoryWaits} runs it again if 3 or 4 refused it, and eviction or a short wait can
+ *       remove the shortfall. It also holds it before 3, while a snapshot lags.
  *   <li>{@link MemoryCredit} counts its changes before its shards are unlocked; then its
  *       reservations are released.
  * </ol>
@@ -43,7 +45,7 @@ public record MemoryLimiter(
     MemoryCredit credit,
     CommandAdmission admission,
     MemoryReservations reservations,
-    MemoryRetryPolicy retries) {
+    MemoryWaits waits) {
 
   /** Creates the parts for one event loop. */
   public static MemoryLimiter create(
@@ -51,17 +53,19 @@ public record MemoryLimiter(
       Shards shards,
       ChangeLog changeLog,
       ServerConditions conditions,
-      KeyEviction eviction) {
+      KeyEviction eviction,
+      SnapshotLimiter snapshots,
+      PausedCommands paused,
+      Ticker ticker) {
     MemoryCredit credit = new MemoryCredit(budget, shards, eviction);
-    MemoryRetryPolicy retries = new MemoryRetryPolicy(budget, credit, eviction);
-    MemoryReservations reservations = new MemoryReservations(budget, credit, retries);
+    MemoryWaits waits = new MemoryWaits(budget, credit, eviction, snapshots, paused, ticker);
+    MemoryReservations reservations = new MemoryReservations(budget, credit, waits);
     return new MemoryLimiter(
         budget,
-        new InputBufferLimiter(budget, eviction, conditions),
+        new InputBufferLimiter(budget, eviction, snapshots, conditions, ticker),
         credit,
-        new CommandAdmission(
-            budget, credit, reservations, retries, eviction, changeLog, conditions),
+        new CommandAdmission(budget, credit, reservations, waits, eviction, changeLog, conditions),
         reservations,
-        retries);
+        waits);
   }
 }

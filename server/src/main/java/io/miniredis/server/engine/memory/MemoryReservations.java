@@ -10,15 +10,15 @@ import io.miniredis.server.value.HeapSize;
 public final class MemoryReservations {
   private final MemoryBudget budget;
   private final MemoryCredit credit;
-  private final MemoryRetryPolicy retries;
+  private final MemoryWaits waits;
   private long reserved; // for large allocations of the running command
   private long reservedForData; // the part of it that will be stored
   private volatile byte[] probe = {}; // a field, so that the compiler keeps the allocation
 
-  MemoryReservations(MemoryBudget budget, MemoryCredit credit, MemoryRetryPolicy retries) {
+  MemoryReservations(MemoryBudget budget, MemoryCredit credit, MemoryWaits waits) {
     this.budget = budget;
     this.credit = credit;
-    this.retries = retries;
+    this.waits = waits;
   }
 
   /**
@@ -72,7 +72,7 @@ public final class MemoryReservations {
       data = budget.stored() + budget.takenForData.get() + bytes - limitOf(use);
     }
     if (data > 0 || (use != MemoryUse.REPLICATED && !budget.makeRoom(bytes))) {
-      throw retries.refusal(data, bytes - budget.room());
+      throw waits.refusal(data, bytes - budget.room());
     }
   }
 

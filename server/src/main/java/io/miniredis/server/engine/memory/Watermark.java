@@ -8,9 +8,9 @@ package io.miniredis.server.engine.memory;
  * <p>{@link MemoryBudget} explains the design, and docs/internals/memory.md repeats this table.
  */
 public enum Watermark {
-  /** Below it, memory that is optional is returned, and large replies are no longer copied. */
+  /** Below it, optional memory is returned, and large commands are read in turns. */
   LOW(16),
-  /** The rest is for commands: client state is refused, and large commands are read in turns. */
+  /** The rest is for commands: new state of clients is refused. */
   MIN(8),
   /** The hard limit. Below it, reservations fail, and so do writes that may add data. */
   HARD(0),

@@ -32,9 +32,9 @@ public final class DigestSnapshot implements AutoCloseable {
   public DigestSnapshot(Engine engine, Supplier<List<byte[]>> functionSources, Runnable onClose) {
     this.onClose = onClose;
     limiter = engine.snapshotLimiter();
-    limiter.announce(true);
     snapshot =
         engine.snapshot(
+            SnapshotLimiter.Kind.DIGEST,
             KeySums::new,
             () -> {
               functions = functionSources.get();

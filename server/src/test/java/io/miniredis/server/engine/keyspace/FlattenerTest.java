@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.EngineInvariants;
 import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.engine.memory.SnapshotLimiter;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
@@ -78,8 +79,10 @@ class FlattenerTest {
   @Test
   void aSnapshotHasTheValuesOfItsMomentWhileTheyAreInflatedAndFlattened() throws IOException {
     sendRandomCommands(10_000);
-    Snapshot<Images> expected = plain.engine.snapshot(Images::new, () -> {});
-    Snapshot<Images> snapshot = crowded.engine.snapshot(Images::new, () -> {});
+    Snapshot<Images> expected =
+        plain.engine.snapshot(SnapshotLimiter.Kind.SAVE, Images::new, () -> {});
+    Snapshot<Images> snapshot =
+        crowded.engine.snapshot(SnapshotLimiter.Kind.SAVE, Images::new, () -> {});
 
     sendRandomCommands(1000);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.engine.memory.SnapshotLimiter;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.string.StringValue;
@@ -220,7 +221,7 @@ class KeyspaceModelTest {
   }
 
   private SnapshotShard begin(Supplier<Saved> images) {
-    SnapshotMemory memory = local.engine.snapshotLimiter().begin();
+    SnapshotMemory memory = local.engine.snapshotLimiter().begin(SnapshotLimiter.Kind.SAVE);
     LruLfuClock clock = local.engine.dataset().lruLfuClock();
     SnapshotShard snapshot = new SnapshotShard(keys.shard, 1, 0, keys, clock, images, memory);
     keys.shard.snapshot = memory;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.engine.memory.SnapshotLimiter;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.hash.HashValue;
@@ -72,7 +73,7 @@ class SnapshotTest {
   }
 
   private Snapshot<Texts> begin() {
-    return local.engine.snapshot(Texts::new, () -> {});
+    return local.engine.snapshot(SnapshotLimiter.Kind.SAVE, Texts::new, () -> {});
   }
 
   private void send(String... commands) {
@@ -92,9 +93,9 @@ class SnapshotTest {
         () -> {
           throw new OutOfMemoryError("no memory for what follows changes");
         };
-    assertThatThrownBy(() -> local.engine.snapshot(Texts::new, fails))
+    assertThatThrownBy(() -> local.engine.snapshot(SnapshotLimiter.Kind.SAVE, Texts::new, fails))
         .isInstanceOf(OutOfMemoryError.class);
-    local.engine.snapshot(Texts::new, () -> {}).close();
+    local.engine.snapshot(SnapshotLimiter.Kind.SAVE, Texts::new, () -> {}).close();
   }
 
   @Test
@@ -147,7 +148,8 @@ class SnapshotTest {
     send("SET a 1", "SET b 2");
     AtomicBoolean full = new AtomicBoolean(true);
     try (Snapshot<Texts> snapshot =
-        local.engine.snapshot(() -> new Texts(() -> full.getAndSet(false)), () -> {})) {
+        local.engine.snapshot(
+            SnapshotLimiter.Kind.SAVE, () -> new Texts(() -> full.getAndSet(false)), () -> {})) {
       assertThat(client.send("APPEND a !")).startsWith("-OOM");
       assertThat(TestLogs.takeWarnings()).hasSize(1);
       assertThat(client.send("GET a")).as("nothing has changed").isEqualTo("1");

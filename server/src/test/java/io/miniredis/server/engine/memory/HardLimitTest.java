@@ -12,6 +12,7 @@ import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -461,7 +462,7 @@ class HardLimitTest {
 
   @Test
   void aWriteWaitsForWorkingMemoryThatOthersHold() {
-    LocalEngine local = new LocalEngine(HeapLimits.ofEmbedded(32 * MB));
+    LocalEngine local = LocalEngine.withManualTicker(HeapLimits.ofEmbedded(32 * MB));
     AtomicLong backlog = new AtomicLong(30L * MB);
     local.engine.memory().includeWorking(backlog::get);
     LocalEngine.Client writer = local.client();
@@ -474,9 +475,41 @@ class HardLimitTest {
   }
 
   @Test
+  void eachWriteWaitsForThreeSecondsHoweverOftenItIsTried() {
+    LocalEngine local = LocalEngine.withManualTicker(HeapLimits.ofEmbedded(32 * MB));
+    local.engine.memory().includeWorking(() -> 30L * MB);
+    LocalEngine.Client writer = local.client();
+    for (int write = 0; write < 2; write++) {
+      for (int i = 0; i < 100; i++) {
+        assertThat(writer.send("SETRANGE k 5000000 x")).isEqualTo(LocalEngine.Client.HELD);
+        local.advance(Duration.ofMillis(30));
+        local.engine.serverCron().tick();
+      }
+      assertRefused(writer.send("SETRANGE k 5000000 x"));
+    }
+    local.close();
+  }
+
+  @Test
+  void aWriteDoesNotInheritTheDeadlineOfOneThatWasRejected() {
+    LocalEngine local = LocalEngine.withManualTicker(HeapLimits.ofEmbedded(32 * MB));
+    local.engine.memory().includeWorking(() -> 30L * MB);
+    LocalEngine.Client writer = local.client();
+    assertThat(writer.send("SETRANGE k 5000000 x")).isEqualTo(LocalEngine.Client.HELD);
+    local.client().send("CONFIG SET maxmemory 1");
+    assertThat(writer.send("SETRANGE k 5000000 x")).startsWith("-OOM");
+    local.client().send("CONFIG SET maxmemory 0");
+
+    local.advance(Duration.ofMinutes(1));
+
+    assertThat(writer.send("SETRANGE k 5000000 x")).isEqualTo(LocalEngine.Client.HELD);
+    local.close();
+  }
+
+  @Test
   void aWriteThatHasWaitedStillEvicts() {
     LocalEngine local =
-        new LocalEngine(
+        LocalEngine.withManualTicker(
             HeapLimits.ofEmbedded(32 * MB), "maxmemory 24mb", "maxmemory-policy allkeys-lru");
     AtomicLong backlog = new AtomicLong(30L * MB);
     local.engine.memory().includeWorking(backlog::get);

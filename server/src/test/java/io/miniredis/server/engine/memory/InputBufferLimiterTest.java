@@ -6,7 +6,7 @@ import static io.miniredis.server.engine.memory.InputBufferLimiter.Decision.WAIT
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,12 +16,11 @@ class InputBufferLimiterTest {
   private static final int MB = 1 << 20;
   private static final int FIRST_READ = 64 * 1024;
 
-  private final LocalEngine local = new LocalEngine(HeapLimits.ofEmbedded(16 * MB));
+  private final LocalEngine local = LocalEngine.withManualTicker(HeapLimits.ofEmbedded(16 * MB));
   private final MemoryBudget budget = local.engine.memory();
   private final InputBufferLimiter limiter =
       local.engine.newDispatcher().state().memory().inputBuffers();
   private long heldByOthers;
-  private long millis;
 
   private final class Command implements InputQueue.Reader {
     final InputQueue.Ticket ticket = budget.inputQueue().open(this);
@@ -29,7 +28,7 @@ class InputBufferLimiterTest {
     boolean checked;
 
     InputBufferLimiter.Decision ask() {
-      return limiter.admit(ticket, MB, FIRST_READ, TimeUnit.MILLISECONDS.toNanos(millis));
+      return limiter.admit(ticket, MB, FIRST_READ);
     }
 
     @Override
@@ -55,6 +54,10 @@ class InputBufferLimiterTest {
 
   private void leaveRoom(long bytes) {
     heldByOthers += budget.room() - bytes;
+  }
+
+  private void pass(long millis) {
+    local.advance(Duration.ofMillis(millis));
   }
 
   private void fillCache() {
@@ -110,18 +113,37 @@ class InputBufferLimiterTest {
   }
 
   @Test
-  void noCommandWaitsForMoreThanFiveSeconds() {
+  void noCommandWaitsForMoreThanThreeSeconds() {
     Command first = new Command();
     Command second = new Command();
     leaveRoom(0);
     first.ask();
     second.ask();
 
-    millis = 4999;
+    pass(2999);
     assertThat(second.ask()).isEqualTo(WAIT);
-    millis = 5000;
+    pass(1);
     assertThat(second.ask()).isEqualTo(REFUSED);
     assertThat(first.ask()).isEqualTo(REFUSED);
+  }
+
+  @Test
+  void atItsDeadlineACommandSettlesForTheRoomToBeRead() {
+    Command command = new Command();
+    leaveRoom(MB);
+    assertThat(command.ask()).isEqualTo(WAIT);
+
+    pass(3000);
+
+    assertThat(command.ask()).isEqualTo(GRANTED);
+  }
+
+  @Test
+  void aCommandDoesNotWaitForRoomThatNobodyHolds() {
+    long data = budget.room() - MB / 2;
+    budget.include(() -> data);
+
+    assertThat(new Command().ask()).isEqualTo(REFUSED);
   }
 
   @Test
@@ -130,9 +152,9 @@ class InputBufferLimiterTest {
     leaveRoom(0);
     command.ask();
 
-    millis = 60_000;
+    pass(60_000);
     assertThat(local.engine.snapshotLimiter().withoutWrites(command::ask)).isEqualTo(WAIT);
-    assertThat(command.ask()).isEqualTo(WAIT);
+    assertThat(command.ask()).isEqualTo(REFUSED);
   }
 
   @Test
@@ -142,7 +164,7 @@ class InputBufferLimiterTest {
     new Command().ask();
     assertThat(sender.checked).isFalse();
 
-    millis = 1000;
+    pass(1000);
     leaveRoom(0);
     new Command().ask();
     assertThat(sender.checked).isTrue();
@@ -162,8 +184,9 @@ class InputBufferLimiterTest {
     leaveRoom(-3 * MB);
     Command command = new Command();
 
-    for (; command.ask() == WAIT; millis += 100) {
-      assertThat(millis).isLessThan(5000);
+    for (int millis = 0; command.ask() == WAIT; millis += 100) {
+      assertThat(millis).isLessThan(3000);
+      pass(100);
     }
 
     assertThat(budget.stored()).isBetween(9L * MB - 200_000, 9L * MB);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.TestClient;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -33,7 +35,8 @@ class LargeAllocationTest {
   private void fillTheHeap() {
     MemoryBudget budget = server.engine().memory();
     for (long piece = Long.highestOneBit(Runtime.getRuntime().maxMemory()); piece >= MB; ) {
-      if (budget.take(piece)) {
+      if (budget.hasRoom(piece)) {
+        budget.takeAnyway(piece);
         taken += piece;
       } else {
         piece /= 2;
@@ -45,13 +48,20 @@ class LargeAllocationTest {
   void noStringIsMadeLongForWhichThereIsNoRoom() {
     fillTheHeap();
     String far = Integer.toString(4 * MB);
-    assertThat(client.send("SETRANGE", "absent", far, "x")).isEqualTo(oom);
-    assertThat(client.send("SETRANGE", "growing", "10" + far, "x")).isEqualTo(oom);
-    assertThat(client.send("SETBIT", "absent", far + "0", "1")).isEqualTo(oom);
-    assertThat(client.send("BITFIELD", "small", "SET", "u8", far + "0", "1")).isEqualTo(oom);
-    assertThat(client.send("APPEND", "packed", "x")).isEqualTo(oom);
-    assertThat(client.send("BITOP", "NOT", "absent", "packed")).isEqualTo(oom);
-    assertThat(client.send("COPY", "packed", "absent")).isEqualTo(oom);
+    List<TestClient> writers = new ArrayList<>(); // they all wait for memory at the same time
+    for (String command :
+        List.of(
+            "SETRANGE absent " + far + " x",
+            "SETRANGE growing 10" + far + " x",
+            "SETBIT absent " + far + "0 1",
+            "BITFIELD small SET u8 " + far + "0 1",
+            "APPEND packed x",
+            "BITOP NOT absent packed",
+            "COPY packed absent")) {
+      writers.add(server.client());
+      writers.getLast().write(command.split(" "));
+    }
+    assertThat(writers).map(TestClient::read).containsOnly(oom);
     assertThat(client.send("EXISTS", "absent")).isEqualTo(":0");
     assertThat(client.send("STRLEN", "growing")).isEqualTo(":" + (3 * MB + 1));
     assertThat(client.send("STRLEN", "small")).isEqualTo(":1");
@@ -89,8 +99,8 @@ class LargeAllocationTest {
   @Test
   void moreThanTheHeapIsNeverThere() {
     MemoryBudget budget = server.engine().memory();
-    assertThat(budget.take(MB)).isTrue();
-    assertThat(budget.take(Runtime.getRuntime().maxMemory())).isFalse();
-    assertThat(budget.take(MB)).isTrue();
+    assertThat(budget.hasRoom(MB)).isTrue();
+    assertThat(budget.hasRoom(Runtime.getRuntime().maxMemory())).isFalse();
+    assertThat(budget.hasRoom(MB)).isTrue();
   }
 }

@@ -1,0 +1,141 @@
+package io.miniredis.server.engine.memory;
+
+import io.miniredis.server.engine.client.MemoryWait;
+import io.miniredis.server.engine.client.PausedCommands;
+import io.miniredis.server.engine.client.Session;
+import io.miniredis.server.engine.clock.Ticker;
+import io.miniredis.server.engine.spec.CommandError;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Holds the writes of one event loop that lack memory, for themselves or for the copies that a
+ * snapshot would make. Either way, a write waits in the queue of {@link PausedCommands}, runs again
+ * from its beginning, and has one deadline for all its attempts. Only a snapshot with priority
+ * suspends that deadline. See {@link MemoryLimiter}.
+ */
+public final class MemoryWaits {
+  /** The longest wait of a command, once to be read and once to run. */
+  static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private static final int MAX_EVICTIONS = 4; // for one command
+  private static final long MARGIN = 64 * 1024; // for what others write before the next attempt
+
+  private final MemoryBudget budget;
+  private final MemoryCredit credit;
+  private final KeyEviction eviction;
+  private final SnapshotLimiter snapshots;
+  private final PausedCommands paused;
+  private final Ticker ticker;
+  private long dataShortfall; // of the last refusal: beyond the limit of its use
+  private long hardShortfall; // and beyond the hard limit
+  private boolean retries; // the refused command is to run again
+
+  MemoryWaits(
+      MemoryBudget budget,
+      MemoryCredit credit,
+      KeyEviction eviction,
+      SnapshotLimiter snapshots,
+      PausedCommands paused,
+      Ticker ticker) {
+    this.budget = budget;
+    this.credit = credit;
+    this.eviction = eviction;
+    this.snapshots = snapshots;
+    this.paused = paused;
+    this.ticker = ticker;
+  }
+
+  // ---- the memory of a snapshot
+
+  /**
+   * Holds a write while a snapshot has no room for more copies; false if it may run. A cache evicts
+   * first. No shard may be locked.
+   */
+  public boolean holdsForSnapshot(Session session) {
+    snapshots.relieve(eviction);
+    return paused.holdForMemory(
+        session,
+        () -> snapshots.holdsWrites() && (snapshots.hasPriority() || hasTimeLeft(session)));
+  }
+
+  /** Holds a write if a snapshot with priority has no room to copy the given bytes of values. */
+  public boolean holdsForCopy(Session session, long bytes) {
+    return paused.holdForMemory(session, () -> snapshots.holdsChangeOf(bytes));
+  }
+
+  // ---- the memory of the write itself
+
+  /** Records the bytes that a command lacks, and returns the error that refuses it. */
+  CommandError refusal(long data, long hard) {
+    dataShortfall = data;
+    hardShortfall = hard;
+    return CommandError.OUT_OF_HEAP;
+  }
+
+  /**
+   * Decides whether a write that was refused, and has changed nothing, runs again: if eviction or a
+   * wait may remove its shortfall. Then {@link #takeRetry} is true.
+   */
+  public boolean shouldRetry(Session session) {
+    retries = !waitOf(session).isHopeless && (isWorthWaiting(session) || mayEvictFor(session));
+    return retries;
+  }
+
+  /** Whether the last command is to run again, after {@link #holdOrEvict}. */
+  public boolean takeRetry() {
+    boolean yes = retries;
+    retries = false;
+    return yes;
+  }
+
+  /**
+   * Holds the refused write, or else evicts its shortfall so that it can run again at once. No
+   * shard may be locked.
+   *
+   * @return whether it is held
+   */
+  public boolean holdOrEvict(Session session) {
+    boolean isHeld = paused.holdForMemory(session, () -> isWorthWaiting(session));
+    if (!isHeld) {
+      evictShortfall(session);
+    }
+    return isHeld;
+  }
+
+  private boolean mayEvictFor(Session session) {
+    return waitOf(session).evictions < MAX_EVICTIONS
+        && Math.max(dataShortfall, hardShortfall) > 0
+        && eviction.isOn();
+  }
+
+  /** Whether the data would fit, and only working memory is short. A cache evicts first. */
+  private boolean isWorthWaiting(Session session) {
+    return dataShortfall <= 0
+        && budget.othersWillFree(hardShortfall, session.buffers().total())
+        && (waitOf(session).evictions > 0 || eviction.spare() < hardShortfall + MARGIN)
+        && session.canWait()
+        && hasTimeLeft(session);
+  }
+
+  /** A failure is final, unless another loop may just have taken the spare keys. */
+  private void evictShortfall(Session session) {
+    MemoryWait wait = waitOf(session);
+    wait.evictions++;
+    if (dataShortfall > 0) {
+      wait.isHopeless = !eviction.free(dataShortfall + MemoryBudget.LARGE);
+    } else if (eviction.freeWorking(hardShortfall + MARGIN, session.buffers().total())) {
+      eviction.freeSpare(MemoryBudget.LARGE);
+    } else {
+      wait.isHopeless = wait.evictions > 1;
+    }
+    credit.renew();
+  }
+
+  private boolean hasTimeLeft(Session session) {
+    return ticker.nanos() - waitOf(session).sinceNanos < MAX_WAIT_NANOS;
+  }
+
+  private MemoryWait waitOf(Session session) {
+    return session.memoryWait(ticker.nanos());
+  }
+}
