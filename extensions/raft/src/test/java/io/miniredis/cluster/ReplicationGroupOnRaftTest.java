@@ -104,6 +104,7 @@ class ReplicationGroupOnRaftTest {
               .tlsPort(member.port())
               .config("leader-port", "" + leaderPorts.get(running.size()))
               .config("requirepass", "secret")
+              .config("maxclients", "2")
               .config("cluster-secret", "of the bus")
               .config("tls-auth-clients", "no")
               .config("tls-cert-file", file(own.getCertificatePEM()))
@@ -116,6 +117,10 @@ class ReplicationGroupOnRaftTest {
 
     for (int port : leaderPorts) {
       patiently("the port serves the leader's data", () -> servesAfterAuth(tls, port));
+      try (TestClient first = stranger(tls, port);
+          TestClient second = stranger(tls, port)) {
+        patiently("strangers take no slots", () -> servesAfterAuth(tls, port));
+      }
     }
     running.get(0).close();
     for (int port : leaderPorts.subList(1, 3)) {
@@ -149,6 +154,12 @@ class ReplicationGroupOnRaftTest {
         .config("enable-protected-configs", "yes")
         .config("cluster-replica-no-failover", "yes")
         .start();
+  }
+
+  private static TestClient stranger(SSLContext tls, int port) throws IOException {
+    TestClient client = new TestClient(tls.getSocketFactory().createSocket("127.0.0.1", port));
+    assertThat(client.send("GET", "key")).startsWith("-NOAUTH");
+    return client;
   }
 
   private static boolean servesAfterAuth(SSLContext tls, int port) {

@@ -41,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -56,6 +57,7 @@ public final class NetworkServer implements AutoCloseable {
   private static final int STUCK_SECONDS = 2;
 
   private final Engine engine;
+  private final AtomicInteger encryptedRelays = new AtomicInteger();
   private final EventLoops loops;
   private final ReentrantEventLoop acceptor;
   private final NettyTransport transport;
@@ -85,7 +87,10 @@ public final class NetworkServer implements AutoCloseable {
             engine.config(), engine.dispatchers().size(), ProcessStats::maxOpenFiles);
     engine
         .preAuthBudget()
-        .limitConnections(() -> files.unauthenticatedBeside(engine.sessionRegistry().slots()));
+        .limitConnections(
+            () ->
+                files.unauthenticatedBeside(
+                    engine.sessionRegistry().slots() + encryptedRelays.get()));
     NettyWarmup.await();
     this.transport = NettyTransport.of(wanted);
     loops = new EventLoops(engine, transport.handlers());
@@ -257,7 +262,14 @@ public final class NetworkServer implements AutoCloseable {
       throws IOException {
     try {
       new ReplicationGroupPorts(
-              engine, node, tls, new Accepted(), new AcceptedTls(), handshakes, rejectionLog)
+              engine,
+              node,
+              tls,
+              new Accepted(),
+              new AcceptedTls(),
+              handshakes,
+              rejectionLog,
+              encryptedRelays)
           .open(
               accepted -> new TcpListener(tcp(accepted, Settings.MAX_NEW_CONNECTIONS_PER_CYCLE)),
               freePorts);

@@ -19,6 +19,7 @@ import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -42,10 +43,12 @@ final class ReplicationGroupPorts {
   private final ChannelHandler secure;
   private final RejectionLog rejections;
   private final TlsHandshakes handshakes;
+  private final AtomicInteger encryptedRelays;
 
   /**
    * @param node null until the server has joined its group
    * @param plain serves a connection as the ordinary port does; {@code secure} as that for TLS
+   * @param encryptedRelays counts the relays that have file descriptors, but no slot
    */
   ReplicationGroupPorts(
       Engine engine,
@@ -54,7 +57,9 @@ final class ReplicationGroupPorts {
       ChannelHandler plain,
       ChannelHandler secure,
       TlsHandshakes handshakes,
-      RejectionLog rejections) {
+      RejectionLog rejections,
+      AtomicInteger encryptedRelays) {
+    this.encryptedRelays = encryptedRelays;
     this.handshakes = handshakes;
     this.engine = engine;
     this.config = engine.config();
@@ -149,7 +154,7 @@ final class ReplicationGroupPorts {
     if (!AdmissionControl.acquireSlot(engine)) {
       return false;
     }
-    Runnable leave = occupy(channel, bytes);
+    Runnable leave = occupy(channel, bytes, engine.sessionRegistry()::leave);
     channel.closeFuture().addListener(closed -> leave.run());
     return true;
   }
@@ -172,9 +177,9 @@ final class ReplicationGroupPorts {
               line -> refuse(channel, joined, line));
       if (usesTls || engine.users().needPassword()) {
         PreAuthGuard.install(channel, engine.preAuthBudget()).ticket().add(RELAY_BYTES / 2);
-        relay.admitLater(usesTls, () -> admitRelayed(channel));
+        relay.admitLater(usesTls, () -> admitRelayed(channel, usesTls));
       } else if (AdmissionControl.acquireSlot(engine)) {
-        relay.onEnd(occupy(channel, RELAY_BYTES));
+        relay.onEnd(occupy(channel, RELAY_BYTES, engine.sessionRegistry()::leave));
       } else {
         close(channel, joined, AdmissionControl.TOO_MANY);
         return;
@@ -183,23 +188,30 @@ final class ReplicationGroupPorts {
     }
   }
 
-  /** The leader may have run its commands already, so it is too late to refuse the client. */
-  private Runnable admitRelayed(Channel channel) {
+  /**
+   * The leader may have run its commands already, so it is too late to refuse the client. With TLS
+   * it may never authenticate, so it takes no slot here: the leader's limits bound such clients.
+   */
+  private Runnable admitRelayed(Channel channel, boolean usesTls) {
+    if (usesTls) {
+      encryptedRelays.incrementAndGet();
+      return occupy(channel, RELAY_BYTES, encryptedRelays::decrementAndGet);
+    }
     engine.sessionRegistry().admit(Long.MAX_VALUE);
-    return occupy(channel, RELAY_BYTES);
+    return occupy(channel, RELAY_BYTES, engine.sessionRegistry()::leave);
   }
 
   /**
-   * Counts the heap of a connection that has a slot but no session. Returns the action that frees
-   * both.
+   * Counts the heap of an admitted connection that has no session. Returns the action that frees
+   * it, and then leaves.
    */
-  private Runnable occupy(Channel channel, int bytes) {
+  private Runnable occupy(Channel channel, int bytes, Runnable leave) {
     PreAuthGuard.release(channel);
     HeapLease lease = new HeapLease(engine.memory());
     lease.add(bytes);
     return () -> {
       lease.close();
-      engine.sessionRegistry().leave();
+      leave.run();
     };
   }
 
