@@ -387,11 +387,7 @@ class ArchitectureTest {
               // a caller's wait for the operating system or for other threads
               "EventLoops",
               "PortReservation",
-              "ReplicationLag",
-              // waits for memory
-              "ConnectionInput",
-              "MemoryRetries",
-              "SnapshotLimiter");
+              "ReplicationLag");
     }
 
     @Test
@@ -438,6 +434,8 @@ class ArchitectureTest {
               "AofWriter",
               "EncoderThread",
               "MasterLink",
+              // the log of an embedded group, in the place of Raft
+              "LocalGroup",
               // requests to the JVM: large arrays, the size of the heap
               "Arena",
               "HeapSizer",
@@ -465,6 +463,7 @@ class ArchitectureTest {
               "SnapshotTransfer",
               // a caller's wait for the operating system or for other threads
               "ClockAdvancer",
+              "ClusterLayout",
               "PortReservation",
               "ReplicationLag",
               "ShutdownDrain",
@@ -521,9 +520,7 @@ class ArchitectureTest {
     }
 
     private static boolean isChecked(String packageName) {
-      return packageName.matches(CHECKED)
-          && !packageName.startsWith("io.miniredis.server.cluster")
-          && !packageName.equals(OWNER);
+      return packageName.matches(CHECKED) && !packageName.equals(OWNER);
     }
   }
 
