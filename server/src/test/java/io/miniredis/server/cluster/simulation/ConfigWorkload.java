@@ -126,20 +126,35 @@ final class ConfigWorkload {
         revoked.contains(password)
             && !(skipped.contains(attempt) && node.server().cluster().isCaughtUp());
     SimulatedClient client = node.connect();
+    String violation = node + " has accepted the revoked password " + password;
     client.send(
-        List.of("AUTH app " + password, "DBSIZE"),
+        List.of("AUTH app " + password),
         replies -> {
-          client.disconnect();
-          if (replies.getFirst().equals(OK)) {
+          if (replies.contains(OK)) {
             accepted.add(attempt);
-            boolean hasRead = replies.getLast().startsWith(":");
-            simulation.require(
-                !wasRefused && !(mustKnow && hasRead && !simulation.shape.hasSlots()),
-                () -> node + " has accepted the revoked password " + password);
+            simulation.require(!wasRefused, () -> violation);
           } else if (replies.getFirst().startsWith("-WRONGPASS") && accepted.contains(attempt)) {
             refused.add(attempt);
           }
+          if (replies.contains(OK) && mustKnow && !simulation.shape.hasSlots()) {
+            lurk(client, violation);
+          } else {
+            client.disconnect();
+          }
         });
+  }
+
+  /** Tries to read at once, or later, when the node may have caught up. */
+  private void lurk(SimulatedClient client, String violation) {
+    simulation.after(
+        simulation.random.nextInt(simulation.oneIn(3) ? 2 : 5000),
+        () ->
+            client.send(
+                List.of("DBSIZE"),
+                replies ->
+                    simulation.require(
+                        !replies.getFirst().startsWith(":"),
+                        () -> violation + ", and served data")));
   }
 
   /** Without a fault, a password can be replaced on any node. */

@@ -61,12 +61,12 @@ final class DataWorkload {
     int choice = simulation.random.nextInt(100);
     if (choice < 10) {
       createOrDelete(key);
-    } else if (choice < 38) {
+    } else if (choice < 35) {
       append(key);
-    } else if (choice < 55) {
+    } else if (choice < 58) {
       read(key, target(key), /* onReplica= */ false, () -> {});
-    } else if (choice < 75) {
-      read(key, simulation.anyOf(simulation.members(owner(key))), /* onReplica= */ true, () -> {});
+    } else if (choice < 73) {
+      readAroundWrite(key, simulation.anyOf(simulation.members(owner(key))));
     } else if (choice < 83) {
       appendAndPublish(key);
     } else if (choice < 89) {
@@ -93,9 +93,26 @@ final class DataWorkload {
   }
 
   void append(Key key) {
+    append(key, () -> {});
+  }
+
+  private void append(Key key, Runnable afterReply) {
     String token = nextToken();
     int before = key.history.length();
-    send(key, "APPEND " + key.name + " " + token, reply -> appended(key, token, before, reply));
+    send(
+        key,
+        "APPEND " + key.name + " " + token,
+        reply -> {
+          appended(key, token, before, reply);
+          afterReply.run();
+        });
+  }
+
+  /** The second read must see the write, though the node may still be busy with the first. */
+  private void readAroundWrite(Key key, SimulatedNode node) {
+    Runnable read = () -> read(key, node, /* onReplica= */ true, () -> {});
+    read.run();
+    append(key, read);
   }
 
   private void appended(Key key, String token, int before, String reply) {

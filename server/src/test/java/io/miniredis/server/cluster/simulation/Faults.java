@@ -56,7 +56,7 @@ final class Faults {
           if (remedies.remove(remedy)) {
             simulation.trace.add("END:", name, "at", node.address);
             remedy.run();
-            simulation.interesting();
+            simulation.criticalMoment(node.address, 20);
           }
         };
     remedies.add(remedy);
@@ -81,9 +81,10 @@ final class Faults {
       case WIPE -> wipe(node);
       case PAUSE -> {
         node.pause();
+        suspect(node.group);
         yield node::resume;
       }
-      case ISOLATE -> simulation.isolate(node);
+      case ISOLATE -> isolate(node);
       case PARTITION -> partition(node);
       case ONE_WAY ->
           simulation.oneIn(2)
@@ -115,9 +116,7 @@ final class Faults {
   private Runnable crash(List<SimulatedNode> nodes) {
     List<SimulatedNode> running = nodes.stream().filter(SimulatedNode::isRunning).toList();
     running.forEach(SimulatedNode::crash);
-    if (simulation.oneIn(2)) { // the followers have seen the connection close
-      forceElection(nodes.getFirst().group);
-    }
+    suspect(nodes.getFirst().group);
     return () -> running.forEach(SimulatedNode::start);
   }
 
@@ -128,6 +127,23 @@ final class Faults {
       node.storage.wipe(node.group.members());
     }
     return restart;
+  }
+
+  /** Cuts off a node, with a follower if they are still a minority. */
+  private Runnable isolate(SimulatedNode node) {
+    List<NodeAddress> minority = new ArrayList<>(List.of(node.address));
+    if (node.group.members().size() > 4) {
+      minority.add(simulation.anyOf(simulation.followers(node.group)).address);
+    }
+    suspect(node.group);
+    return simulation.network.partition(minority, simulation.allBut(minority));
+  }
+
+  /** Followers may see a connection close, and elect a leader before the old one steps down. */
+  private void suspect(SimulatedGroup group) {
+    if (simulation.random.nextInt(3) > 0) {
+      forceElection(group);
+    }
   }
 
   /** Two random sides, or just one broken link. */

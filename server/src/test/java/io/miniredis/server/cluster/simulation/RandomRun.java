@@ -73,20 +73,23 @@ final class RandomRun {
   }
 
   private void disturb() {
-    simulation.onInteresting(
-        () -> {
+    simulation.onCriticalMoment(
+        (node, rarity) -> {
           burst();
-          if (simulation.oneIn(6)) {
-            strike(simulation.anyOf(simulation.groups));
+          if (simulation.oneIn(rarity)) {
+            soon(
+                15,
+                () ->
+                    faults.inject(
+                        simulation.oneIn(3) ? Faults.Kind.CRASH : simulation.anyOf(kinds), node));
           }
         });
     repeat(250, data::step);
     repeat(1500, this::administer);
-    repeat(3000, () -> strike(simulation.anyOf(simulation.groups)));
+    repeat(4000, () -> strike(simulation.anyOf(simulation.groups)));
     repeat(1000, () -> config.intrude(simulation.anyOf(simulation.nodes)));
     repeat(100, this::checkInvariants);
     simulation.runFor(FAULTS_MILLIS);
-    simulation.onInteresting(() -> {});
   }
 
   private void repeat(int meanMillis, Runnable step) {
@@ -111,14 +114,14 @@ final class RandomRun {
   /** A race lasts milliseconds, so commands crowd around the moments that may have one. */
   private void burst() {
     int millis = simulation.anyOf(List.of(10, 30, 100));
-    for (int i = 0; i < 10; i++) {
+    for (int i = 0; i < 8; i++) {
       soon(millis, data::step);
     }
     soon(millis, this::checkInvariants);
     if (simulation.oneIn(4)) {
       soon(30, config::step);
     }
-    if (simulation.oneIn(6)) {
+    if (simulation.oneIn(12)) {
       soon(30, () -> operator.step(simulation.anyOf(simulation.groups)));
     }
     soon(30, () -> config.intrude(simulation.anyOf(simulation.nodes)));

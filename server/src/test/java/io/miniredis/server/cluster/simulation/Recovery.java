@@ -122,8 +122,9 @@ final class Recovery {
     data.losesNoReply = true;
     for (int i = 0; i < 20; i++) {
       simulation.after(
-          simulation.random.nextInt(40), () -> data.append(simulation.anyOf(data.keys)));
+          simulation.random.nextInt(20), () -> data.append(simulation.anyOf(data.keys)));
     }
+    simulation.runFor(5);
     SimulatedNode successor = simulation.anyOf(simulation.followers(group));
     String reply = successor.call("CLUSTER FAILOVER");
     simulation.require(

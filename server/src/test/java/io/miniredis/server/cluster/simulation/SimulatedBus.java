@@ -56,7 +56,11 @@ final class SimulatedBus implements ClusterBus {
       byte[] message,
       CompletableFuture<byte[]> response,
       Scheduler.Timer timeout) {
-    simulation.trace.add(self, "gets", new WireReader(message).text(), "from", sender.self.port());
+    String request = new WireReader(message).text();
+    simulation.trace.add(self, "gets", request, "from", sender.self.port());
+    if (request.startsWith("EXPORT_") && !request.equals("EXPORT_END")) {
+      simulation.criticalMoment(simulation.oneIn(2) ? self : sender.self, 12);
+    }
     var unused =
         handler
             .apply(message)

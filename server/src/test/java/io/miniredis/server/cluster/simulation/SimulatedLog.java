@@ -266,7 +266,7 @@ final class SimulatedLog implements GroupLog {
     storage.last.members.forEach(this::track);
     firstIndexOfTerm = storage.last.index + 1;
     append(storage.last.members, null);
-    simulation.interesting();
+    simulation.criticalMoment(self, 6);
   }
 
   private void track(NodeAddress node) {
@@ -321,6 +321,7 @@ final class SimulatedLog implements GroupLog {
   private void beginTransfer(NodeAddress member) {
     successor = member;
     transferMillis = simulation.now();
+    simulation.criticalMoment(member, 6);
     applier.deliver("hands over to " + member.port(), StateMachine::leaderLost);
     failReads();
     replicate();
@@ -520,6 +521,7 @@ final class SimulatedLog implements GroupLog {
         change.members.stream().filter(node -> !before.contains(node)).findAny().orElse(null);
     if (added == null || requireNonNull(followers.get(added)).matched >= commitIndex) {
       append(change.members, null);
+      simulation.criticalMoment(self, 4);
     } else if (!isAlive(added)) {
       endChange(added + " was not added, since it has stopped answering the leader");
     }
@@ -561,6 +563,7 @@ final class SimulatedLog implements GroupLog {
   @Override
   public void markDiverged(boolean isDiverged) {
     storage.isDiverged = isDiverged;
+    simulation.criticalMoment(self, 1);
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -61,7 +62,7 @@ final class Simulation implements AutoCloseable {
 
   private final Scheduler.Loop outside;
   private final List<String> expectedErrors = new ArrayList<>();
-  private Runnable onInteresting = () -> {};
+  private ObjIntConsumer<SimulatedNode> onCriticalMoment = (node, rarity) -> {};
   private @Nullable AssertionError failure;
 
   /**
@@ -224,13 +225,17 @@ final class Simulation implements AutoCloseable {
     return random.nextInt(times) == 0;
   }
 
-  /** Reports a moment at which races are likely, such as an election. */
-  void interesting() {
-    onInteresting.run();
+  /**
+   * Reports a moment at which races are likely, such as an election.
+   *
+   * @param rarity a fault should hit the node in one of this many such moments
+   */
+  void criticalMoment(NodeAddress node, int rarity) {
+    onCriticalMoment.accept(node(node), rarity);
   }
 
-  void onInteresting(Runnable listener) {
-    onInteresting = listener;
+  void onCriticalMoment(ObjIntConsumer<SimulatedNode> listener) {
+    onCriticalMoment = listener;
   }
 
   void count(String event) {
