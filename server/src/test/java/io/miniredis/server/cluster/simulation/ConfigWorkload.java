@@ -137,24 +137,24 @@ final class ConfigWorkload {
             refused.add(attempt);
           }
           if (replies.contains(OK) && mustKnow && !simulation.shape.hasSlots()) {
-            lurk(client, violation);
+            lurk(node, client, violation);
           } else {
             client.disconnect();
           }
         });
   }
 
-  /** Tries to read at once, or later, when the node may have caught up. */
-  private void lurk(SimulatedClient client, String violation) {
-    simulation.after(
-        simulation.random.nextInt(simulation.oneIn(3) ? 2 : 5000),
-        () ->
-            client.send(
-                List.of("DBSIZE"),
-                replies ->
-                    simulation.require(
-                        !replies.getFirst().startsWith(":"),
-                        () -> violation + ", and served data")));
+  /** Tries to read, mostly not before the node has caught up: an error would end the connection. */
+  private void lurk(SimulatedNode node, SimulatedClient client, String violation) {
+    if (node.isRunning() && !node.server().cluster().isCaughtUp() && !simulation.oneIn(50)) {
+      simulation.after(100, () -> lurk(node, client, violation));
+    } else {
+      client.send(
+          List.of("DBSIZE"),
+          replies ->
+              simulation.require(
+                  !replies.getFirst().startsWith(":"), () -> violation + ", and served data"));
+    }
   }
 
   /** Without a fault, a password can be replaced on any node. */

@@ -119,6 +119,11 @@ final class DataWorkload {
     if (reply.startsWith(":")) {
       simulation.count("writes");
       key.history.appended(token, before, Integer.parseInt(reply.substring(1)));
+      if (claimants(key).size() > 1) { // a deposed leader and its followers lack this write
+        simulation
+            .members(owner(key))
+            .forEach(node -> read(key, node, /* onReplica= */ true, () -> {}));
+      }
     } else if (!reply.equals(CLOSED) || losesNoReply) {
       key.history.refused(token);
     }
@@ -225,16 +230,18 @@ final class DataWorkload {
 
   /** Mostly a node that claims the key, which may be a deposed leader. */
   private SimulatedNode target(Key key) {
-    List<SimulatedNode> claimants =
-        simulation.nodes.stream().filter(node -> node.serves(key.slot)).toList();
+    List<SimulatedNode> claimants = claimants(key);
     return simulation.anyOf(
         claimants.isEmpty() || simulation.oneIn(5) ? simulation.nodes : claimants);
   }
 
+  private List<SimulatedNode> claimants(Key key) {
+    return simulation.nodes.stream().filter(node -> node.serves(key.slot)).toList();
+  }
+
   /** The group that has a key; any while none serves it. */
-  SimulatedGroup owner(Key key) {
-    return simulation.nodes.stream()
-        .filter(node -> node.serves(key.slot))
+  private SimulatedGroup owner(Key key) {
+    return claimants(key).stream()
         .map(node -> node.group)
         .findFirst()
         .orElseGet(() -> simulation.anyOf(simulation.groups));
