@@ -108,6 +108,20 @@ final class DataWorkload {
         });
   }
 
+  /** Writes each key of a leader there, and waits for the acknowledgements. */
+  void appendOn(SimulatedNode leader) {
+    for (Key key : keys) {
+      if (leader.serves(key.slot)) {
+        String token = nextToken();
+        int before = key.history.length();
+        String reply =
+            leader.call(prelude(key, /* onReplica= */ false), "APPEND " + key.name + " " + token);
+        simulation.require(reply.startsWith(":"), () -> leader + " answers a write with " + reply);
+        appended(key, token, before, reply);
+      }
+    }
+  }
+
   /** The second read must see the write, though the node may still be busy with the first. */
   private void readAroundWrite(Key key, SimulatedNode node) {
     Runnable read = () -> read(key, node, /* onReplica= */ true, () -> {});

@@ -149,6 +149,8 @@ final class Recovery {
     simulation.require(
         simulation.now() - start < FAILOVER_MILLIS,
         () -> unfit + " has led for too long after " + kind);
+    data.appendOn(simulation.leader(group));
+    simulation.runFor(10);
     faults.end();
     simulation.runFor(kind == Kind.ISOLATE ? SETTLE_MILLIS : 0);
     awaitHealthy();
