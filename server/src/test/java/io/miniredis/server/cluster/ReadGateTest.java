@@ -324,7 +324,7 @@ class ReadGateTest {
 
     leader.member.leaderLost();
 
-    Await.until("it is given up", () -> !engine().conditions().has(SNAPSHOT));
+    Await.until("it is aborted", () -> !engine().conditions().has(SNAPSHOT));
     Await.until("no job runs", () -> !EngineAccess.parts(server).persistence().info().isSaving());
     assertThat(client.readToEnd()).doesNotContain("+OK", "started", "REDIS");
     assertThat(file).hasBinaryContent(OLD_FILE);

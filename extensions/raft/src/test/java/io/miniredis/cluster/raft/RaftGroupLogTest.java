@@ -104,7 +104,7 @@ class RaftGroupLogTest {
     assertThat(a.words).containsAll(committed).isEqualTo(b.words).isEqualTo(c.words);
   }
 
-  /** All disks fail after so many operations of the group. */
+  /** All disks fail after the given number of operations of the group. */
   private void proposeUntilThePowerFails(int operations, Random random) {
     AtomicInteger left = new AtomicInteger(operations);
     for (TestMember member : group) {

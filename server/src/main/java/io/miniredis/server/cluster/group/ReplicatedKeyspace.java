@@ -179,7 +179,7 @@ public final class ReplicatedKeyspace {
   }
 
   /**
-   * Checks that the data, and so many bytes of working memory, fit the heap. They do if the leader
+   * Checks that the data, and the given bytes of working memory, fit the heap. They do if the leader
    * admits writes by a limit that this member has too. Otherwise the data must be within this
    * member's limit: as a leader it would evict the excess.
    */

@@ -72,7 +72,7 @@ final class KeyBatch {
     return pieceBytes + out.size();
   }
 
-  /** Removes and returns the first bytes, at most so many. */
+  /** Removes and returns at most {@code max} bytes from the beginning. */
   byte[] take(int max) {
     flush();
     byte[] taken = new byte[(int) Math.min(max, pieceBytes)];

@@ -50,7 +50,7 @@ public final class HeapSizer {
   private final Collector collector;
   private int freePercent = USUAL_FREE_PERCENT;
   private int minFreePercent = USUAL_FREE_PERCENT;
-  private int roomyUpdates; // for so many more, the share may exceed the usual one
+  private int roomyUpdates; // the updates for which the share may still exceed the usual one
   private long occupied; // its recent maximum, since it changes faster than updates come
   private long peak; // since the last collection
 
