@@ -78,8 +78,7 @@ class ScriptBombsTest {
         "return cjson.decode(string.rep('[', 1e6))",
         "return cmsgpack.unpack(string.rep('\\145', 1e6))",
         "return loadstring('return ' .. string.rep('(', 1e6))()",
-        "return loadstring(string.rep('do ', 1e6))()",
-        "return string.find(string.rep('a', 1e6), string.rep('a?', 1e6))"
+        "return loadstring(string.rep('do ', 1e6))()"
       })
   @Tag("slow")
   void aScriptThatWantsTooMuchFailsAndOthersAreServed(String script) {

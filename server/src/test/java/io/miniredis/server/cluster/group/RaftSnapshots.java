@@ -15,9 +15,9 @@ import java.util.function.Consumer;
 public final class RaftSnapshots {
   private RaftSnapshots() {}
 
-  /** Installs an RDB file as the snapshot of a leader; it appends the position in the log. */
+  /** Installs an RDB file as the snapshot of a leader; it appends its position, and no scripts. */
   public static void install(ServerParts server, Path rdb) throws IOException {
-    Files.write(rdb, new WireWriter().number(1).number(1).number(0).toBytes(), APPEND);
+    Files.write(rdb, new WireWriter().number(1).number(1).number(0).number(0).toBytes(), APPEND);
     ReplicatedData data = dataOf(server);
     try (FileChannel in = FileChannel.open(rdb)) {
       server.engine().shards().exclusively(() -> data.reload(() -> data.snapshot(in)));
