@@ -3,7 +3,9 @@ package io.miniredis.stack.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -17,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class JsonWorkingMemoryTest {
   private static final String MANY = "[" + "1,".repeat(200_000) + "1]";
 
-  private final LocalEngine local = new LocalEngine();
+  private final LocalEngine local = LocalEngine.withManualTicker(HeapLimits.ofWholeHeap());
   private final LocalEngine.Client client = local.client();
 
   @BeforeEach
@@ -52,13 +54,14 @@ class JsonWorkingMemoryTest {
     assertThat(client.send("JSON.ARRLEN j .a")).isEqualTo(":200001");
   }
 
-  /** A write that others' memory keeps out is tried again, until it has had its attempts. */
+  /** A write that others' memory keeps out waits until its deadline. */
   private String replyAfterAnyWait(String command) {
-    return Stream.generate(() -> client.send(command))
-        .limit(100)
-        .filter(reply -> !reply.equals(LocalEngine.Client.HELD))
-        .findFirst()
-        .orElse(LocalEngine.Client.HELD);
+    String reply = client.send(command);
+    if (!reply.equals(LocalEngine.Client.HELD)) {
+      return reply;
+    }
+    local.advance(Duration.ofSeconds(3));
+    return client.send(command);
   }
 
   @Test
