@@ -49,6 +49,7 @@ class WorkerLogTest {
               30_000,
               null,
               RetryPolicy.after(Duration.ZERO),
+              null,
               Duration.ofSeconds(30),
               Workers.threads(Background.THREADS),
               new WorkerListener() {},
