@@ -121,6 +121,7 @@ abstract class FullHeapSnapshotCases {
   @MethodSource({"collections", "largeParts"})
   void deletedDataCountsUntilNewDataNeedsItsRoom(Shape shape) {
     fill(shape);
+    budget.takeAnyway(MB); // otherwise the largest JSON document fits into the working memory
     long unaccounted = unaccountedHeap();
 
     assertIsAborted(
