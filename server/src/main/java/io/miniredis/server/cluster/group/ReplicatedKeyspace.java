@@ -179,9 +179,9 @@ public final class ReplicatedKeyspace {
   }
 
   /**
-   * Checks that the data, and the given bytes of working memory, fit the heap. They do if the leader
-   * admits writes by a limit that this member has too. Otherwise the data must be within this
-   * member's limit: as a leader it would evict the excess.
+   * Checks that the data, and the given bytes of working memory, fit the heap. They do if the
+   * leader admits writes by a limit that this member has too. Otherwise the data must be within
+   * this member's limit: as a leader it would evict the excess.
    */
   void requireRoom(long working, long admittedBy) throws InsufficientMemoryException {
     if (isSmallerThan(admittedBy)) {
