@@ -7,6 +7,7 @@ import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.Heartbeats;
+import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReadIndex;
 import io.miniredis.server.cluster.topology.ConfigTable;
@@ -91,10 +92,14 @@ public final class EnforcedConfig {
     spared = client;
   }
 
-  /** Whether this node hears of changes of users in time: from its leader, and from their home. */
+  /**
+   * Whether this node hears of changes of users in time: from its leader, and from their home. No
+   * change waits for a node that was removed.
+   */
   boolean isInTouch() {
     GroupInfo home = view.hasSlots() ? view.topology().owner(ClusterUsers.HOME_SLOT) : null;
     return readIndex.isCaughtUp()
+        && !member.alarms().isActive(Alarm.REMOVED)
         && (home == null
             || home.members().contains(view.self())
             || home.members().stream().anyMatch(heartbeats::isInTouchWith));

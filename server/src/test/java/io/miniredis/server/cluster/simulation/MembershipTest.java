@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** MEET and FORGET on a node that has missed the last change of the members. */
+/** What a node does that has missed the last change of the members, or was removed by it. */
 class MembershipTest {
   private static final String OK = "+OK";
   private static final Simulation.Shape FIVE = Simulation.Shape.group(5);
@@ -69,6 +69,25 @@ class MembershipTest {
           simulation.isolate(node);
 
           assertThat(node.call(forget(node))).startsWith("-CLUSTERDOWN");
+        });
+  }
+
+  @Test
+  void aRemovedNodeDisconnectsWhoeverUsedARevokedPassword() {
+    Scenario.play(
+        FIVE,
+        simulation -> {
+          SimulatedNode leader = simulation.leader();
+          SimulatedNode removed = simulation.follower();
+          assertThat(leader.call("ACL SETUSER app on ~* +@all >old")).isEqualTo(OK);
+          simulation.expectError("Alarm removed");
+          assertThat(leader.call(forget(removed))).isEqualTo(OK);
+          SimulatedClient intruder = removed.connect();
+          assertThat(intruder.call("AUTH app old")).isEqualTo(OK);
+
+          assertThat(leader.call("ACL SETUSER app <old")).isEqualTo(OK);
+
+          simulation.runUntil("the intruder is disconnected", () -> !intruder.isOpen());
         });
   }
 }
