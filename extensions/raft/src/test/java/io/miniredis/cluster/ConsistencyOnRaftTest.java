@@ -94,7 +94,8 @@ class ConsistencyOnRaftTest {
     send(1, "DEBUG SET-LOCAL k one");
     send(2, "DEBUG SET-LOCAL k two");
 
-    assertThat(send(0, "CLUSTER VERIFY")).contains("are repaired");
+    // an old heartbeat with the alarm of member 4 may have started a check that comes first
+    assertThat(send(0, "CLUSTER VERIFY")).containsAnyOf("are repaired", "+OK");
     patiently(
         "both are repaired while the group writes",
         () -> {
