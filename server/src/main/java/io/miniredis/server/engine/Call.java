@@ -537,6 +537,11 @@ public final class Call extends Arguments {
     keyChanges.countExpired();
   }
 
+  /** Counts a field or member as expired, which a command has given an expiry in the past. */
+  public void countExpiredElement() {
+    keyChanges.countExpiredElement();
+  }
+
   /** Lets the rest of this call find keys that have expired and are not deleted yet. */
   public void ignoreExpiry() {
     keys.ignoreExpiry();

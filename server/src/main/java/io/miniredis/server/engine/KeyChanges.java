@@ -161,6 +161,10 @@ final class KeyChanges implements KeyspaceListener {
     stats.expiredKeys.increment();
   }
 
+  void countExpiredElement() {
+    stats.expiredElements.increment();
+  }
+
   // ---- KeyspaceListener
 
   @Override
@@ -192,7 +196,7 @@ final class KeyChanges implements KeyspaceListener {
 
   @Override
   public void elementExpires(int database, byte[] key, ValueType<?> type, Slice element) {
-    stats.expiredElements.increment();
+    countExpiredElement();
     if (changeLog.isOn()) {
       String removal = type == SetValue.TYPE ? "SREM" : "HDEL";
       changeLog.elementRemoved(database, removal, key, element);

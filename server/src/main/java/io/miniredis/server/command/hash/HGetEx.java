@@ -48,7 +48,7 @@ final class HGetEx implements Command {
     for (int i = fields.first(); i < fields.end(); i++) {
       if (hash != null && hash.get(call.arg(i), call.now(), value)) {
         call.reply(value);
-        if (expire(hash, call.arg(i), options.expiry(), call.now())) {
+        if (expire(call, hash, call.arg(i), options.expiry())) {
           changed = true;
           subkeys.add(call.arg(i));
         }
@@ -64,7 +64,8 @@ final class HGetEx implements Command {
     }
   }
 
-  private static boolean expire(HashValue hash, Slice field, long at, long now) {
+  private static boolean expire(Call call, HashValue hash, Slice field, long at) {
+    long now = call.now();
     if (at == ElementOptions.KEEP) {
       return false;
     }
@@ -74,6 +75,7 @@ final class HGetEx implements Command {
       return expires;
     }
     if (at <= now) {
+      call.countExpiredElement();
       return hash.remove(field);
     }
     hash.expire(field, at);

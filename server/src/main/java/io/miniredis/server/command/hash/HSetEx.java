@@ -69,7 +69,9 @@ final class HSetEx implements Command {
       call.changed(1, ExpiringElement.FIELD.expires, subkeys);
     } else if (options.expires()) {
       for (int i = fields.first(); i < fields.end(); i += 2) {
-        hash.remove(call.arg(i));
+        if (hash.remove(call.arg(i))) {
+          call.countExpiredElement();
+        }
       }
       call.changed(1, ExpiringElement.FIELD.removed, subkeys);
     }

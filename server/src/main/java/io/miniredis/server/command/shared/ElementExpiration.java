@@ -132,6 +132,9 @@ public final class ElementExpiration {
     call.reply().array(names.end() - names.first());
     for (int i = names.first(); i < names.end(); i++) {
       long result = expire(elements, call.arg(i), at, condition, call.now());
+      if (result == GONE) {
+        call.countExpiredElement();
+      }
       if (result > 0) {
         changed = true;
         subkeys.add(call.arg(i));

@@ -7,6 +7,8 @@ import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.TestClient;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HashFieldExpirationTest extends LineTest {
   private void pass(long millis) {
@@ -154,6 +156,19 @@ class HashFieldExpirationTest extends LineTest {
     assertThat(send("HRANDFIELD h 9")).isIn("[a d]", "[d a]");
     assertThat(send("INFO stats")).contains("expired_subkeys:3\r");
     assertThat(send("HLEN h")).isEqualTo(":2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "HEXPIRE h 0 FIELDS 3 a b z, 2",
+    "HPEXPIREAT h 1 XX FIELDS 1 a, 0",
+    "HGETEX h PXAT 1 FIELDS 2 a z, 1",
+    "HSETEX h PXAT 1 FIELDS 2 a 1 z 1, 2"
+  })
+  void aFieldThatIsGivenAnExpiryInThePastCountsAsExpired(String command, int count) {
+    send("HSET h a 1 b 2");
+    send(command);
+    assertThat(send("INFO stats")).contains("expired_subkeys:" + count + "\r");
   }
 
   @Test
