@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Timeout;
 /** The interceptors of puts and of jobs form chains. */
 @Timeout(60)
 class InterceptorTest {
+  private static final ThreadLocal<String> TENANT = new ThreadLocal<>();
+
   private final TestServer server = new TestServer();
   private final MiniRedisQueues queues = server.connect();
   private final Queue<String> queue = queues.queue("q", Codec.string());
@@ -23,6 +25,7 @@ class InterceptorTest {
 
   @AfterEach
   void stop() {
+    TENANT.remove();
     queues.close();
     server.close();
   }
@@ -74,6 +77,28 @@ class InterceptorTest {
 
     assertThatThrownBy(() -> queue.put("a")).hasMessageContaining("from another thread");
     assertThat(queue.size()).isZero();
+  }
+
+  @Test
+  void aPairOfInterceptorsCarriesTheCallersTenantToTheHandler() throws Exception {
+    queues.interceptPuts(
+        put -> put.withOptions(put.options().header("tenant", TENANT.get())).send());
+    queues.interceptJobs(
+        (job, chain) -> {
+          TENANT.set(job.headers().get("tenant"));
+          try {
+            chain.proceed();
+          } finally {
+            TENANT.remove();
+          }
+        });
+    TENANT.set("acme");
+    queue.put("a");
+
+    try (Worker worker = Worker.builder(queue, job -> calls.add(TENANT.get())).start()) {
+      queue.join();
+    }
+    assertThat(calls).containsExactly("acme");
   }
 
   @Test
