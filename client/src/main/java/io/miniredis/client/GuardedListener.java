@@ -22,6 +22,11 @@ record GuardedListener(WorkerListener listener) implements WorkerListener {
   }
 
   @Override
+  public void batchStarted(String queue, int jobs) {
+    callListener(l -> l.batchStarted(queue, jobs));
+  }
+
+  @Override
   public void started(String queue, String id) {
     callListener(l -> l.started(queue, id));
   }

@@ -16,6 +16,7 @@ package io.miniredis.client;
  * }</pre>
  *
  * @see MiniRedisQueues#interceptJobs
+ * @see BatchInterceptor
  */
 @FunctionalInterface
 public interface JobInterceptor {

@@ -8,13 +8,17 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the handler of a {@link Worker}, and acknowledges or fails the job after it. */
+/**
+ * Runs the handler of a {@link Worker}, and acknowledges or fails the jobs after it. A handler of
+ * single jobs gets batches of one.
+ */
 final class JobRunner {
   private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
 
@@ -34,8 +38,8 @@ final class JobRunner {
 
   /** The handler, including decoding and encoding. */
   interface Body {
-    /** Returns the encoded result for the acknowledgement, null for none. */
-    byte @Nullable [] run(RawJob job) throws Exception;
+    /** Leaves results, and the failures of single jobs of a batch, in the jobs. */
+    void run(List<LeasedJob> jobs) throws Exception;
   }
 
   JobRunner(
@@ -71,44 +75,123 @@ final class JobRunner {
   }
 
   /**
-   * Runs the handler in the calling thread and reports the outcome. Does not throw the handler's
+   * Runs the handler in the calling thread and reports the outcomes. Does not throw the handler's
    * exceptions.
    */
-  void run(LeasedJob job) {
-    long start = System.nanoTime();
-    if (job.hasEnded()
-        || held.mayHaveExpired(job, start)) { // this program was frozen; the job may run elsewhere
-      release(List.of(job));
-      return;
-    }
-    options.listener().started(job.queue, job.raw.id());
-    byte[] result = null;
-    Throwable failure = null;
-    job.enterHandler();
-    Runnable stopTimer = startTimeLimit(job);
-    try {
-      result = interceptors.run(job.raw, body);
-    } catch (Throwable thrown) {
-      failure = thrown;
-    }
-    stopTimer.run();
-    job.leaveHandler();
-    if (options.hasListener()) {
-      notifyListener(job, failure, System.nanoTime() - start);
-    }
-    if (failure == null ? !succeed(job, result) : !fail(job, failure)) {
-      LOG.debug("{} had ended before its handler", job);
+  void run(List<LeasedJob> batch) {
+    for (List<LeasedJob> part : interceptors.partition(batch)) {
+      long start = System.nanoTime();
+      List<LeasedJob> jobs = stillLeased(part, start, job -> {});
+      for (LeasedJob job : jobs) {
+        options.listener().started(job.queue, job.raw.id());
+      }
+      call(jobs, start);
     }
     Function<Throwable, Body> onDead = options.onDead();
-    if (onDead != null) {
-      job.awaitDeath().map(onDead).ifPresent(hook -> runHook(job, hook));
+    for (LeasedJob job : batch) {
+      if (onDead != null) {
+        job.awaitDeath().map(onDead).ifPresent(hook -> runHook(job, hook));
+      }
+      held.remove(job); // after sending the outcome: until then the job is unfinished
     }
-    held.remove(job); // after sending the outcome: until then the job is unfinished
+  }
+
+  /**
+   * Returns the jobs that may run, and releases the others: they were cancelled or timed out while
+   * they waited, or this program was frozen, so that they may run elsewhere.
+   */
+  private List<LeasedJob> stillLeased(List<LeasedJob> jobs, long now, Consumer<LeasedJob> dropped) {
+    List<LeasedJob> leased = new ArrayList<>(jobs.size());
+    List<LeasedJob> others = new ArrayList<>();
+    for (LeasedJob job : jobs) {
+      (job.hasEnded() || held.mayHaveExpired(job, now) ? others : leased).add(job);
+    }
+    if (!others.isEmpty()) {
+      others.forEach(dropped);
+      release(others);
+    }
+    return leased;
+  }
+
+  private void call(List<LeasedJob> jobs, long start) {
+    if (jobs.isEmpty()) {
+      return;
+    }
+    Throwable thrown = invoke(jobs);
+    if (thrown == null || !needsBisection(jobs, thrown)) {
+      for (LeasedJob job : jobs) {
+        report(job, job.failure == null ? thrown : job.failure, start);
+      }
+      return;
+    }
+    List<LeasedJob> undecided = new ArrayList<>();
+    for (LeasedJob job : jobs) {
+      if (job.failure == null) {
+        undecided.add(job);
+      } else {
+        report(job, job.failure, start);
+      }
+    }
+    if (!undecided.isEmpty()) {
+      bisect(undecided, thrown, start);
+    }
+  }
+
+  /** Calls the handler once. Returns its exception, if any. */
+  private @Nullable Throwable invoke(List<LeasedJob> jobs) {
+    if (options.batchSize() > 1) {
+      options.listener().batchStarted(jobs.get(0).queue, jobs.size());
+    }
+    HandlerCall call = HandlerCall.enter(jobs);
+    Runnable stopTimer = startTimeLimit(jobs);
+    try {
+      interceptors.run(jobs, body);
+      return null;
+    } catch (Throwable thrown) {
+      return thrown;
+    } finally {
+      stopTimer.run();
+      call.leave();
+    }
+  }
+
+  /** Whether an exception would cost several jobs an attempt, which may be the fault of one. */
+  private static boolean needsBisection(List<LeasedJob> jobs, Throwable thrown) {
+    return jobs.size() > 1
+        && postponement(thrown) == null
+        && jobs.stream().noneMatch(job -> job.raw.isAtMostOnce())
+        && !jobs.stream().allMatch(LeasedJob::isAborted);
+  }
+
+  /** Runs each half of a failed batch again, until the jobs that fail are alone. */
+  private void bisect(List<LeasedJob> jobs, Throwable thrown, long start) {
+    options
+        .warnings()
+        .warn(
+            "a batch of queue "
+                + jobs.get(0).queue
+                + " failed, and its "
+                + jobs.size()
+                + " jobs run again in halves: "
+                + ErrorText.summary(thrown),
+            thrown);
+    int middle = (jobs.size() + 1) / 2;
+    for (List<LeasedJob> half :
+        List.of(jobs.subList(0, middle), jobs.subList(middle, jobs.size()))) {
+      call(stillLeased(half, System.nanoTime(), job -> notifyListener(job, thrown, start)), start);
+    }
+  }
+
+  private void report(LeasedJob job, @Nullable Throwable failure, long start) {
+    notifyListener(job, failure, start);
+    if (failure == null ? !succeed(job, job.result) : !fail(job, failure)) {
+      LOG.debug("{} had ended before its handler", job);
+    }
   }
 
   private void runHook(LeasedJob job, Body hook) {
     try {
-      interceptors.run(job.raw, hook);
+      interceptors.run(List.of(job), hook);
     } catch (Throwable thrown) {
       warn("the hook for the dead " + job + " failed: " + ErrorText.summary(thrown), thrown);
     }
@@ -137,21 +220,26 @@ final class JobRunner {
     return death != null;
   }
 
-  private Runnable startTimeLimit(LeasedJob job) {
+  private Runnable startTimeLimit(List<LeasedJob> jobs) {
     Duration limit = options.timeLimit();
     return limit == null
         ? () -> {}
-        : timer.after(limit.toNanos(), () -> timeOut(job, "its time limit of " + limit));
+        : timer.after(
+            limit.toNanos(), () -> jobs.forEach(job -> timeOut(job, "its time limit of " + limit)));
   }
 
   /** Fails the job before its handler ends, since that may ignore the interrupt. */
   void timeOut(LeasedJob job, String limit) {
     if (fail(job, new TimeoutException("the handler exceeded " + limit))) {
-      job.interrupt();
+      job.abort();
     }
   }
 
-  private void notifyListener(LeasedJob job, @Nullable Throwable failure, long nanos) {
+  private void notifyListener(LeasedJob job, @Nullable Throwable failure, long start) {
+    if (!options.hasListener()) {
+      return;
+    }
+    long nanos = System.nanoTime() - start;
     if (failure == null) {
       options.listener().succeeded(job.queue, job.raw.id(), nanos);
     } else if (postponement(failure) != null && !job.raw.isAtMostOnce()) {

@@ -26,10 +26,18 @@ final class LeasedJob {
   /** The index in {@link LeasedJobs}, which guards it; negative after the removal. */
   int index;
 
+  /** The latest call of the handler with this job. */
+  volatile @Nullable HandlerCall call;
+
+  /** The encoded result that the handler has left, if any. Only its thread uses this. */
+  byte @Nullable [] result;
+
+  /** Why this job of a batch has failed, if it has. Only the handler's thread uses this. */
+  @Nullable Throwable failure;
+
   private final AtomicBoolean ended = new AtomicBoolean();
   private @Nullable CompletableFuture<Optional<Throwable>> death; // null unless it has failed
-  private @Nullable Thread handler;
-  private boolean interrupted;
+  private volatile boolean aborted;
 
   LeasedJob(RawJob raw, long fetchedAt) {
     this.raw = raw;
@@ -42,30 +50,17 @@ final class LeasedJob {
     return TimeUnit.MILLISECONDS.toNanos(raw.leaseMillis());
   }
 
-  /**
-   * Marks the calling thread as the one that runs the handler. An earlier interrupt reaches it now.
-   */
-  synchronized void enterHandler() {
-    handler = Thread.currentThread();
-    if (interrupted) {
-      handler.interrupt();
+  /** Tells the job's {@link HandlerCall}, also a later one, that its work is no longer wanted. */
+  void abort() {
+    aborted = true;
+    HandlerCall running = call;
+    if (running != null) {
+      running.interruptIfAborted();
     }
   }
 
-  /** Protects the thread's next job from a late {@link #interrupt}. */
-  synchronized void leaveHandler() {
-    handler = null;
-    if (Thread.currentThread().isInterrupted()) { // clearing is slow in a virtual thread
-      Thread.interrupted();
-    }
-  }
-
-  /** Interrupts the handler, also one that is about to begin. */
-  synchronized void interrupt() {
-    interrupted = true;
-    if (handler != null) {
-      handler.interrupt();
-    }
+  boolean isAborted() {
+    return aborted;
   }
 
   /**

@@ -170,14 +170,14 @@ final class LeasedJobs {
     return request;
   }
 
-  /** Interrupts the handler of a job whose lease is lost, and logs the reason. */
+  /** Aborts a job whose lease is lost, and logs the reason. */
   private void lose(LeasedJob job) {
     if (job.lost || job.hasEnded()) {
       return;
     }
     job.lost = true;
     listener.leaseLost(job.queue, job.raw.id());
-    job.interrupt();
+    job.abort();
     context
         .link()
         .send(

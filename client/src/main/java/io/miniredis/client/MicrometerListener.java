@@ -22,7 +22,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  *       ({@code succeeded}, {@code failed}, {@code postponed})
  *   <li>{@code miniredis.worker.dead}: jobs that are dead after a failure in this worker, by {@code
  *       queue}
- *   <li>{@code miniredis.worker.running}: number of running handlers
+ *   <li>{@code miniredis.worker.running}: number of running jobs
+ *   <li>{@code miniredis.worker.batches}: number of jobs for each call of a {@link BatchHandler},
+ *       by {@code queue}
  *   <li>{@code miniredis.worker.fetched}: number of jobs for each fetch
  *   <li>{@code miniredis.worker.released}: jobs that were released unfinished, by {@code queue}
  *   <li>{@code miniredis.worker.lost}: jobs whose lease expired, or whose acknowledgement may not
@@ -67,6 +69,15 @@ public final class MicrometerListener implements WorkerListener {
   @Override
   public void fetched(int jobs) {
     fetched.record(jobs);
+  }
+
+  @Override
+  public void batchStarted(String queue, int jobs) {
+    DistributionSummary.builder("miniredis.worker.batches")
+        .tags(worker.and("queue", queue))
+        .baseUnit("jobs")
+        .register(registry)
+        .record(jobs);
   }
 
   @Override

@@ -33,7 +33,10 @@ import org.jspecify.annotations.Nullable;
  * server. It ends by itself when its queue is shut down and empty, and by {@link #stop}.
  */
 public final class Worker implements AutoCloseable {
-  /** How long a fetched job may wait for a handler before it returns to the queue. */
+  /**
+   * How long a fetched job may wait for a handler, after the wait for its batch, before it returns
+   * to the queue.
+   */
   private static final long MAX_PREFETCH_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** How long a worker that abandons its handlers waits for the server to take their jobs back. */
@@ -56,6 +59,7 @@ public final class Worker implements AutoCloseable {
   private boolean starting; // a thread has not asked for its first job yet
   private boolean stalled; // jobs were released, and no handler has ended since
   private boolean releaseScheduled;
+  private boolean batchScheduled; // a timer ends the wait for a batch
   private boolean stopping;
   private boolean drained;
 
@@ -90,9 +94,9 @@ public final class Worker implements AutoCloseable {
     Codec<T> first = WorkerBuilder.first(queues).codec();
     return new WorkerBuilder(
         queues,
-        raw -> {
+        jobs -> {
+          RawJob raw = jobs.get(0).raw;
           handler.handle(raw.decode(codecs.getOrDefault(raw.queue(), first)));
-          return null;
         });
   }
 
@@ -105,7 +109,55 @@ public final class Worker implements AutoCloseable {
       Queue<T> queue, ResultHandler<T, R> handler, Codec<R> results) {
     Codec<T> codec = queue.async().codec();
     return new WorkerBuilder(
-        List.of(queue), raw -> results.encode(handler.handle(raw.decode(codec))));
+        List.of(queue),
+        jobs -> {
+          LeasedJob job = jobs.get(0);
+          job.result = results.encode(handler.handle(job.raw.decode(codec)));
+        });
+  }
+
+  /**
+   * Returns a builder for a worker whose handler gets several jobs in one call. A batch starts when
+   * it is full, or when its first job has waited for {@code maxWait}. {@link
+   * WorkerBuilder#concurrency} is the number of batches that run at a time.
+   *
+   * <p>Only first deliveries share a batch. A job that has failed or lost its lease runs alone,
+   * since it may be poison. A job whose payload cannot be decoded fails without reaching the
+   * handler. The handler is interrupted only when all of its jobs are cancelled, lost or out of
+   * time.
+   *
+   * @param maxSize the maximum number of jobs in a call, from 1 to 10,000
+   * @param maxWait from zero to 30 minutes; it counts toward the time limit of the queue
+   * @throws IllegalStateException if the client has a {@link JobInterceptor} that is no {@link
+   *     BatchInterceptor}
+   */
+  public static <T> WorkerBuilder batchBuilder(
+      Queue<T> queue, int maxSize, Duration maxWait, BatchHandler<T> handler) {
+    Codec<T> codec = queue.async().codec();
+    return new WorkerBuilder(List.of(queue), jobs -> handleBatch(jobs, codec, handler))
+        .batches(maxSize, maxWait);
+  }
+
+  private static <T> void handleBatch(List<LeasedJob> jobs, Codec<T> codec, BatchHandler<T> handler)
+      throws Exception {
+    List<LeasedJob> valid = new ArrayList<>(jobs.size());
+    List<Job<T>> decoded = new ArrayList<>(jobs.size());
+    for (LeasedJob job : jobs) {
+      try {
+        decoded.add(job.raw.decode(codec));
+        valid.add(job);
+      } catch (QueueCodecException e) {
+        job.failure = e;
+      }
+    }
+    if (!valid.isEmpty()) {
+      Batch<T> batch = new Batch<>(decoded);
+      try {
+        handler.handle(batch);
+      } finally {
+        batch.close(valid);
+      }
+    }
   }
 
   void start() {
@@ -151,7 +203,8 @@ public final class Worker implements AutoCloseable {
   /** The number of jobs to fetch: 0 unless threads are idle, or half of the maximum is free. */
   private int wanted() {
     int room = options.maxLeased() - held.size();
-    boolean hasIdleThreads = fetched.isEmpty() && threads < options.concurrency();
+    boolean hasIdleThreads =
+        fetched.size() < options.batchSize() && threads < options.concurrency();
     boolean prefetches = !stalled && room >= options.maxLeased() / 2;
     return !stopping && !drained && (hasIdleThreads || prefetches) ? room : 0;
   }
@@ -194,6 +247,66 @@ public final class Worker implements AutoCloseable {
     return job.raw.isolation() >= Quarantine.SUSPECT && canReturn(job);
   }
 
+  /**
+   * Whether a job has failed or lost a lease. It may be poison, or on its last attempt, which
+   * another job's crash must not take from it.
+   */
+  private static boolean runsAlone(LeasedJob job) {
+    return job.raw.deliveries() > 1 || job.raw.isolation() >= Quarantine.SUSPECT;
+  }
+
+  /** Whether a handler may start. If a batch is still filling, a timer will ask again. */
+  private boolean hasBatch() {
+    LeasedJob first = fetched.peek();
+    if (first == null) {
+      return false;
+    }
+    if (fetched.size() >= options.batchSize() || runsAlone(first) || stopping || drained) {
+      return true;
+    }
+    long left = options.batchWaitNanos() - (System.nanoTime() - first.fetchedAt);
+    if (left > 0 && !batchScheduled) {
+      batchScheduled = true;
+      timer.after(left, () -> changeAndDispatch(() -> batchScheduled = false));
+    }
+    return left <= 0;
+  }
+
+  /** Removes the first job, and those that may run with it. */
+  private List<LeasedJob> takeBatch() {
+    LeasedJob first = fetched.remove();
+    if (options.batchSize() == 1 || runsAlone(first)) {
+      return List.of(first);
+    }
+    List<LeasedJob> batch = new ArrayList<>(List.of(first));
+    ArrayDeque<LeasedJob> passedOver = new ArrayDeque<>();
+    while (batch.size() < options.batchSize() && !fetched.isEmpty()) {
+      LeasedJob job = fetched.remove();
+      (runsAlone(job) ? passedOver : batch).add(job);
+    }
+    passedOver.descendingIterator().forEachRemaining(fetched::addFirst);
+    return batch;
+  }
+
+  /** Makes a change under the lock, and starts a thread if that has ended the wait of a batch. */
+  private void changeAndDispatch(Runnable change) {
+    boolean needsThread;
+    lock.lock();
+    try {
+      change.run();
+      needsThread = claimThread();
+    } finally {
+      lock.unlock();
+    }
+    if (needsThread) {
+      startThread();
+    }
+  }
+
+  private long maxWaitNanos() {
+    return options.batchWaitNanos() + MAX_PREFETCH_WAIT_NANOS;
+  }
+
   /** Keeps one timer for the oldest job that waits for a handler. */
   private void scheduleRelease() {
     LeasedJob oldest =
@@ -203,7 +316,7 @@ public final class Worker implements AutoCloseable {
     if (oldest != null) {
       releaseScheduled = true;
       long waited = System.nanoTime() - oldest.fetchedAt;
-      timer.after(MAX_PREFETCH_WAIT_NANOS - waited, this::releaseUnstarted);
+      timer.after(maxWaitNanos() - waited, this::releaseUnstarted);
     }
   }
 
@@ -215,7 +328,7 @@ public final class Worker implements AutoCloseable {
       long now = System.nanoTime();
       for (Iterator<LeasedJob> jobs = fetched.iterator(); jobs.hasNext(); ) {
         LeasedJob job = jobs.next();
-        if (canReturn(job) && now - job.fetchedAt >= MAX_PREFETCH_WAIT_NANOS) {
+        if (canReturn(job) && now - job.fetchedAt >= maxWaitNanos()) {
           jobs.remove();
           late.add(job);
         }
@@ -240,20 +353,15 @@ public final class Worker implements AutoCloseable {
   }
 
   private void drained() {
-    lock.lock();
-    try {
-      drained = true;
-    } finally {
-      lock.unlock();
-    }
+    changeAndDispatch(() -> drained = true);
     endIfNothingLeft();
   }
 
   /**
-   * Counts a new thread if a job waits for one. That starts the next, so quick handlers need few.
+   * Counts a new thread if a batch waits for one. That starts the next, so quick handlers need few.
    */
   private boolean claimThread() {
-    if (starting || fetched.isEmpty() || threads >= options.concurrency()) {
+    if (starting || threads >= options.concurrency() || !hasBatch()) {
       return false;
     }
     threads++;
@@ -281,15 +389,15 @@ public final class Worker implements AutoCloseable {
 
   private void runJobs() {
     IS_HANDLER.set(true);
-    for (LeasedJob job = next(true); job != null; job = next(false)) {
-      runner.run(job);
+    for (List<LeasedJob> batch = next(true); batch != null; batch = next(false)) {
+      runner.run(batch);
     }
     endIfNothingLeft();
   }
 
-  /** Returns the next job, or null if this thread should end. Fetches more in time. */
-  private @Nullable LeasedJob next(boolean first) {
-    LeasedJob job;
+  /** Returns the next batch, or null if this thread should end. Fetches more in time. */
+  private @Nullable List<LeasedJob> next(boolean first) {
+    List<LeasedJob> batch;
     int wanted;
     boolean needsThread;
     lock.lock();
@@ -298,8 +406,8 @@ public final class Worker implements AutoCloseable {
         starting = false;
       }
       stalled = false;
-      job = fetched.poll();
-      if (job == null) {
+      batch = hasBatch() ? takeBatch() : null;
+      if (batch == null) {
         threads--;
       }
       needsThread = claimThread();
@@ -311,7 +419,7 @@ public final class Worker implements AutoCloseable {
       startThread();
     }
     fetcher.fetch(wanted);
-    return job;
+    return batch;
   }
 
   private void endIfNothingLeft() {
@@ -420,15 +528,13 @@ public final class Worker implements AutoCloseable {
   }
 
   private void stopFetching() {
-    List<LeasedJob> unstarted;
-    lock.lock();
-    try {
-      stopping = true;
-      unstarted = fetched.stream().filter(Worker::canReturn).toList();
-      fetched.removeIf(Worker::canReturn);
-    } finally {
-      lock.unlock();
-    }
+    List<LeasedJob> unstarted = new ArrayList<>();
+    changeAndDispatch(
+        () -> {
+          stopping = true;
+          fetched.stream().filter(Worker::canReturn).forEach(unstarted::add);
+          fetched.removeIf(Worker::canReturn);
+        });
     fetcher.stop();
     runner.release(unstarted);
     endIfNothingLeft();
@@ -443,7 +549,7 @@ public final class Worker implements AutoCloseable {
     }
     List<LeasedJob> late = held.all();
     runner.release(late);
-    late.forEach(LeasedJob::interrupt);
+    late.forEach(LeasedJob::abort);
     return CompletableFuture.allOf(fetcher.whenIdle(), runner.whenIdle())
         .completeOnTimeout(null, RELEASE_SECONDS, TimeUnit.SECONDS)
         .thenRun(() -> terminated.complete(null));

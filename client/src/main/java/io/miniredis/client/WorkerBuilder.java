@@ -11,11 +11,15 @@ import org.slf4j.LoggerFactory;
 /** Configures and starts a {@link Worker}. */
 public final class WorkerBuilder {
   private static final int MAX_NAME_LENGTH = 512;
+  private static final int MAX_BATCH_SIZE = 10_000;
+  private static final Duration MAX_BATCH_WAIT = Duration.ofMinutes(30);
 
   private final AsyncQueue<?> queue;
   private final List<String> names;
   private final JobRunner.Body body;
   private int concurrency = 10;
+  private int batchSize = 1;
+  private Duration batchWait = Duration.ZERO;
   private int prefetch;
   private long leaseMillis = AsyncQueue.LEASE_OF_QUEUE;
   private @Nullable String name;
@@ -46,6 +50,23 @@ public final class WorkerBuilder {
       throw new IllegalArgumentException("a worker needs a queue");
     }
     return queues.get(0).async();
+  }
+
+  WorkerBuilder batches(int size, Duration wait) {
+    if (size < 1 || size > MAX_BATCH_SIZE) {
+      throw new IllegalArgumentException(
+          "the batch size must be from 1 to " + MAX_BATCH_SIZE + ", was " + size);
+    }
+    if (wait.isNegative() || wait.compareTo(MAX_BATCH_WAIT) > 0) {
+      throw new IllegalArgumentException(
+          "the wait for a batch must be from 0 to 30 minutes, was " + wait);
+    }
+    if (size > 1) {
+      queue.pendingCalls().interceptors().requireBatchSupport();
+    }
+    this.batchSize = size;
+    this.batchWait = wait;
+    return this;
   }
 
   /**
@@ -119,12 +140,7 @@ public final class WorkerBuilder {
    * @param codec decodes the payloads; with {@link Codec#bytes} the hook also gets invalid ones
    */
   public <T> WorkerBuilder onDead(Codec<T> codec, DeadJobHandler<T> hook) {
-    this.onDead =
-        failure ->
-            job -> {
-              hook.handle(job.decode(codec), failure);
-              return null;
-            };
+    this.onDead = failure -> jobs -> hook.handle(jobs.get(0).raw.decode(codec), failure);
     return this;
   }
 
@@ -165,6 +181,8 @@ public final class WorkerBuilder {
             new WorkerOptions(
                 name == null ? WorkerName.next() : name,
                 concurrency,
+                batchSize,
+                batchWait.toNanos(),
                 prefetch,
                 leaseMillis,
                 timeLimit,

@@ -10,6 +10,12 @@ public interface WorkerListener {
   /** A fetch returned {@code jobs} jobs. */
   default void fetched(int jobs) {}
 
+  /**
+   * A {@link BatchHandler} with a batch size above 1 was called with {@code jobs} jobs. The other
+   * events are reported once for each job, even if its batch runs again in halves.
+   */
+  default void batchStarted(String queue, int jobs) {}
+
   /** A handler was called. */
   default void started(String queue, String id) {}
 

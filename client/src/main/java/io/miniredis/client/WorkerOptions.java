@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of a {@link WorkerBuilder}.
  *
+ * @param batchSize the maximum number of jobs in a call of the handler
+ * @param batchWaitNanos how long a job may wait for its batch to fill
  * @param prefetch how many jobs may wait in the worker, in addition to the running ones
  * @param leaseMillis {@link AsyncQueue#LEASE_OF_QUEUE} for that of each queue
  * @param timeLimit the maximum run time of a handler, null for that of the queue
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 record WorkerOptions(
     String name,
     int concurrency,
+    int batchSize,
+    long batchWaitNanos,
     int prefetch,
     long leaseMillis,
     @Nullable Duration timeLimit,
@@ -37,6 +41,6 @@ record WorkerOptions(
 
   /** The maximum number of leased jobs. */
   int maxLeased() {
-    return concurrency + prefetch;
+    return (int) Math.min((long) concurrency * batchSize + prefetch, Integer.MAX_VALUE);
   }
 }

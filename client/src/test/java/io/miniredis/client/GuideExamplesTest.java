@@ -68,6 +68,30 @@ class GuideExamplesTest {
   }
 
   @Test
+  void aWorkerSendsEmailsInBatches() throws Exception {
+    try (TestServer server = new TestServer();
+        MiniRedisQueues queues = server.connect()) {
+      Queue<String> emails = queues.queue("emails", Codec.string());
+      emails.putAll(List.of("to: you", "nobody"));
+      BatchHandler<String> handler =
+          batch -> {
+            List<Integer> rejected = sendAll(batch.payloads()); // one request for all
+            for (int index : rejected) {
+              batch.fail(batch.jobs().get(index), new DoNotRetryException("no such address"));
+            }
+          };
+      Worker worker = Worker.batchBuilder(emails, 100, Duration.ofMillis(200), handler).start();
+      emails.join();
+      worker.close();
+      assertThat(emails.admin().info().dead()).isOne();
+    }
+  }
+
+  private static List<Integer> sendAll(List<String> emails) {
+    return List.of(emails.indexOf("nobody"));
+  }
+
+  @Test
   void aQueueIsDeclared() {
     try (TestServer server = new TestServer();
         MiniRedisQueues queues = server.connect()) {

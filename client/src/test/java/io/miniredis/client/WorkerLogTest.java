@@ -45,6 +45,8 @@ class WorkerLogTest {
           new WorkerOptions(
               "worker",
               1,
+              1,
+              0,
               0,
               30_000,
               null,
@@ -59,8 +61,8 @@ class WorkerLogTest {
               queue.async(),
               List.of("q"),
               options,
-              job -> {
-                throw new IllegalStateException("no " + job.deliveries());
+              jobs -> {
+                throw new IllegalStateException("no " + jobs.get(0).raw.deliveries());
               })) {
         worker.start();
         Await.until("all warnings", () -> warnings().size() == 4);

@@ -83,14 +83,15 @@ record ListenerFinder(
           "the annotation is missing, which @RepeatingJob needs for its queue");
     }
     ListenerSettings settings = new ListenerSettings(attributes, environment);
-    ListenerMethod call = new ListenerMethod(bean, type, method, payloads, observations);
+    ListenerProperties properties = settings.properties();
+    ListenerMethod call =
+        new ListenerMethod(
+            bean, type, method, properties.batchSize() != null, payloads, observations);
     Queue<byte[]> queue = queues.queue(settings.queue(), Codec.bytes());
-    WorkerBuilder worker = call.worker(queue);
+    WorkerBuilder worker = properties.worker(call, queues, settings.queue());
     if (!attributes.onDead().isEmpty()) {
       worker.onDead(Codec.bytes(), call.onDead(type, attributes.onDead()));
     }
-    ListenerProperties properties = settings.properties();
-    properties.configure(worker);
     worker.virtualThreads(
         environment.getProperty("spring.threads.virtual.enabled", Boolean.class, false));
     return new Listener(

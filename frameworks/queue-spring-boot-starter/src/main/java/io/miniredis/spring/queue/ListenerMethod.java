@@ -5,9 +5,11 @@ import static java.util.stream.Collectors.joining;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.ReceiverContext;
+import io.miniredis.client.Batch;
 import io.miniredis.client.Codec;
 import io.miniredis.client.DeadJobHandler;
 import io.miniredis.client.Job;
+import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Queue;
 import io.miniredis.client.QueueCodecException;
 import io.miniredis.client.RetryLaterException;
@@ -16,29 +18,25 @@ import io.miniredis.client.WorkerBuilder;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.Type;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.reactivestreams.Publisher;
 import org.slf4j.MDC;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.core.GenericTypeResolver;
-import org.springframework.core.ResolvableType;
-import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Calls a {@link QueueListener} method for a job. */
+/** Calls a {@link QueueListener} method for a job, or for a batch. */
 final class ListenerMethod {
   private final Object bean;
   private final Method invocable;
   private final String name;
-  private final boolean takesJob;
+  private final ListenerSignature signature;
   private final @Nullable Codec<Object> payloadCodec;
   private final @Nullable Codec<Object> resultCodec;
   private final ObservationRegistry observations;
@@ -52,22 +50,16 @@ final class ListenerMethod {
       Object bean,
       Class<?> type,
       Method method,
+      boolean batches,
       Payloads payloads,
       ObservationRegistry observations) {
-    checkSignature(type, method);
+    signature = ListenerSignature.of(type, method, batches);
     this.bean = bean;
     this.observations = observations;
     name = name(type, method);
     invocable = invocable(bean, method);
-    takesJob = method.getParameterCount() == 1 && method.getParameterTypes()[0] == Job.class;
-    payloadCodec =
-        method.getParameterCount() == 0
-            ? null
-            : payloads.codec(payloadType(type, method, takesJob));
-    resultCodec =
-        ClassUtils.isVoidType(method.getReturnType())
-            ? null
-            : payloads.codec(GenericTypeResolver.resolveType(method.getGenericReturnType(), type));
+    payloadCodec = signature.payload() == null ? null : payloads.codec(signature.payload());
+    resultCodec = signature.result() == null ? null : payloads.codec(signature.result());
   }
 
   private static Method invocable(Object bean, Method method) {
@@ -83,39 +75,16 @@ final class ListenerMethod {
     return ClassUtils.getUserClass(type).getName() + "." + method.getName();
   }
 
-  private static void checkSignature(Class<?> type, Method method) {
-    if (method.getParameterCount() > 1) {
-      throw new IllegalArgumentException(
-          "a listener has at most one parameter, the payload or a Job of it, was "
-              + method.getParameterCount());
-    }
-    Class<?> result = method.getReturnType();
-    if (Future.class.isAssignableFrom(result)
-        || CompletionStage.class.isAssignableFrom(result)
-        || Publisher.class.isAssignableFrom(result)
-        || AnnotatedElementUtils.hasAnnotation(method, Async.class)
-        || AnnotatedElementUtils.hasAnnotation(type, Async.class)) {
-      throw new IllegalArgumentException(
-          "a listener must not be asynchronous, because its job is done when it returns");
-    }
-  }
-
-  private static Type payloadType(Class<?> type, Method method, boolean takesJob) {
-    Type declared = GenericTypeResolver.resolveType(method.getGenericParameterTypes()[0], type);
-    ResolvableType payload =
-        takesJob
-            ? ResolvableType.forType(declared).getGeneric(0)
-            : ResolvableType.forType(declared);
-    if (takesJob && (declared == Job.class || payload.resolve() == null)) {
-      throw new IllegalArgumentException("Job needs the type of its payload, as in Job<Email>");
-    }
-    return payload.getType();
-  }
-
-  WorkerBuilder worker(Queue<byte[]> queue) {
+  WorkerBuilder worker(MiniRedisQueues queues, String queueName) {
+    Queue<byte[]> queue = queues.queue(queueName, Codec.bytes());
     return resultCodec == null
         ? Worker.builder(queue, this::handle)
         : Worker.builder(queue, this::handle, Codec.bytes());
+  }
+
+  WorkerBuilder batchWorker(MiniRedisQueues queues, String queueName, int size, Duration wait) {
+    Queue<Object> queue = queues.queue(queueName, Objects.requireNonNull(payloadCodec));
+    return Worker.batchBuilder(queue, size, wait, this::handleBatch);
   }
 
   /**
@@ -125,8 +94,9 @@ final class ListenerMethod {
    */
   DeadJobHandler<byte[]> onDead(Class<?> type, String methodName) {
     Class<?>[] parameters =
-        ObjectUtils.<Class<?>, Class<?>>addObjectToArray(
-            invocable.getParameterTypes(), Throwable.class);
+        signature.element() == null
+            ? new Class<?>[] {Throwable.class}
+            : new Class<?>[] {signature.element(), Throwable.class};
     Method method = ReflectionUtils.findMethod(type, methodName, parameters);
     if (method == null) {
       throw new IllegalArgumentException(
@@ -152,26 +122,83 @@ final class ListenerMethod {
 
   /** Returns the encoded result, which is empty for none. */
   private byte[] handle(Job<byte[]> job) throws Exception {
-    ReceiverContext<Map<String, String>> context = new ReceiverContext<>(Map::get);
-    context.setCarrier(job.headers());
-    Observation observation =
-        Observation.createNotStarted("miniredis.queue.process", () -> context, observations)
-            .contextualName(job.queue() + " process")
-            .lowCardinalityKeyValue("queue", job.queue())
-            .highCardinalityKeyValue("job.id", job.id())
-            .start();
+    Observation observation = observe(job);
     try (Observation.Scope scope = observation.openScope();
         MDC.MDCCloseable queue = MDC.putCloseable("jobQueue", job.queue());
         MDC.MDCCloseable id = MDC.putCloseable("jobId", job.id())) {
       Object result = invoke(invocable, arguments(job));
       return result == null || resultCodec == null ? new byte[0] : resultCodec.encode(result);
-    } catch (RetryLaterException noFailure) {
-      throw noFailure;
     } catch (Exception | Error e) {
-      observation.error(e);
+      recordError(observation, e);
       throw e;
     } finally {
       observation.stop();
+    }
+  }
+
+  /** Each job continues the trace of its put. The method runs in a trace of the batch. */
+  private void handleBatch(Batch<Object> batch) throws Exception {
+    List<Job<Object>> jobs = batch.jobs();
+    List<Observation> ofJobs = jobs.stream().map(this::observe).toList();
+    String queueName = jobs.get(0).queue();
+    Observation observation =
+        Observation.createNotStarted("miniredis.queue.batch", observations)
+            .contextualName(queueName + " process batch")
+            .lowCardinalityKeyValue("queue", queueName)
+            .highCardinalityKeyValue("batch.size", Integer.toString(jobs.size()))
+            .start();
+    Throwable thrown = null;
+    try (Observation.Scope scope = observation.openScope();
+        MDC.MDCCloseable queue = MDC.putCloseable("jobQueue", queueName)) {
+      Object argument =
+          signature.takesBatch() ? batch : signature.takesJob() ? jobs : batch.payloads();
+      if (invoke(invocable, new Object[] {argument}) instanceof List<?> results) {
+        setResults(batch, results);
+      }
+    } catch (Exception | Error e) {
+      thrown = e;
+      throw e;
+    } finally {
+      recordError(observation, thrown);
+      observation.stop();
+      for (int i = 0; i < jobs.size(); i++) {
+        recordError(ofJobs.get(i), batch.failure(jobs.get(i)).orElse(thrown));
+        ofJobs.get(i).stop();
+      }
+    }
+  }
+
+  private void setResults(Batch<Object> batch, List<?> results) {
+    List<Job<Object>> jobs = batch.jobs();
+    if (results.size() != jobs.size()) {
+      Throwable mismatch =
+          new IllegalStateException(
+              name + " returned " + results.size() + " results for " + jobs.size() + " jobs");
+      jobs.forEach(job -> batch.fail(job, batch.failure(job).orElse(mismatch)));
+      return;
+    }
+    Iterator<Job<Object>> owners = jobs.iterator();
+    for (Object result : results) {
+      Job<Object> job = owners.next();
+      if (result != null) {
+        batch.setResult(job, result, Objects.requireNonNull(resultCodec));
+      }
+    }
+  }
+
+  private Observation observe(Job<?> job) {
+    ReceiverContext<Map<String, String>> context = new ReceiverContext<>(Map::get);
+    context.setCarrier(job.headers());
+    return Observation.createNotStarted("miniredis.queue.process", () -> context, observations)
+        .contextualName(job.queue() + " process")
+        .lowCardinalityKeyValue("queue", job.queue())
+        .highCardinalityKeyValue("job.id", job.id())
+        .start();
+  }
+
+  private static void recordError(Observation observation, @Nullable Throwable failure) {
+    if (failure != null && !(failure instanceof RetryLaterException)) {
+      observation.error(failure);
     }
   }
 
@@ -194,7 +221,7 @@ final class ListenerMethod {
               + e.getMessage(),
           e);
     }
-    return new Object[] {takesJob ? job.withPayload(payload) : payload};
+    return new Object[] {signature.takesJob() ? job.withPayload(payload) : payload};
   }
 
   private @Nullable Object invoke(Method method, Object[] arguments) throws Exception {

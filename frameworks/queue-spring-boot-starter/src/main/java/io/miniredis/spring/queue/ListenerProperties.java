@@ -1,5 +1,6 @@
 package io.miniredis.spring.queue;
 
+import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Order;
 import io.miniredis.client.QueueOptions;
 import io.miniredis.client.WorkerBuilder;
@@ -21,6 +22,8 @@ public record ListenerProperties(
     @Nullable Integer concurrency,
     @Nullable Integer prefetch,
     @Nullable Duration grace,
+    @Nullable Integer batchSize,
+    @Nullable Duration batchWait,
     @Nullable Integer maxDeliveries,
     @Nullable Duration backoff,
     @Nullable Double backoffFactor,
@@ -44,16 +47,38 @@ public record ListenerProperties(
   /** Below the 30 seconds that Spring and Kubernetes wait. */
   private static final Duration DEFAULT_GRACE = Duration.ofSeconds(25);
 
+  private static final Duration DEFAULT_BATCH_WAIT = Duration.ofSeconds(1);
+
   private static final Pattern RATE = Pattern.compile("(\\d{1,9}) */ *(\\d*)([a-z]+)");
 
-  void configure(WorkerBuilder worker) {
+  /** Returns the builder of a worker that calls the method, with batches if they are asked for. */
+  WorkerBuilder worker(ListenerMethod method, MiniRedisQueues queues, String queue) {
+    if (batchSize == null) {
+      if (batchWait != null) {
+        throw new IllegalArgumentException("batch-wait needs a batch-size");
+      }
+      return configure(method.worker(queues, queue));
+    }
+    Duration wait = batchWait == null ? DEFAULT_BATCH_WAIT : batchWait;
+    if (timeLimit != null && !timeLimit.isZero() && wait.compareTo(timeLimit) >= 0) {
+      throw new IllegalArgumentException(
+          "batch-wait counts toward the time-limit of "
+              + timeLimit.toMillis()
+              + " ms, so it must be shorter, was "
+              + wait.toMillis()
+              + " ms");
+    }
+    return configure(method.batchWorker(queues, queue, batchSize, wait));
+  }
+
+  private WorkerBuilder configure(WorkerBuilder worker) {
     if (concurrency != null) {
       worker.concurrency(concurrency);
     }
     if (prefetch != null) {
       worker.prefetch(prefetch);
     }
-    worker.grace(grace == null ? DEFAULT_GRACE : grace);
+    return worker.grace(grace == null ? DEFAULT_GRACE : grace);
   }
 
   QueueOptions queueOptions() {

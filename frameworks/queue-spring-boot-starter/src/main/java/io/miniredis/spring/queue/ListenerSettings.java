@@ -25,6 +25,10 @@ final class ListenerSettings {
   /** The names of the settings, as in properties. */
   static final List<String> NAMES = SETTINGS.stream().map(ListenerSettings::name).toList();
 
+  /** Those that may be set for all listeners. Batches change what a parameter means. */
+  static final List<String> DEFAULTS =
+      NAMES.stream().filter(name -> !name.startsWith("batch-")).toList();
+
   private final QueueListener attributes;
   private final Environment environment;
   private final Binder binder;
@@ -78,12 +82,21 @@ final class ListenerSettings {
   }
 
   private Optional<String> text(String name, String attribute) {
+    Optional<String> fallback =
+        property(ConfigurationPropertyName.of(QueueSettings.PREFIX + ".defaults"), name);
+    if (fallback.isPresent() && !DEFAULTS.contains(name)) {
+      throw new IllegalArgumentException(
+          name
+              + " cannot be set below "
+              + QueueSettings.PREFIX
+              + ".defaults: set it for each listener that takes batches");
+    }
     return property(QueueSettings.ofListener(queue), name)
         .or(
             () ->
                 Optional.of(environment.resolveRequiredPlaceholders(attribute))
                     .filter(text -> !text.isEmpty()))
-        .or(() -> property(ConfigurationPropertyName.of(QueueSettings.PREFIX + ".defaults"), name))
+        .or(() -> fallback)
         .map(String::strip);
   }
 

@@ -14,13 +14,13 @@ import java.lang.annotation.Target;
  *
  * <p>The method has no parameter, or one: the payload, or a {@link io.miniredis.client.Job} of it.
  * A {@code String} is read as UTF-8, a {@code byte[]} as it is, any other type as JSON. A returned
- * value is kept as the job's result.
+ * value is kept as the job's result. With {@link #batchSize}, the method gets several jobs at once.
  *
  * <p>All attributes may have placeholders such as <code>${mail.workers}</code>. The properties
  * {@code mini-redis.queue.listeners.QUEUE.*} override them. Times are written as for Spring Boot:
- * {@code 500ms}, {@code 10s}, {@code PT1M}. {@link #concurrency}, {@link #prefetch} and {@link
- * #grace} belong to this instance. The others are options of the queue on the server, where one
- * that is not given keeps its value.
+ * {@code 500ms}, {@code 10s}, {@code PT1M}. {@link #concurrency}, {@link #prefetch}, {@link
+ * #grace}, {@link #batchSize} and {@link #batchWait} belong to this instance. The others are
+ * options of the queue on the server, where one that is not given keeps its value.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
@@ -32,7 +32,9 @@ public @interface QueueListener {
   /**
    * The name of a method of the same bean that is called after the last failure of a job, as a
    * {@link io.miniredis.client.DeadJobHandler} is. It has the listener's parameter, if any, and
-   * then a {@code Throwable}. Unlike the other attributes, it has no property and no placeholders.
+   * then a {@code Throwable}. For batches, it takes one element of the list, or a {@code Job} if
+   * the listener takes a {@code Batch}. Unlike the other attributes, it has no property and no
+   * placeholders.
    */
   String onDead() default "";
 
@@ -44,6 +46,18 @@ public @interface QueueListener {
 
   /** The time for running jobs when the application stops. The default is 25s. */
   String grace() default "";
+
+  /**
+   * The maximum number of jobs in one call, from 1 to 10,000. If it is set, the method is a {@link
+   * io.miniredis.client.BatchHandler}: it takes a {@code List} of payloads, a {@code List} of
+   * {@code Job}s, or a {@link io.miniredis.client.Batch}, with which it can fail single jobs. It
+   * may return a {@code List} with the result of each job. Without this attribute, a {@code List}
+   * is the payload of one job.
+   */
+  String batchSize() default "";
+
+  /** The longest time that a job waits for its batch to fill. The default is 1s. */
+  String batchWait() default "";
 
   /** The number of attempts, including the first, after which a job is dead. The default is 20. */
   String maxDeliveries() default "";

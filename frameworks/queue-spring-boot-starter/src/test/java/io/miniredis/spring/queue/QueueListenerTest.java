@@ -277,7 +277,7 @@ class QueueListenerTest {
   void theMetadataForIdesDescribesEveryProperty() throws IOException {
     List<String> expected = new ArrayList<>(QueueSettings.NAMES);
     expected.add("listeners");
-    ListenerSettings.NAMES.forEach(name -> expected.add("defaults." + name));
+    ListenerSettings.DEFAULTS.forEach(name -> expected.add("defaults." + name));
     String metadata =
         Files.readString(Path.of("src/main/resources/META-INF/spring-configuration-metadata.json"));
     assertThat(JsonMapper.shared().readTree(metadata).findValuesAsString("name"))

@@ -1,0 +1,111 @@
+package io.miniredis.client;
+
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The jobs of one call of a {@link BatchHandler}. The handler may fail single jobs, or give them a
+ * result, from any thread until it returns.
+ *
+ * @param <T> the type of the payloads
+ */
+public final class Batch<T> {
+  private final List<Job<T>> jobs;
+  private final Map<Job<T>, Outcome> outcomes;
+  private boolean closed;
+
+  /** Creates a batch, for example for the test of a handler. */
+  public Batch(List<Job<T>> jobs) {
+    this.jobs = List.copyOf(jobs);
+    outcomes = new IdentityHashMap<>(jobs.size());
+    this.jobs.forEach(job -> outcomes.put(job, new Outcome()));
+  }
+
+  /** The jobs in the order of their delivery; unmodifiable. A worker passes at least one. */
+  public List<Job<T>> jobs() {
+    return jobs;
+  }
+
+  /** The payloads of the {@linkplain #jobs jobs}, in the same order; unmodifiable. */
+  public List<T> payloads() {
+    return jobs.stream().map(Job::payload).toList();
+  }
+
+  /**
+   * Fails one job when the handler ends, as if a {@link Handler} had thrown {@code failure} for it.
+   * So a {@link DoNotRetryException} makes it dead, and a {@link RetryLaterException} postpones it.
+   *
+   * @throws IllegalArgumentException if the job is not one of {@link #jobs}
+   * @throws IllegalStateException if the handler has ended
+   */
+  public synchronized void fail(Job<T> job, Throwable failure) {
+    requireOpen();
+    outcomeOf(job).failure = Objects.requireNonNull(failure, "failure");
+  }
+
+  /**
+   * Sets the result of one job, for {@link Queue#result}. It is stored if the job succeeds. A
+   * result that cannot be encoded fails its job.
+   *
+   * @throws IllegalArgumentException if the job is not one of {@link #jobs}
+   * @throws IllegalStateException if the handler has ended
+   */
+  public synchronized <R> void setResult(Job<T> job, R result, Codec<R> codec) {
+    requireOpen();
+    Outcome outcome = outcomeOf(job);
+    try {
+      outcome.result = codec.encode(result);
+    } catch (Exception e) {
+      outcome.failure =
+          new QueueCodecException(
+              "cannot encode the result of job " + job.id() + ": " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Returns the exception that a job was {@linkplain #fail failed} with, if any.
+   *
+   * @throws IllegalArgumentException if the job is not one of {@link #jobs}
+   */
+  public synchronized Optional<Throwable> failure(Job<T> job) {
+    return Optional.ofNullable(outcomeOf(job).failure);
+  }
+
+  /** Passes the outcomes on to the leased jobs, which are in the order of {@link #jobs}. */
+  synchronized void close(List<LeasedJob> leased) {
+    closed = true;
+    for (int i = 0; i < jobs.size(); i++) {
+      Outcome outcome = outcomeOf(jobs.get(i));
+      leased.get(i).result = outcome.result;
+      leased.get(i).failure = outcome.failure;
+    }
+  }
+
+  private void requireOpen() {
+    if (closed) {
+      throw new IllegalStateException("the handler of this batch has ended");
+    }
+  }
+
+  private Outcome outcomeOf(Job<T> job) {
+    Outcome outcome = outcomes.get(job);
+    if (outcome == null) {
+      throw new IllegalArgumentException("job " + job.id() + " is not one of this batch's jobs()");
+    }
+    return outcome;
+  }
+
+  @Override
+  public String toString() {
+    return "Batch" + jobs.stream().map(Job::id).toList();
+  }
+
+  private static final class Outcome {
+    byte @Nullable [] result;
+    @Nullable Throwable failure;
+  }
+}
