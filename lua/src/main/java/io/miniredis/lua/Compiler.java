@@ -21,12 +21,12 @@ final class Compiler extends ExpressionCompiler {
    * @throws LuaError for a syntax error
    */
   static Proto compile(LuaString chunk, String source) {
-    return compile(Parser.parse(chunk, source), source, true, 0);
+    return compile(Parser.parse(chunk, source), source, true);
   }
 
-  private static Proto compile(Ast.Function function, String source, boolean main, int depth) {
+  private static Proto compile(Ast.Function function, String source, boolean main) {
     Compiler c = new Compiler(source);
-    c.depth = depth;
+
     Proto proto = c.proto;
     proto.isVararg = function.isVararg;
     proto.params = function.params.size() - (function.isVararg && !main ? 1 : 0);
@@ -56,7 +56,7 @@ final class Compiler extends ExpressionCompiler {
 
   @Override
   Proto nested(Ast.Function function) {
-    return compile(function, proto.source, false, depth);
+    return compile(function, proto.source, false);
   }
 
   private void block(List<Stat> stats) {

@@ -4,35 +4,29 @@ import io.miniredis.backport.Lists;
 import io.miniredis.lua.Ast.Expr;
 import io.miniredis.lua.Ast.Operator;
 import io.miniredis.lua.Ast.Variable;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
 
 /**
  * Compiles expressions. The target register of an expression is written last; temporary values go
  * to free registers.
+ *
+ * <p>Chains such as {@code a + b + c} and {@code a.b().c} nest in the tree although the source does
+ * not. They are compiled in loops, so the parser's limit on nesting also bounds the recursion here.
  */
 abstract class ExpressionCompiler extends BytecodeWriter {
   static final int OPEN = -1;
   private static final int SET_AT_ONCE = 50;
-
-  /** Chains of calls nest in the tree although the source does not, so the parser sees no depth. */
-  private static final int MAX_DEPTH = 1000 + ExpressionParser.MAX_DEPTH;
-
-  int depth; // of the current expression, also through the functions around it
 
   ExpressionCompiler(String source) {
     super(source);
   }
 
   abstract Proto nested(Ast.Function function);
-
-  private void enter() {
-    if (++depth > MAX_DEPTH) {
-      throw tooComplex();
-    }
-  }
 
   // ---- where values go
 
@@ -121,7 +115,6 @@ abstract class ExpressionCompiler extends BytecodeWriter {
 
   /** Evaluates one value into a register. */
   void into(Expr e, int target) {
-    enter();
     int mark = free;
     if (e instanceof Ast.Constant c) {
       load(c.value(), target);
@@ -137,7 +130,7 @@ abstract class ExpressionCompiler extends BytecodeWriter {
       line = g.line();
       emit(Opcode.GETGLOBAL, target, constant(g.name()));
     } else if (e instanceof Ast.Index i) {
-      index(i, target);
+      index(i, prefix(i.table()), target);
     } else if (e instanceof Ast.Call c) {
       int first = free;
       call(c, 1);
@@ -159,7 +152,6 @@ abstract class ExpressionCompiler extends BytecodeWriter {
       throw new AssertionError(e);
     }
     free = mark;
-    depth--;
   }
 
   private void load(Object value, int target) {
@@ -186,8 +178,29 @@ abstract class ExpressionCompiler extends BytecodeWriter {
     emit(Opcode.CLOSURE, target, protos.size() - 1);
   }
 
-  private void index(Ast.Index i, int target) {
-    int table = anyRegister(i.table());
+  /** Evaluates what is indexed or called, as {@link #anyRegister} does. */
+  private int prefix(Expr last) {
+    Deque<Expr> suffixes = new ArrayDeque<>();
+    Expr e = last;
+    while (e instanceof Ast.Index || e instanceof Ast.Call) {
+      suffixes.push(e);
+      e = e instanceof Ast.Index i ? i.table() : ((Ast.Call) e).function();
+    }
+    int first = free;
+    int value = anyRegister(e);
+    for (Expr suffix : suffixes) {
+      if (suffix instanceof Ast.Index i) {
+        index(i, value, first);
+      } else {
+        call((Ast.Call) suffix, value, first, 1);
+      }
+      free = first;
+      value = reserve(1);
+    }
+    return value;
+  }
+
+  private void index(Ast.Index i, int table, int target) {
     if (i.key() instanceof Ast.Constant c && c.value() instanceof LuaString name) {
       line = i.line();
       emit(Opcode.GETFIELD, target, table, constant(name));
@@ -204,19 +217,24 @@ abstract class ExpressionCompiler extends BytecodeWriter {
    * instruction.
    */
   int call(Ast.Call c, int results) {
-    enter();
     int first = free;
+    return call(c, prefix(c.function()), first, results);
+  }
+
+  private int call(Ast.Call c, int callee, int first, int results) {
     LuaString method = c.method();
     String name;
+    free = first;
     if (method == null) {
-      nextRegister(c.function());
+      reserve(1);
+      if (callee != first) {
+        emit(Opcode.MOVE, first, callee);
+      }
       name = OperandNames.of(c.function());
     } else {
-      int self = anyRegister(c.function());
-      free = first;
       reserve(2);
       line = c.line();
-      emit(Opcode.SELF, first, self, constant(method));
+      emit(Opcode.SELF, first, callee, constant(method));
       nameOperands(OperandNames.of(c.function()));
       name = OperandNames.method(method);
     }
@@ -226,11 +244,7 @@ abstract class ExpressionCompiler extends BytecodeWriter {
     int at = emit(Opcode.CALL, first, open ? 0 : args + 1, results + 1);
     nameOperands(name);
     free = first;
-    if (results == 1) {
-      reserve(1);
-      free = first;
-    }
-    depth--;
+
     return at;
   }
 
@@ -247,21 +261,12 @@ abstract class ExpressionCompiler extends BytecodeWriter {
         }
       }
       case CONCAT -> concat(b, target);
-      case EQ, NE, LT, LE, GT, GE -> {
-        List<Integer> yes = new ArrayList<>();
-        condition(b, true, yes);
-        emit(Opcode.LOADBOOL, target, 0, 1);
-        patch(yes);
-        emit(Opcode.LOADBOOL, target, 1);
-      }
+      case EQ, NE, LT, LE, GT, GE -> loadTruth(compare(b, leftOfComparison(b), true), target);
       default -> arithmetic(b, target);
     }
   }
 
-  /**
-   * The operations of {@code a + b + c}, the innermost first. They nest in the tree although the
-   * source does not, so recursion would limit their number.
-   */
+  /** The operations of {@code a + b + c}, the innermost first. */
   private static List<Ast.Binary> chain(Ast.Binary last, Predicate<Operator> belongs) {
     List<Ast.Binary> chain = new ArrayList<>();
     for (Expr e = last; e instanceof Ast.Binary b && belongs.test(b.op()); e = b.left()) {
@@ -380,7 +385,7 @@ abstract class ExpressionCompiler extends BytecodeWriter {
     } else if (e instanceof Ast.Binary b && (b.op() == Operator.AND || b.op() == Operator.OR)) {
       logical(b, when, jumps);
     } else if (e instanceof Ast.Binary b && b.op().isComparison()) {
-      compare(b, when, jumps);
+      jumps.add(compare(b, leftOfComparison(b), when));
     } else {
       int value = anyRegister(e);
       emit(Opcode.TEST, value, when ? 1 : 0);
@@ -402,13 +407,34 @@ abstract class ExpressionCompiler extends BytecodeWriter {
     patch(skip);
   }
 
-  private void compare(Ast.Binary b, boolean when, List<Integer> jumps) {
-    int left = operand(b.left());
+  /** Evaluates the left operand, which may be a chain of comparisons, as {@link #operand} does. */
+  private int leftOfComparison(Ast.Binary last) {
+    List<Ast.Binary> chain = chain(last, Operator::isComparison);
+    int mark = free;
+    int left = operand(chain.get(0).left());
+    for (Ast.Binary b : chain.subList(0, chain.size() - 1)) {
+      int jump = compare(b, left, true);
+      free = mark;
+      left = reserve(1);
+      loadTruth(jump, left);
+    }
+    return left;
+  }
+
+  /** Returns the jump that is taken if the result equals {@code when}. */
+  private int compare(Ast.Binary b, int left, boolean when) {
     int right = operand(b.right());
     boolean swap = b.op() == Operator.GT || b.op() == Operator.GE;
     boolean sense = b.op() == Operator.NE ? !when : when;
     line = b.line();
     emit(b.op().opcode, sense ? 1 : 0, swap ? right : left, swap ? left : right);
-    jumps.add(jump());
+    return jump();
+  }
+
+  /** Loads whether a jump was taken. */
+  private void loadTruth(int jump, int target) {
+    emit(Opcode.LOADBOOL, target, 0, 1);
+    patch(jump);
+    emit(Opcode.LOADBOOL, target, 1);
   }
 }

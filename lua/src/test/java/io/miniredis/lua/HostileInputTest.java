@@ -54,9 +54,15 @@ class HostileInputTest {
     "return 0, + a * 2 - 1, '', 20000",
     "return nil, or a == 2 and a, or 7, 7",
     "if a == 2, or not a, or a then return 7 end, 7",
-    "if a, and a, and not a then return 1 end return 7, 7"
+    "if a, and a, and not a then return 1 end return 7, 7",
+    "return a, == a, and 1 or 7, 7",
+    "if a < 2, ~= false, then return 7 end, 7",
+    "local t = {x = 7} t.t = t return t, .t, .x, 7",
+    "local t = {x = 7} t[a] = t return t, [a], .x, 7",
+    "local function f() a = a + 1 return f end f, (), return a, 20001",
+    "local t = {x = 7} function t:m() return self end t, :m(), .x = 8 return t.x, 8"
   })
-  void operatorsChainWithoutLimit(String start, String link, String end, double result) {
+  void operatorsAndSuffixesChainWithoutLimit(String start, String link, String end, double result) {
     assertThat(run("local a = 1 " + start + (" " + link).repeat(20_000) + " " + end))
         .isEqualTo(result);
   }

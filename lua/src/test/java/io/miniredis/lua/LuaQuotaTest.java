@@ -140,10 +140,9 @@ class LuaQuotaTest {
     assertThatThrownBy(() -> run("return " + "{".repeat(10_000)))
         .hasMessageContaining("chunk has too many syntax levels");
     String calls = "()".repeat(900);
-    assertThatThrownBy(() -> run("return " + "(".repeat(150) + "f" + (calls + ")").repeat(150)))
-        .hasMessageContaining("expression too complex");
-    assertThatThrownBy(() -> run("return (function() ".repeat(50) + (" end)" + calls).repeat(50)))
-        .hasMessageContaining("expression too complex");
+    String f = "local function f() return f end return ";
+    assertThat(run(f + "f == " + "(".repeat(150) + "f" + (calls + ")").repeat(150)))
+        .isEqualTo(true);
     assertThatThrownBy(
             () ->
                 run(
