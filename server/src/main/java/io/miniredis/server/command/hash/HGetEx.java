@@ -1,5 +1,6 @@
 package io.miniredis.server.command.hash;
 
+import io.miniredis.server.command.shared.ElementExpiration;
 import io.miniredis.server.command.shared.ElementOptions;
 import io.miniredis.server.command.shared.ElementsArgument;
 import io.miniredis.server.command.shared.ExpiringElement;
@@ -65,20 +66,16 @@ final class HGetEx implements Command {
   }
 
   private static boolean expire(Call call, HashValue hash, Slice field, long at) {
-    long now = call.now();
+
     if (at == ElementOptions.KEEP) {
       return false;
     }
     if (at == HashValue.NO_EXPIRY) {
-      boolean expires = hash.expiry(field, now) != HashValue.NO_EXPIRY;
+      boolean expires = hash.expiry(field, call.now()) != HashValue.NO_EXPIRY;
       hash.expire(field, at);
       return expires;
     }
-    if (at <= now) {
-      call.countExpiredElement();
-      return hash.remove(field);
-    }
-    hash.expire(field, at);
+    ElementExpiration.setExpiry(call, hash, field, at);
     return true;
   }
 

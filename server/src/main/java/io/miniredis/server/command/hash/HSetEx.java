@@ -1,5 +1,6 @@
 package io.miniredis.server.command.hash;
 
+import io.miniredis.server.command.shared.ElementExpiration;
 import io.miniredis.server.command.shared.ElementOptions;
 import io.miniredis.server.command.shared.ElementsArgument;
 import io.miniredis.server.command.shared.ExpiringElement;
@@ -69,9 +70,7 @@ final class HSetEx implements Command {
       call.changed(1, ExpiringElement.FIELD.expires, subkeys);
     } else if (options.expires()) {
       for (int i = fields.first(); i < fields.end(); i += 2) {
-        if (hash.remove(call.arg(i))) {
-          call.countExpiredElement();
-        }
+        ElementExpiration.setExpiry(call, hash, call.arg(i), expiry);
       }
       call.changed(1, ExpiringElement.FIELD.removed, subkeys);
     }

@@ -1,5 +1,6 @@
 package io.miniredis.server.command.set;
 
+import io.miniredis.server.command.shared.ElementExpiration;
 import io.miniredis.server.command.shared.ElementOptions;
 import io.miniredis.server.command.shared.ElementsArgument;
 import io.miniredis.server.command.shared.ExpiringElement;
@@ -41,7 +42,7 @@ final class SAddEx implements Command {
     boolean changed = false;
     if (options.isMet(set, 1)) {
       boolean passed = options.expires() && options.expiry() <= call.now();
-      changed = passed ? remove(call, set, options.names()) : add(call, options);
+      changed = passed ? remove(call, set, options) : add(call, options);
     }
     if (changed && options.expires()) {
       ElementsArgument members = options.names();
@@ -75,10 +76,14 @@ final class SAddEx implements Command {
     return added || persisted || options.expires();
   }
 
-  private static boolean remove(Call call, @Nullable SetValue set, ElementsArgument members) {
+  private static boolean remove(Call call, @Nullable SetValue set, ElementOptions options) {
+    ElementsArgument members = options.names();
     boolean removed = false;
     for (int i = members.first(); set != null && i < members.end(); i++) {
-      removed |= set.remove(call.arg(i), call.now());
+      if (set.contains(call.arg(i), call.now())) {
+        ElementExpiration.setExpiry(call, set, call.arg(i), options.expiry());
+        removed = true;
+      }
     }
     if (removed) {
       call.changed(1, ExpiringElement.MEMBER.removed);

@@ -131,10 +131,7 @@ public final class ElementExpiration {
     boolean changed = false;
     call.reply().array(names.end() - names.first());
     for (int i = names.first(); i < names.end(); i++) {
-      long result = expire(elements, call.arg(i), at, condition, call.now());
-      if (result == GONE) {
-        call.countExpiredElement();
-      }
+      long result = expireIf(call, elements, call.arg(i), at, condition);
       if (result > 0) {
         changed = true;
         subkeys.add(call.arg(i));
@@ -169,9 +166,9 @@ public final class ElementExpiration {
         .docs("8.12.0", "O(N) for N members", summary);
   }
 
-  private static long expire(
-      ExpiringCollection<?> elements, Slice name, long at, Condition condition, long now) {
-    long before = elements.expiry(name, now);
+  private static long expireIf(
+      Call call, ExpiringCollection<?> elements, Slice name, long at, Condition condition) {
+    long before = elements.expiry(name, call.now());
     if (before == ExpiringCollection.NO_ELEMENT) {
       return before;
     }
@@ -187,12 +184,21 @@ public final class ElementExpiration {
     if (!met) {
       return NOT_MET;
     }
-    if (at <= now) {
-      elements.remove(name);
-      return GONE;
+    setExpiry(call, elements, name, at);
+    return at <= call.now() ? GONE : SET;
+  }
+
+  /**
+   * Gives an element an expiry. A time in the past deletes it, and it counts as expired.
+   *
+   * @param at milliseconds since the epoch
+   */
+  public static void setExpiry(Call call, ExpiringCollection<?> elements, Slice name, long at) {
+    if (at > call.now()) {
+      elements.expire(name, at);
+    } else if (elements.remove(name)) {
+      call.countExpiredElement();
     }
-    elements.expire(name, at);
-    return SET;
   }
 
   /**

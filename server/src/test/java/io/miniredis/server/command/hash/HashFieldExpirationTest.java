@@ -163,9 +163,12 @@ class HashFieldExpirationTest extends LineTest {
     "HEXPIRE h 0 FIELDS 3 a b z, 2",
     "HPEXPIREAT h 1 XX FIELDS 1 a, 0",
     "HGETEX h PXAT 1 FIELDS 2 a z, 1",
-    "HSETEX h PXAT 1 FIELDS 2 a 1 z 1, 2"
+    "HSETEX h PXAT 1 FIELDS 2 a 1 z 1, 2",
+    "SEXPIRE s 0 MEMBERS 2 a z, 1",
+    "SADDEX s PXAT 1 MEMBERS 2 a z, 1"
   })
-  void aFieldThatIsGivenAnExpiryInThePastCountsAsExpired(String command, int count) {
+  void anElementThatIsGivenAnExpiryInThePastCountsAsExpired(String command, int count) {
+    send("SADD s a b");
     send("HSET h a 1 b 2");
     send(command);
     assertThat(send("INFO stats")).contains("expired_subkeys:" + count + "\r");
