@@ -32,7 +32,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A TLS handshake is too expensive to begin at once for thousands of peers, which may all be
  * real. So it {@linkplain Ticket#reserve reserves} its memory in 3/4 of the budget, and waits for
- * an earlier one to finish or to miss the deadline.
+ * an earlier one to finish or to miss the deadline. That one loses its reservation, but keeps its
+ * connection, as in a tarpit: if it were closed, its peer would begin another handshake at once.
  */
 public final class PreAuthBudget {
   /** The traffic that one connection may cause, and the most that it is charged for. */
@@ -120,7 +121,7 @@ public final class PreAuthBudget {
       if (withReservations) {
         for (Ticket holder : List.copyOf(reserving)) {
           if (!queued.isEmpty() && holder.isOverdue(now)) {
-            evict(holder, "its TLS handshake has stalled, and others are waiting", actions);
+            revoke(holder, actions);
             grant(actions);
           }
         }
@@ -141,9 +142,9 @@ public final class PreAuthBudget {
     } else if (heavyBytes > limit / 4 && heavy.size() > 1) {
       evict(oldest(heavy), USED_UP, actions);
     } else if (!awaited.isEmpty() && oldest(awaited).isOverdue(now)) {
-      evict(oldest(awaited), USED_UP, actions);
+      giveWay(oldest(awaited), actions);
     } else if (used > limit + limit / 4 && all.size() > 1) {
-      evict(oldestOfAll(), USED_UP, actions);
+      giveWay(oldestOfAll(), actions);
     } else {
       return false;
     }
@@ -157,6 +158,20 @@ public final class PreAuthBudget {
 
   private static Ticket oldest(Set<Ticket> tickets) {
     return tickets.iterator().next();
+  }
+
+  private void giveWay(Ticket ticket, List<Runnable> actions) {
+    if (reserving.contains(ticket)) {
+      revoke(ticket, actions);
+    } else {
+      evict(ticket, USED_UP, actions);
+    }
+  }
+
+  private static void revoke(Ticket ticket, List<Runnable> actions) {
+    ticket.unreserve();
+    ticket.suspend();
+    actions.add(Objects.requireNonNull(ticket.onRevoked));
   }
 
   private static void evict(Ticket ticket, String reason, List<Runnable> actions) {
@@ -203,6 +218,7 @@ public final class PreAuthBudget {
     private long traffic;
     private long reservation;
     private @Nullable Runnable onGranted;
+    private @Nullable Runnable onRevoked;
     private long awaitedSince;
 
     private Ticket(Peer peer) {
@@ -259,12 +275,15 @@ public final class PreAuthBudget {
      * Reserves memory, once, in the order of the requests.
      *
      * @param granted runs on any thread, maybe at once
+     * @param revoked runs on any thread if the memory is taken away again; the deadline is
+     *     suspended
      */
-    public void reserve(long more, Runnable granted) {
+    public void reserve(long more, Runnable granted, Runnable revoked) {
       synchronized (PreAuthBudget.this) {
         if (all.contains(this)) {
           reservation = more;
           onGranted = granted;
+          onRevoked = revoked;
           queued.add(this);
         }
       }

@@ -16,6 +16,7 @@ class PreAuthBudgetTest {
   private final PreAuthBudget budget = new PreAuthBudget(LIMIT, () -> nanos);
   private final List<String> evicted = new ArrayList<>();
   private final List<String> granted = new ArrayList<>();
+  private final List<String> revoked = new ArrayList<>();
 
   private Ticket connect(String name, long bytes) {
     Ticket ticket = budget.open(reason -> evicted.add(name));
@@ -25,7 +26,7 @@ class PreAuthBudgetTest {
 
   private Ticket handshake(String name) {
     Ticket ticket = connect(name, 1);
-    ticket.reserve(LIMIT / 3, () -> granted.add(name));
+    ticket.reserve(LIMIT / 3, () -> granted.add(name), () -> revoked.add(name));
     return ticket;
   }
 
@@ -121,8 +122,18 @@ class PreAuthBudgetTest {
     assertThat(granted).endsWith("busy", "stalled");
 
     passDeadline();
-    assertThat(evicted).containsExactly("stalled");
+    assertThat(revoked).containsExactly("stalled");
     assertThat(granted).endsWith("last");
+    assertThat(evicted).isEmpty();
+  }
+
+  @Test
+  void aStalledHandshakeKeepsItsConnectionWhileCheaperOnesGiveWay() {
+    handshake("stalled");
+    connect("silent", LIMIT);
+    passDeadline();
+    assertThat(revoked).containsExactly("stalled");
+    assertThat(evicted).containsExactly("silent");
   }
 
   @Test

@@ -93,13 +93,16 @@ class TlsHandshakesTest {
 
   @Test
   @Tag("slow")
-  void aFloodOfThemKeepsNobodyOut() throws IOException {
+  void aFloodOfThemKeepsNobodyOutAndTheAbandonedOnesAreClosedWhenTheyAnswer() throws IOException {
     try (TestServer server = server()) {
       assertThat(server.client(authority.clientContext()).send("PING")).isEqualTo("+PONG");
       leaveHalfOpen(server, 40, true); // the smallest budget has room for 32
       TestClient client = server.client(authority.clientContext());
       assertThat(client.timeout(Duration.ofMinutes(1)).send("PING")).isEqualTo("+PONG");
-      assertThat(server.engine().preAuthBudget().size()).isLessThan(40);
+      for (SocketChannel channel : halfOpen) {
+        channel.write(ByteBuffer.wrap(new byte[] {23}));
+      }
+      Await.until("they are closed", () -> server.engine().preAuthBudget().size() <= 32);
     }
   }
 

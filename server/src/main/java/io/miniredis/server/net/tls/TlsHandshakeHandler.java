@@ -65,7 +65,12 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
     } else if (!queued && !TlsDetector.isIncomplete(first)) {
       queued = true;
       guard.suspend();
-      guard.ticket().reserve(PreAuthGuard.HANDSHAKE_BYTES, () -> onLoop(ctx, () -> begin(ctx)));
+      guard
+          .ticket()
+          .reserve(
+              PreAuthGuard.HANDSHAKE_BYTES,
+              () -> onLoop(ctx, () -> begin(ctx)),
+              () -> onLoop(ctx, () -> abandon(ctx)));
     }
   }
 
@@ -88,6 +93,44 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
       socket.fireChannelRead(first).fireChannelReadComplete();
     } catch (RuntimeException e) {
       exceptionCaught(ctx, e);
+    }
+  }
+
+  /** Frees the memory of a handshake. A peer that waits for an answer is told so by a close. */
+  private void abandon(ChannelHandlerContext ctx) {
+    SslHandler handler = tls;
+    if (done) {
+      return;
+    }
+    String why = "its TLS handshake has stalled, and others need the memory";
+    if (handler == null || tasks > 0 || !ctx.channel().isActive()) {
+      refuse(ctx, why);
+      return;
+    }
+    all.failures.log(ctx.channel(), why);
+    ctx.pipeline().replace(this, null, new Tarpit());
+    ctx.pipeline().remove(UnflushedWrites.class);
+    ctx.pipeline().remove(handler);
+  }
+
+  /** Keeps the connection of an abandoned handshake until its peer sends something. */
+  private static final class Tarpit extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+      ((ByteBuf) message).release();
+      ctx.close();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+      if (event instanceof ChannelInputShutdownEvent) {
+        ctx.close();
+      }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+      ctx.close();
     }
   }
 
@@ -161,8 +204,8 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
       return; // it has been evicted
     }
     done = true;
-    guard.resume();
     guard.ticket().endReservation(PreAuthGuard.TLS_BYTES);
+    guard.resume();
     if (!context.resumes()) {
       handler.engine().getSession().invalidate();
     }
