@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -61,12 +62,15 @@ public final class MasterLink {
   private final ReplicaData data;
   private final ReplicaFeeds feeds;
   private final StreamDelay delay;
+  private final LinkUptime uptime;
+  private final AtomicLong currentAttempts = new AtomicLong();
+  private final AtomicLong totalAttempts = new AtomicLong();
   private final Thread thread = Threads.daemons("mini-redis-replica").newThread(this::run);
   private volatile boolean stopped;
   private volatile Attempt attempt = new Attempt();
   private volatile State state = State.CONNECT;
   private volatile boolean hasBeenUp;
-  private volatile long changedNanos; // when the link came up or went down
+
   private volatile long unappliedBytes;
   private volatile String failure = "";
   private long backoffMillis = RETRY_MILLIS;
@@ -80,7 +84,8 @@ public final class MasterLink {
       Persistence persistence,
       ReplicaData data,
       ReplicaFeeds feeds,
-      StreamDelay delay) {
+      StreamDelay delay,
+      LinkUptime uptime) {
     this.host = host;
     this.port = port;
     this.engine = engine;
@@ -88,6 +93,7 @@ public final class MasterLink {
     this.data = data;
     this.feeds = feeds;
     this.delay = delay;
+    this.uptime = uptime;
   }
 
   /** One connection, which is also a client in CLIENT LIST while it carries the stream. */
@@ -138,6 +144,7 @@ public final class MasterLink {
   /** Ends the link. It changes no data after the caller has unlocked all shards. */
   void stop() {
     stopped = true;
+    uptime.down();
     attempt.close();
     LockSupport.unpark(thread);
   }
@@ -154,18 +161,22 @@ public final class MasterLink {
   /** Closes the connection, so that the link synchronizes again. All shards are locked. */
   void reconnect() {
     attempt.close();
-    state = State.CONNECT;
   }
 
   // ---- figures
 
   /** The master as ROLE and INFO show it. */
   public ReplicationRole.Master describe() {
-    return new ReplicationRole.Master(host, port, state.name().toLowerCase(Locale.ROOT));
+    return new ReplicationRole.Master(host, port, state().name().toLowerCase(Locale.ROOT));
+  }
+
+  /** A connection that was closed here is down at once, before the thread has noticed. */
+  private State state() {
+    return attempt.closed.isDone() ? State.CONNECT : state;
   }
 
   public boolean isUp() {
-    return state == State.CONNECTED;
+    return state() == State.CONNECTED;
   }
 
   /** Whether the link has been up since REPLICAOF. */
@@ -175,12 +186,21 @@ public final class MasterLink {
 
   /** Whether a snapshot is being received or loaded. */
   public boolean isSynchronizing() {
-    return state == State.SYNC;
+    return state() == State.SYNC;
   }
 
-  /** The seconds since the link went down; -1 if it has never been up. */
-  public long downSeconds() {
-    return hasBeenUp ? TimeUnit.NANOSECONDS.toSeconds(engine.ticker().nanos() - changedNanos) : -1;
+  public LinkUptime uptime() {
+    return uptime;
+  }
+
+  /** The attempts to connect since the link went down, including one that has succeeded. */
+  public long currentAttempts() {
+    return currentAttempts.get();
+  }
+
+  /** The attempts to connect since REPLICAOF. */
+  public long totalAttempts() {
+    return totalAttempts.get();
   }
 
   /** The seconds since the master has sent anything; -1 without a connection. */
@@ -280,15 +300,15 @@ public final class MasterLink {
     current.close();
     boolean wasUp = state == State.CONNECTED;
     if (wasUp) {
-      boolean wasStable =
-          TimeUnit.NANOSECONDS.toMillis(engine.ticker().nanos() - changedNanos) > MAX_RETRY_MILLIS;
+      boolean wasStable = TimeUnit.SECONDS.toMillis(uptime.upSeconds()) > MAX_RETRY_MILLIS;
       backoffMillis = wasStable ? RETRY_MILLIS : backoffMillis;
-      changedNanos = engine.ticker().nanos();
+      currentAttempts.set(0);
     }
 
     data.runIf(
         () -> !stopped,
         () -> {
+          uptime.down();
           engine.role().linkIsUp(false);
           if (wasUp && isDataUnusable) {
             feeds.endHistory();
@@ -317,6 +337,8 @@ public final class MasterLink {
     if (failure.isEmpty()) {
       LOG.info("Connecting to MASTER {}:{}", host, port);
     }
+    currentAttempts.incrementAndGet();
+    totalAttempts.incrementAndGet();
     state = State.CONNECTING;
     Config config = engine.config();
     try (MasterConnection master =
@@ -398,7 +420,7 @@ public final class MasterLink {
     engine.sessionRegistry().admit(Long.MAX_VALUE);
     engine.sessionRegistry().opened(session);
     failure = "";
-    changedNanos = engine.ticker().nanos();
+    uptime.up();
     engine.role().linkIsUp(true); // first: whoever sees the link up may read
     hasBeenUp = true;
     state = State.CONNECTED;

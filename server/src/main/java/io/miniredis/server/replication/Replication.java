@@ -37,6 +37,7 @@ public final class Replication implements ReplicationRole {
   private final SyncSnapshots snapshots;
   private final ReplicaFeeds feeds;
   private final StreamDelay delay = new StreamDelay();
+  private final LinkUptime uptime;
   private @Nullable ReplicaData data; // made when the server first becomes a replica
   private volatile @Nullable MasterLink link;
   private boolean started;
@@ -45,6 +46,7 @@ public final class Replication implements ReplicationRole {
     this.engine = engine;
     this.persistence = persistence;
     replacer = persistence.replacer();
+    uptime = new LinkUptime(engine.ticker());
     snapshots = new SyncSnapshots(engine, scripting, persistence);
     feeds = new ReplicaFeeds(engine, snapshots, this::streamDatabase);
     engine.memory().includeWorking(() -> feeds.bufferBytes() + feeds.snapshotBytes());
@@ -111,7 +113,7 @@ public final class Replication implements ReplicationRole {
     if (data == null) {
       data = new ReplicaData(engine, replacer, snapshots, feeds);
     }
-    MasterLink next = new MasterLink(host, port, engine, persistence, data, feeds, delay);
+    MasterLink next = new MasterLink(host, port, engine, persistence, data, feeds, delay, uptime);
     link = next;
     if (started) {
       next.start();
@@ -120,6 +122,7 @@ public final class Replication implements ReplicationRole {
 
   private void promote() {
     link = null;
+    uptime.promoted();
     engine.localWrites().clear();
     if (feeds.backlog.isActive()) {
       feeds.rename(ServerIdentity.randomId(engine.entropy()));

@@ -364,6 +364,34 @@ class MasterLinkTest extends ReplicationTestBase {
   }
 
   @Test
+  void infoCountsAttemptsAndOutagesAcrossChangesOfTheMaster() {
+    MiniRedis master = server();
+    MiniRedis replica = server("replicaof 127.0.0.1 " + master.port());
+    awaitInfo(replica, "master_link_status", "up");
+    assertThat(info(replica, "total_disconnect_time_sec")).isEqualTo("0");
+
+    run(replica, "CLIENT KILL TYPE master");
+    awaitInfo(replica, "master_link_status", "up");
+    assertThat(info(replica, "master_current_sync_attempts")).isEqualTo("1");
+    assertThat(info(replica, "master_total_sync_attempts")).isEqualTo("2");
+
+    run(replica, "REPLICAOF 127.0.0.1 1");
+    skipTime(Duration.ofSeconds(20));
+    assertThat(Long.parseLong(info(replica, "master_link_down_since_seconds")))
+        .isGreaterThanOrEqualTo(20);
+
+    run(replica, "REPLICAOF NO ONE");
+    run(replica, "REPLICAOF 127.0.0.1 1");
+    assertThat(info(replica, "master_link_down_since_seconds")).isEqualTo("-1");
+
+    run(replica, "REPLICAOF 127.0.0.1 " + master.port());
+    awaitInfo(replica, "master_link_status", "up");
+    assertThat(info(replica, "master_total_sync_attempts")).isEqualTo("1");
+    assertThat(Long.parseLong(info(replica, "total_disconnect_time_sec")))
+        .isGreaterThanOrEqualTo(20);
+  }
+
+  @Test
   void aReplicaAuthenticatesAsItsUserOverTls(@TempDir Path dir) throws IOException {
     MiniRedis secure = closing(builder().tls().password("other").start());
     secure.execute("ACL", "SETUSER", "copy", "on", ">secret", "+psync", "+replconf", "+ping");

@@ -5,6 +5,7 @@ import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.keyspace.ReplicationRole;
+import io.miniredis.server.replication.LinkUptime;
 import io.miniredis.server.replication.MasterLink;
 import io.miniredis.server.replication.Replication;
 import java.util.ArrayList;
@@ -105,7 +106,9 @@ final class InfoReplication {
     text.put("master_last_io_seconds_ago", link.isUp() ? link.silentSeconds() : -1)
         .put("master_sync_in_progress", link.isSynchronizing() ? 1 : 0)
         .put("slave_read_repl_offset", offset + link.unappliedBytes())
-        .put("slave_repl_offset", offset);
+        .put("slave_repl_offset", offset)
+        .put("master_current_sync_attempts", link.currentAttempts())
+        .put("master_total_sync_attempts", link.totalAttempts());
     if (link.isSynchronizing()) {
       long size = link.snapshotSize();
       long received = link.snapshotReceived();
@@ -115,9 +118,13 @@ final class InfoReplication {
           .put("master_sync_perc", size > 0 ? PERCENT * received / size : 0, 2)
           .put("master_sync_last_io_seconds_ago", link.silentSeconds());
     }
-    if (!link.isUp()) {
-      text.put("master_link_down_since_seconds", link.downSeconds());
+    LinkUptime uptime = link.uptime();
+    if (link.isUp()) {
+      text.put("master_link_up_since_seconds", uptime.upSeconds());
+    } else {
+      text.put("master_link_down_since_seconds", uptime.downSeconds());
     }
+    text.put("total_disconnect_time_sec", uptime.totalDownSeconds());
     text.put("slave_priority", config.integer(Settings.REPLICA_PRIORITY))
         .put("slave_read_only", config.isOn(Settings.REPLICA_READ_ONLY) ? 1 : 0)
         .put("replica_announced", config.isOn(Settings.REPLICA_ANNOUNCED) ? 1 : 0);
