@@ -39,7 +39,11 @@ public final class Futures {
 
   /** Starts a step. If that throws, the result fails. */
   public static <T> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> step) {
-    return done().thenCompose(nothing -> step.get());
+    try {
+      return step.get();
+    } catch (RuntimeException | Error e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
   /** As {@code try} and {@code catch (CommandError e)}. */
@@ -112,12 +116,16 @@ public final class Futures {
     var unused = logged(operation);
   }
 
-  private static CompletableFuture<Boolean> logged(Supplier<CompletableFuture<?>> operation) {
-    return succeeds(operation, e -> LOG.debug("A cluster task was aborted: {}", e.getMessage()))
+  private static CompletableFuture<Void> logged(Supplier<CompletableFuture<?>> operation) {
+    return attempt(() -> withoutResult(operation.get()))
         .exceptionally(
             failure -> {
-              LOG.error("A cluster task failed", causeOf(failure));
-              return false;
+              if (causeOf(failure) instanceof CommandError error) {
+                LOG.debug("A cluster task was aborted: {}", error.getMessage());
+              } else {
+                LOG.error("A cluster task failed", causeOf(failure));
+              }
+              return null;
             });
   }
 

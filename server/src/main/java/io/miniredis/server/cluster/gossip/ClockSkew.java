@@ -74,6 +74,8 @@ public final class ClockSkew {
   private final Set<NodeAddress> silent = new HashSet<>();
   private final Set<NodeAddress> logged = new HashSet<>();
   private volatile long confirmedJumps = UNCONFIRMED;
+  private long judgedJumps;
+  private List<NodeAddress> judgedMembers = List.of();
   private boolean decided;
   private long systemOffset;
   private volatile long offset;
@@ -89,7 +91,7 @@ public final class ClockSkew {
     systemOffset = systemOffset();
   }
 
-  /** Logs a jump of this machine's clock. */
+  /** Notices a jump of this machine's clock, or other members: a sole member gets no answers. */
   public void tick() {
     long before = systemOffset;
     systemOffset = systemOffset();
@@ -97,6 +99,9 @@ public final class ClockSkew {
       LOG.warn(
           "The clock has jumped by {} seconds. Keys expire by the time of the majority; elections do not depend on it",
           Math.round((systemOffset - before) / 1000.0));
+    }
+    if (isOwn && (judgedJumps != clock.jumps() || !judgedMembers.equals(member.members()))) {
+      judge();
     }
   }
 
@@ -159,8 +164,8 @@ public final class ClockSkew {
     }
   }
 
-  /** Forgets all but these nodes, and judges the clock: a sole member gets no answers. */
-  void update(Set<NodeAddress> peers) {
+  /** Forgets all but these nodes. */
+  void retain(Set<NodeAddress> peers) {
     samples.keySet().retainAll(peers);
     silent.retainAll(peers);
     logged.retainAll(peers);
@@ -186,6 +191,8 @@ public final class ClockSkew {
     samples.values().removeIf(sample -> sample.jumps != jumps);
     maxDifference = samples.values().stream().mapToLong(Sample::distance).max().orElse(0);
     List<NodeAddress> members = member.members();
+    judgedJumps = jumps;
+    judgedMembers = members;
     List<Sample> others = members.stream().map(samples::get).filter(Objects::nonNull).toList();
     int majority = members.size() / 2 + 1;
     long near = member.alarms().isActive(Alarm.CLOCK_SKEW) ? recoveredSkew() : maxSkew();

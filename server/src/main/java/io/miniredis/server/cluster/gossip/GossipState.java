@@ -61,8 +61,13 @@ public final class GossipState {
 
   /** For the control loop. */
   void markFailed(NodeAddress address, boolean fails) {
-    Set<NodeAddress> next = new HashSet<>(failed);
-    if (fails ? next.add(address) : next.remove(address)) {
+    if (fails != failed.contains(address)) {
+      Set<NodeAddress> next = new HashSet<>(failed);
+      if (fails) {
+        next.add(address);
+      } else {
+        next.remove(address);
+      }
       LOG.info("Node {} {}", address.endpoint(), fails ? "is failing" : "is reachable again");
       failed = next;
       onChange.run();

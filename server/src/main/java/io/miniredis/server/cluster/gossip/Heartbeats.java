@@ -89,6 +89,7 @@ public final class Heartbeats {
   private final ClockSkew clocks;
   private final LongSupplier filesId;
   private final Map<NodeAddress, Peer> peers = new ConcurrentHashMap<>();
+  private @Nullable Topology topologyOfPeers;
 
   public Heartbeats(
       ClusterView view,
@@ -293,13 +294,17 @@ public final class Heartbeats {
 
   private void updatePeers() {
     Topology topology = view.topology();
+    if (topology.equals(topologyOfPeers)) {
+      return;
+    }
+    topologyOfPeers = topology;
     Set<NodeAddress> wanted = new HashSet<>(topology.nodes());
     if (!topology.hasAllSlots()) {
       wanted.addAll(seeds);
     }
     wanted.remove(view.self());
     peers.keySet().retainAll(wanted);
-    clocks.update(wanted);
+    clocks.retain(wanted);
     wanted.forEach(
         address -> peers.computeIfAbsent(address, a -> new Peer(clock.millis(), loop.nanos())));
   }

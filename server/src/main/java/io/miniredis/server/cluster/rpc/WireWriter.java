@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.rpc;
 
+import java.util.Arrays;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
@@ -11,21 +12,21 @@ import java.util.function.Consumer;
 
 /** Encodes messages between nodes, and the state of a group. {@link WireReader} decodes them. */
 public final class WireWriter {
-  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private ByteBuffer out = ByteBuffer.allocate(256);
 
   public WireWriter number(long value) {
-    out.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(value).array());
+    withRoom(Long.BYTES).putLong(value);
     return this;
   }
 
   public WireWriter flag(boolean value) {
-    out.write(value ? 1 : 0);
+    withRoom(1).put((byte) (value ? 1 : 0));
     return this;
   }
 
   public WireWriter bytes(byte[] value) {
     number(value.length);
-    out.writeBytes(value);
+    withRoom(value.length).put(value);
     return this;
   }
 
@@ -57,6 +58,14 @@ public final class WireWriter {
   }
 
   public byte[] toBytes() {
-    return out.toByteArray();
+    return Arrays.copyOf(out.array(), out.position());
+  }
+
+  private ByteBuffer withRoom(int bytes) {
+    if (out.remaining() < bytes) {
+      int needed = Math.addExact(out.position(), bytes);
+      out = ByteBuffer.allocate(Math.max(needed, 2 * out.capacity())).put(out.flip());
+    }
+    return out;
   }
 }

@@ -323,10 +323,13 @@ public final class SlotRouter implements ClusterRouting {
 
   /** Whether there is no leader, and waiting for one is of no use. */
   public boolean lacksMajority() {
+    return member.leader() == null && (electionOverdue || exclusion.reason() != null || isIsolated());
+  }
+
+  private boolean isIsolated() {
     Topology topology = view.topology();
     long failed = topology.nodes().stream().filter(topology::hasFailed).count();
-    boolean isolated = failed > 0 && failed == topology.nodes().size() - 1;
-    return member.leader() == null && (electionOverdue || isolated || exclusion.reason() != null);
+    return failed > 0 && failed == topology.nodes().size() - 1;
   }
 
   private String waitForHandoff() {

@@ -36,12 +36,12 @@ public record NodeAddress(String host, int port, int busPort) {
   public static NodeAddress parse(String text) {
     int colon = text.lastIndexOf(':');
     String host = text.substring(0, Math.max(0, colon));
-    String[] ports = text.substring(colon + 1).split("@", 2);
+    int at = text.indexOf('@', colon + 1);
     try {
-      int port = Integer.parseInt(ports[0]);
-      return ports.length == 1
+      int port = Integer.parseInt(text, colon + 1, at < 0 ? text.length() : at, 10);
+      return at < 0
           ? new NodeAddress(host, port)
-          : new NodeAddress(host, port, Integer.parseInt(ports[1]));
+          : new NodeAddress(host, port, Integer.parseInt(text, at + 1, text.length(), 10));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("Invalid node address specified: " + text, e);
     }

@@ -50,13 +50,16 @@ public record ClusterMetadata(
   /** Whether a later group has been restored from a backup of the same lineage. */
   public boolean isReplaced(String group) {
     String lineage = lineage(group);
-    return lineages.entrySet().stream()
+    return lineages.containsValue(lineage) && lineages.entrySet().stream()
         .filter(entry -> entry.getValue().equals(lineage))
         .anyMatch(entry -> lineage.equals(group) || entry.getKey().compareTo(group) > 0);
   }
 
   /** Returns this very object if the other has no news. */
   public ClusterMetadata merge(ClusterMetadata other) {
+    if (equals(other)) { // as in most heartbeats
+      return this;
+    }
     ClusterMetadata sum =
         new ClusterMetadata(
             new HashMap<>(groups),

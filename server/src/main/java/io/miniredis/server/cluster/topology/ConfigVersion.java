@@ -29,7 +29,7 @@ public record ConfigVersion(String origin, long epoch, long changes)
   }
 
   public boolean isNewerThan(ConfigVersion other) {
-    return compareTo(other) > 0;
+    return !equals(other) && compareTo(other) > 0;
   }
 
   /**

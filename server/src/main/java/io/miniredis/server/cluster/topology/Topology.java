@@ -26,6 +26,8 @@ public final class Topology {
   private final List<GroupInfo> groups = new ArrayList<>();
   private final List<NodeAddress> nodes;
   private final SlotSet assigned;
+  private final boolean hasAllSlots;
+  private final SlotSet contested;
   private final boolean covered;
 
   /**
@@ -57,8 +59,10 @@ public final class Topology {
     assigned = taken;
     own = requireNonNull(group(mine.id()));
     nodes = groups.stream().flatMap(group -> group.members().stream()).distinct().toList();
+    hasAllSlots = taken.size() == HashSlot.COUNT;
+    contested = state.handoff == null ? state.group.slots().minus(own.slots()) : SlotSet.EMPTY;
     covered =
-        taken.size() == HashSlot.COUNT
+        hasAllSlots
             && groups.stream()
                 .noneMatch(
                     group ->
@@ -133,12 +137,12 @@ public final class Topology {
 
   /** Whether every slot has an owner, so that all shards of the bootstrap are known. */
   public boolean hasAllSlots() {
-    return assigned.size() == HashSlot.COUNT;
+    return hasAllSlots;
   }
 
   /** The slots that the log of this group names, though another has them and none is moving. */
   public SlotSet contested() {
-    return state.handoff == null ? state.group.slots().minus(own.slots()) : SlotSet.EMPTY;
+    return contested;
   }
 
   /** Whether all slots have an owner, and no master of another group's slots has failed. */
@@ -174,7 +178,12 @@ public final class Topology {
   }
 
   private @Nullable GroupInfo find(Predicate<GroupInfo> test) {
-    return groups.stream().filter(test).findFirst().orElse(null);
+    for (GroupInfo group : groups) {
+      if (test.test(group)) {
+        return group;
+      }
+    }
+    return null;
   }
 
   /** The slots in state MIGRATING, with the masters that they go to. */

@@ -40,9 +40,7 @@ public final class SimulatedScheduler implements AutoCloseable {
 
   private final Random random; // its algorithm is the same in every JDK
   private final Hashing.SeededKey hashKey;
-  private final PriorityQueue<Task> timers =
-      new PriorityQueue<>(
-          Comparator.<Task>comparingLong(task -> task.due).thenComparingLong(task -> task.order));
+  private final PriorityQueue<Task> timers = new PriorityQueue<>();
   private final List<SimulatedLoop> runnable = new ArrayList<>();
   private @Nullable SimulatedLoop current;
   private long now;
@@ -96,7 +94,7 @@ public final class SimulatedScheduler implements AutoCloseable {
         due = timers.peek();
       }
       if (!runnable.isEmpty()) {
-        SimulatedLoop next = runnable.get(random.nextInt(runnable.size()));
+        SimulatedLoop next = runnable.get(runnable.size() == 1 ? 0 : random.nextInt(runnable.size()));
         if (++withoutPause > MAX_TASKS_WITHOUT_PAUSE) {
           throw new IllegalStateException("livelock: " + next.name + " never lets time pass");
         }
@@ -216,7 +214,7 @@ public final class SimulatedScheduler implements AutoCloseable {
     }
   }
 
-  private final class Task implements Scheduler.Timer {
+  private final class Task implements Scheduler.Timer, Comparable<Task> {
     final SimulatedLoop loop;
     final long due;
     final long order = ++lastOrder;
@@ -231,6 +229,11 @@ public final class SimulatedScheduler implements AutoCloseable {
     @Override
     public void cancel() {
       work = null;
+    }
+
+    @Override
+    public int compareTo(Task other) {
+      return due != other.due ? Long.compare(due, other.due) : Long.compare(order, other.order);
     }
   }
 
