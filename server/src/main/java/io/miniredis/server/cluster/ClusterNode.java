@@ -104,7 +104,7 @@ public final class ClusterNode {
   private final PausedCommands pausedCommands;
   private final WriteRefusal writeRefusal;
   private final ControlLoop loop;
-  private final Scheduler.Loop messageThread;
+  private final Scheduler.OwnedLoop messageThread;
   private final MemberRole role;
   final ClusterRpc rpc;
 

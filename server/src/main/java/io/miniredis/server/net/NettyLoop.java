@@ -41,9 +41,4 @@ final class NettyLoop implements Scheduler.Loop {
   public boolean inLoop() {
     return loop.inEventLoop();
   }
-
-  @Override
-  public void close() {
-    throw new UnsupportedOperationException("an event loop ends with its server");
-  }
 }

@@ -79,7 +79,7 @@ public final class LocalEngine {
     }
 
     @Override
-    public Loop newLoop(String threadName) {
+    public OwnedLoop newLoop(String threadName) {
       return Scheduler.system().newLoop(threadName);
     }
 

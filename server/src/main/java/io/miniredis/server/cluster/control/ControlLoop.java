@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -43,8 +44,8 @@ public final class ControlLoop implements Executor, Ticker, AutoCloseable {
   private record Guard(BooleanSupplier condition, CompletableFuture<Boolean> result) {}
 
   private final Ticker ticker;
-  private final Scheduler.Loop loop;
-  private final Scheduler.Loop locks;
+  private final Scheduler.OwnedLoop loop;
+  private final Scheduler.OwnedLoop locks;
   private final Executor background;
   private final Shards shards;
   private final RandomGenerator random;
@@ -193,10 +194,21 @@ public final class ControlLoop implements Executor, Ticker, AutoCloseable {
    * Takes the outcome of a future of the bus or the log. Each failure is a {@link CommandError}.
    */
   public <T> CompletableFuture<T> adopt(CompletableFuture<T> foreign) {
+    return adopt(foreign, Futures::asCommandError);
+  }
+
+  /**
+   * As {@link #adopt(CompletableFuture)}, with the error for a failure that is no {@link
+   * CommandError}, such as a timeout.
+   */
+  public <T> CompletableFuture<T> adopt(
+      CompletableFuture<T> foreign, Function<Throwable, CommandError> fallback) {
     return onLoop(
         foreign.exceptionally(
             failure -> {
-              throw Futures.asCommandError(failure);
+              throw Futures.causeOf(failure) instanceof CommandError error
+                  ? error
+                  : fallback.apply(failure);
             }));
   }
 

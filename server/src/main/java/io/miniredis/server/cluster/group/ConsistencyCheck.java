@@ -124,15 +124,9 @@ public final class ConsistencyCheck {
               }
               return Futures.withoutResult(
                   loop.adopt(
-                      longRequests
-                          .send(leader, ClusterRpc.Request.VERIFY, out -> {})
-                          .exceptionally(
-                              failure -> {
-                                throw Futures.causeOf(failure) instanceof CommandError error
-                                    ? error
-                                    : incomplete(
-                                        "the leader " + leader.endpoint() + " does not respond");
-                              })));
+                      longRequests.send(leader, ClusterRpc.Request.VERIFY, out -> {}),
+                      failure ->
+                          incomplete("the leader " + leader.endpoint() + " does not respond")));
             });
   }
 

@@ -6,6 +6,7 @@ import io.miniredis.protocol.CommandDecoder;
 import io.miniredis.protocol.ProtocolException;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.protocol.SharedReplies;
+import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.sentinel.Sentinel.Node;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.spec.CommandError;
@@ -260,7 +261,7 @@ public final class SentinelSession {
   private void failoverEnded(@Nullable Throwable failure) {
     if (failure == null) {
       out.simple(SharedReplies.OK);
-    } else if (failure.getCause() instanceof CommandError error) {
+    } else if (Futures.causeOf(failure) instanceof CommandError error) {
       out.error(error.line());
     } else {
       out.error("ERR The master is unreachable");

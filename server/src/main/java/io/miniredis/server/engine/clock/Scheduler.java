@@ -12,7 +12,7 @@ public interface Scheduler {
   Ticker ticker();
 
   /** Creates a loop, whose thread starts with its first task. The caller must close it. */
-  Loop newLoop(String threadName);
+  OwnedLoop newLoop(String threadName);
 
   /** Makes the timers of a loop with a thread of its own, such as Netty's, follow the ticker. */
   default Loop adopt(Loop realTime) {
@@ -44,7 +44,7 @@ public interface Scheduler {
    * One thread that runs tasks in the order of their submission. A task that throws is logged, and
    * the loop continues.
    */
-  interface Loop extends Executor, AutoCloseable {
+  interface Loop extends Executor {
     /** Runs the task on this loop, once the delay has passed. */
     Timer schedule(Runnable task, long delay, TimeUnit unit);
 
@@ -54,7 +54,10 @@ public interface Scheduler {
 
     /** Whether the caller is a task of this loop. */
     boolean inLoop();
+  }
 
+  /** A loop of {@link #newLoop}, which its creator ends. */
+  interface OwnedLoop extends Loop, AutoCloseable {
     /**
      * Drops all tasks that have not begun, and all later ones. A running task is not interrupted;
      * another thread waits a few seconds for its end.

@@ -21,7 +21,7 @@ enum SystemScheduler implements Scheduler, Ticker {
   }
 
   @Override
-  public Loop newLoop(String threadName) {
+  public OwnedLoop newLoop(String threadName) {
     return new ThreadLoop(threadName);
   }
 

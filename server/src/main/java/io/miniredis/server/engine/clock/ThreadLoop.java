@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** A loop on a daemon thread, in real time. */
-final class ThreadLoop implements Scheduler.Loop {
+final class ThreadLoop implements Scheduler.OwnedLoop {
   private static final long CLOSE_MILLIS = 5000;
 
   private final String name;

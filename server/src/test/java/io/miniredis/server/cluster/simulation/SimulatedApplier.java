@@ -34,8 +34,8 @@ final class SimulatedApplier {
   private final SimulatedGroup group;
   private final NodeAddress self;
   private final Storage storage;
-  private final Scheduler.Loop loop;
-  private final Scheduler.Loop writer;
+  private final Scheduler.OwnedLoop loop;
+  private final Scheduler.OwnedLoop writer;
   private final Deque<Event> events = new ArrayDeque<>();
   private @Nullable StateMachine machine;
   private boolean isScheduled;

@@ -19,7 +19,7 @@ final class SimulatedBus implements ClusterBus {
 
   private final Simulation simulation;
   private final NodeAddress self;
-  private final Scheduler.Loop loop;
+  private final Scheduler.OwnedLoop loop;
   private Function<byte[], CompletableFuture<byte[]>> handler =
       request -> new CompletableFuture<>();
 

@@ -87,7 +87,7 @@ final class SimulatedLog implements GroupLog {
   private final SimulatedGroup group;
   private final NodeAddress self;
   private final Storage storage;
-  private final Scheduler.Loop loop;
+  private final Scheduler.OwnedLoop loop;
   final SimulatedApplier applier;
 
   private @Nullable NodeAddress leader;

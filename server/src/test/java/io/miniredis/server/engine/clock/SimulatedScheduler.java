@@ -3,7 +3,6 @@ package io.miniredis.server.engine.clock;
 import io.miniredis.server.value.bytes.Hashing;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -94,7 +93,8 @@ public final class SimulatedScheduler implements AutoCloseable {
         due = timers.peek();
       }
       if (!runnable.isEmpty()) {
-        SimulatedLoop next = runnable.get(runnable.size() == 1 ? 0 : random.nextInt(runnable.size()));
+        SimulatedLoop next =
+            runnable.get(runnable.size() == 1 ? 0 : random.nextInt(runnable.size()));
         if (++withoutPause > MAX_TASKS_WITHOUT_PAUSE) {
           throw new IllegalStateException("livelock: " + next.name + " never lets time pass");
         }
@@ -181,7 +181,7 @@ public final class SimulatedScheduler implements AutoCloseable {
     }
 
     @Override
-    public Loop newLoop(String threadName) {
+    public OwnedLoop newLoop(String threadName) {
       return new SimulatedLoop(this, threadName);
     }
 
@@ -238,7 +238,7 @@ public final class SimulatedScheduler implements AutoCloseable {
   }
 
   /** While it has tasks, it is among the runnable loops, or among those that its host holds. */
-  private final class SimulatedLoop implements Scheduler.Loop {
+  private final class SimulatedLoop implements Scheduler.OwnedLoop {
     final Host host;
     final String name;
     private final Queue<Task> tasks = new ArrayDeque<>();

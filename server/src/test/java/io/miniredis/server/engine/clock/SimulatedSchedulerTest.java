@@ -68,7 +68,7 @@ class SimulatedSchedulerTest {
 
   @Test
   void aCrashedHostAndAClosedLoopRunNothing() {
-    Scheduler.Loop closed = simulation.newHost().newLoop("closed");
+    Scheduler.OwnedLoop closed = simulation.newHost().newLoop("closed");
     for (Scheduler.Loop each : List.of(loop, closed)) {
       each.execute(note("task"));
       each.schedule(note("timer"), 10);

@@ -49,36 +49,53 @@ public final class SkippingScheduler implements Scheduler {
   }
 
   @Override
-  public Loop newLoop(String threadName) {
-    return adopt(Scheduler.system().newLoop(threadName));
+  public OwnedLoop newLoop(String threadName) {
+    return new OwnedSkippingLoop(Scheduler.system().newLoop(threadName));
   }
 
   @Override
   public Loop adopt(Loop realTime) {
-    return new Loop() {
-      @Override
-      public Timer schedule(Runnable work, long delay, TimeUnit unit) {
-        Task task = new Task(realTime, work, unit.toNanos(delay));
-        pending.add(task);
-        task.arm();
-        return task;
-      }
+    return new SkippingLoop(realTime);
+  }
 
-      @Override
-      public void execute(Runnable task) {
-        realTime.execute(task);
-      }
+  private class SkippingLoop implements Loop {
+    private final Loop realTime;
 
-      @Override
-      public boolean inLoop() {
-        return realTime.inLoop();
-      }
+    SkippingLoop(Loop realTime) {
+      this.realTime = realTime;
+    }
 
-      @Override
-      public void close() {
-        realTime.close();
-      }
-    };
+    @Override
+    public Timer schedule(Runnable work, long delay, TimeUnit unit) {
+      Task task = new Task(realTime, work, unit.toNanos(delay));
+      pending.add(task);
+      task.arm();
+      return task;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      realTime.execute(task);
+    }
+
+    @Override
+    public boolean inLoop() {
+      return realTime.inLoop();
+    }
+  }
+
+  private final class OwnedSkippingLoop extends SkippingLoop implements OwnedLoop {
+    private final OwnedLoop owned;
+
+    OwnedSkippingLoop(OwnedLoop owned) {
+      super(owned);
+      this.owned = owned;
+    }
+
+    @Override
+    public void close() {
+      owned.close();
+    }
   }
 
   /** It may be submitted several times, and runs for whoever removes it from the pending ones. */

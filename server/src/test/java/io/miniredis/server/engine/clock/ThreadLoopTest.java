@@ -9,7 +9,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class ThreadLoopTest {
-  private final Scheduler.Loop loop = Scheduler.system().newLoop("test-loop");
+  private final Scheduler.OwnedLoop loop = Scheduler.system().newLoop("test-loop");
   private final List<String> ran = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Thread> done = new CompletableFuture<>();
 
