@@ -155,10 +155,10 @@ public final class ClusterUsers {
     return newest;
   }
 
-  /** Whether {@link #catchUp} has something to fetch. An empty member waits for its own log. */
-  public boolean areOutOfDate() {
+  /** The shard that {@link #catchUp} would fetch from. An empty member waits for its own log. */
+  private @Nullable GroupInfo sourceOfNews() {
     ConfigVersion version = enforced.users().version();
-    return !version.equals(ConfigVersion.NONE) && newerCopy(version) != null;
+    return version.equals(ConfigVersion.NONE) ? null : newerCopy(version);
   }
 
   /** Enforces the newest users that this node has heard of, if it can get them. */
@@ -168,8 +168,8 @@ public final class ClusterUsers {
         .catchUp()
         .thenCompose(
             done -> {
-              enforced.checkContact(wasInTouch && !areOutOfDate());
-              GroupInfo source = areOutOfDate() ? newerCopy(enforced.users().version()) : null;
+              GroupInfo source = sourceOfNews();
+              enforced.checkContact(wasInTouch && source == null);
               if (source == null || source.usersVersion().equals(refused)) {
                 return Futures.done();
               }
@@ -178,6 +178,18 @@ public final class ClusterUsers {
               return fetchFromAny(
                   members.filter(node -> !node.equals(view.self())).iterator(),
                   source.usersVersion());
+            });
+  }
+
+  /** As {@link #catchUp}, but fails if this node cannot get the users that it has heard of. */
+  CompletableFuture<Void> requireKnownCopy() {
+    GroupInfo source = sourceOfNews();
+    return catchUp()
+        .thenRun(
+            () -> {
+              if (source != null && source.usersVersion().isNewerThan(enforced.users().version())) {
+                throw CommandError.of("ERR No member has sent the newest users");
+              }
             });
   }
 

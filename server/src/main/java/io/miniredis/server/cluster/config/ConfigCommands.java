@@ -119,7 +119,7 @@ public final class ConfigCommands {
           heartbeats.learn(ClusterMetadata.read(in));
           // settings come only by the log
           return (in.flag() ? Futures.done() : requireCurrent.get())
-              .thenCompose(current -> clusterUsers.catchUp())
+              .thenCompose(current -> clusterUsers.requireKnownCopy())
               .thenCompose(enforcing -> metadataFile.save())
               .thenCompose(saved -> editor.commitUsers());
         });
@@ -444,46 +444,45 @@ public final class ConfigCommands {
 
   private CompletableFuture<Long> commitOn(NodeAddress leader, ConfigChange change) {
     return loop.adopt(
-            request(leader, ClusterRpc.Request.CHANGE_CONFIG, change::write)
-                .exceptionally(
-                    failure -> {
-                      throw Futures.causeOf(failure) instanceof CommandError refusal
-                          ? refusal
-                          : UNKNOWN;
-                    }))
+            request(leader, ClusterRpc.Request.CHANGE_CONFIG, change::write), failure -> UNKNOWN)
         .thenCompose(
             in -> {
               long deleted = in.number();
+              boolean revokes = in.flag();
               heartbeats.learn(ClusterMetadata.read(in));
-              return spread(change).thenApply(done -> deleted);
+              return spread(change, revokes).thenApply(done -> deleted);
             });
   }
 
   /**
-   * Waits until the connected nodes enforce a change. A node that takes longer than this waits
-   * knows that it was behind, and disconnects whoever may have used a revoked password after the
-   * reply.
+   * Waits until the connected nodes enforce a change, but no longer than a node counts as caught
+   * up.
+   *
+   * <p>A revocation waits that long for every node that does not confirm it, since a node that this
+   * one cannot reach may still reach its leader. Afterwards such a node knows that it was behind,
+   * and disconnects whoever may have used the password after the reply.
    */
-  private CompletableFuture<?> spread(ConfigChange change) {
+  private CompletableFuture<?> spread(ConfigChange change, boolean revokes) {
     if (change.kind() == Kind.SAVE_FILES) {
       return Futures.done();
     }
     boolean isOfUsers = change.kind().isOfUsers;
     List<CompletableFuture<Boolean>> answers = new ArrayList<>();
     for (NodeAddress node : isOfUsers ? view.topology().nodes() : member.members()) {
-      if (heartbeats.link(node).connected()) {
-        CompletableFuture<Boolean> answer =
+      if (revokes || heartbeats.link(node).connected()) {
+        CompletableFuture<WireReader> answer =
             loop.adopt(
-                    request(
-                        node,
-                        ClusterRpc.Request.ENFORCE_CONFIG,
-                        out -> view.metadata().write(out).flag(isOfUsers)))
-                .handle((in, failure) -> true);
+                request(
+                    node,
+                    ClusterRpc.Request.ENFORCE_CONFIG,
+                    out -> view.metadata().write(out).flag(isOfUsers)));
+        if (node.equals(view.self())) {
+          answers.add(answer.handle((in, failure) -> true));
+        }
         answers.add(
-            node.equals(view.self())
-                ? answer
-                : loop.when(
-                    answer::isDone, TimeUnit.NANOSECONDS.toMillis(ReadIndex.MAX_LAG_NANOS)));
+            loop.when(
+                () -> answer.isDone() && !(revokes && answer.isCompletedExceptionally()),
+                TimeUnit.NANOSECONDS.toMillis(ReadIndex.MAX_LAG_NANOS)));
       }
     }
     return Futures.all(answers);

@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +56,14 @@ public final class ConfigEditor {
 
   /** What the last look at the files has depended on. */
   private record Ballot(Leadership leadership, Map<NodeAddress, Long> fileIds) {}
+
+  /**
+   * What a change has done.
+   *
+   * @param deleted the number of users
+   * @param revokes whether a user no longer accepts a password
+   */
+  private record Outcome(long deleted, boolean revokes) {}
 
   private final ClusterView view;
   private final GroupMember member;
@@ -108,7 +116,9 @@ public final class ConfigEditor {
         ClusterRpc.Request.CHANGE_CONFIG,
         (in, out) ->
             commit(ConfigChange.read(in))
-                .thenAccept(deleted -> view.metadata().write(out.number(deleted))));
+                .thenAccept(
+                    outcome ->
+                        view.metadata().write(out.number(outcome.deleted).flag(outcome.revokes))));
   }
 
   // ---- the bootstrap
@@ -150,8 +160,7 @@ public final class ConfigEditor {
 
   // ---- commands
 
-  /** Commits a change, and yields the number of users that it has deleted. */
-  private CompletableFuture<Long> commit(ConfigChange change) {
+  private CompletableFuture<Outcome> commit(ConfigChange change) {
     return switch (change.kind()) {
       case REVERT_USERS, REVERT_SETTINGS, SAVE_FILES ->
           onFiles.run(() -> askMembers().thenCompose(rule -> commit(change, rule)));
@@ -159,23 +168,36 @@ public final class ConfigEditor {
     };
   }
 
-  private CompletableFuture<Long> commit(ConfigChange change, @Nullable FilesRule rule) {
-    AtomicLong deleted = new AtomicLong(-1);
+  private CompletableFuture<Outcome> commit(ConfigChange change, @Nullable FilesRule rule) {
+    AtomicBoolean hasBegun = new AtomicBoolean();
+    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     Consumer<GroupState> edit =
         state -> {
-          deleted.set(0);
+          hasBegun.set(true);
           if (rule != null) {
             applyFiles(rule, state);
           }
-          int before = state.users.lines().size();
+          Map<String, String> before = state.users.lines();
           apply(change, state, rule == null ? state.files : rule.majority(state.files));
-          deleted.set(before - state.users.lines().size());
+          Map<String, String> after = state.users.lines();
+          outcome.complete(new Outcome(before.size() - after.size(), revokes(before, after)));
         };
     return Futures.recover(
-        () -> users.catchUp().thenCompose(done -> edit(edit)).thenApply(done -> deleted.get()),
+        () -> users.catchUp().thenCompose(done -> edit(edit)).thenCompose(done -> outcome),
         error -> {
-          throw deleted.get() < 0 ? NOT_NOW : error;
+          throw hasBegun.get() ? error : NOT_NOW;
         });
+  }
+
+  /** The clients of a deleted user are disconnected in any case. */
+  private boolean revokes(Map<String, String> before, Map<String, String> after) {
+    return ConfigLines.differences(before, after).stream()
+        .filter(key -> before.containsKey(key) && after.containsKey(key))
+        .anyMatch(
+            key ->
+                EnforcedConfig.revokes(
+                    syntax.user(ConfigLines.get(before, key)),
+                    syntax.user(ConfigLines.get(after, key))));
   }
 
   private void apply(ConfigChange change, GroupState state, Map<String, String> majority) {

@@ -7,7 +7,6 @@ import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.Heartbeats;
-import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReadIndex;
 import io.miniredis.server.cluster.topology.ConfigTable;
@@ -92,14 +91,10 @@ public final class EnforcedConfig {
     spared = client;
   }
 
-  /**
-   * Whether this node hears of changes of users in time: from its leader, and from their home. No
-   * change waits for a node that was removed.
-   */
+  /** Whether this node hears of changes of users in time: from its leader, and from their home. */
   boolean isInTouch() {
     GroupInfo home = view.hasSlots() ? view.topology().owner(ClusterUsers.HOME_SLOT) : null;
     return readIndex.isCaughtUp()
-        && !member.alarms().isActive(Alarm.REMOVED)
         && (home == null
             || home.members().contains(view.self())
             || home.members().stream().anyMatch(heartbeats::isInTouchWith));
@@ -235,7 +230,8 @@ public final class EnforcedConfig {
     }
   }
 
-  private static boolean revokes(User before, User after) {
+  /** Whether a client that could sign in before a change of its user may now be refused. */
+  static boolean revokes(User before, User after) {
     return !after.needsNoPassword()
         && (!after.isOn()
             || before.acceptsAnyPassword()

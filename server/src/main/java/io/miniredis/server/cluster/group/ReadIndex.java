@@ -108,9 +108,14 @@ public final class ReadIndex {
     return passed == null && !member.hasServed();
   }
 
-  /** Whether this node leads, or has had all writes of its leader within the last seconds. */
+  /** Whether this node leads, or is a member that has had all writes within the last seconds. */
   public boolean isCaughtUp() {
-    return member.serving() != null || hasPassedWithin(MAX_LAG_NANOS);
+    return member.serving() != null || (hasPassedWithin(MAX_LAG_NANOS) && isMember());
+  }
+
+  /** A node learns of its removal from gossip, or else from the log once it is added again. */
+  private boolean isMember() {
+    return member.members().contains(self) && !member.alarms().isActive(Alarm.REMOVED);
   }
 
   /**

@@ -1,10 +1,9 @@
 package io.miniredis.server.cluster.rpc;
 
-import java.util.Arrays;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
 import java.util.function.BiConsumer;

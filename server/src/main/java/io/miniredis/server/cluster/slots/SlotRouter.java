@@ -323,7 +323,8 @@ public final class SlotRouter implements ClusterRouting {
 
   /** Whether there is no leader, and waiting for one is of no use. */
   public boolean lacksMajority() {
-    return member.leader() == null && (electionOverdue || exclusion.reason() != null || isIsolated());
+    return member.leader() == null
+        && (electionOverdue || exclusion.reason() != null || isIsolated());
   }
 
   private boolean isIsolated() {

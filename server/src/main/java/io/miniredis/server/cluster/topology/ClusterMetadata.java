@@ -50,9 +50,10 @@ public record ClusterMetadata(
   /** Whether a later group has been restored from a backup of the same lineage. */
   public boolean isReplaced(String group) {
     String lineage = lineage(group);
-    return lineages.containsValue(lineage) && lineages.entrySet().stream()
-        .filter(entry -> entry.getValue().equals(lineage))
-        .anyMatch(entry -> lineage.equals(group) || entry.getKey().compareTo(group) > 0);
+    return lineages.containsValue(lineage)
+        && lineages.entrySet().stream()
+            .filter(entry -> entry.getValue().equals(lineage))
+            .anyMatch(entry -> lineage.equals(group) || entry.getKey().compareTo(group) > 0);
   }
 
   /** Returns this very object if the other has no news. */

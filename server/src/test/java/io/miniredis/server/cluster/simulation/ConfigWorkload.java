@@ -37,7 +37,6 @@ final class ConfigWorkload {
 
   private final Set<Attempt> accepted = new HashSet<>();
   private final Set<Attempt> refused = new HashSet<>(); // after they were accepted
-  private final Set<Attempt> skipped = new HashSet<>();
   private int last;
 
   ConfigWorkload(Simulation simulation) {
@@ -70,7 +69,6 @@ final class ConfigWorkload {
 
   private void revoke(SimulatedNode node, String password) {
     simulation.members().forEach(each -> intrude(each, password));
-    noteSkipped(node, password);
     node.send(
         "ACL SETUSER app <" + password,
         reply -> {
@@ -79,21 +77,9 @@ final class ConfigWorkload {
           if (reply.equals(OK)) {
             simulation.count("changes of users");
             revoked.add(password);
-            noteSkipped(node, password);
             simulation.members().forEach(each -> intrude(each, password));
           }
         });
-  }
-
-  /** The reply does not wait for the nodes that have missed their last heartbeat. */
-  private void noteSkipped(SimulatedNode node, String password) {
-    for (SimulatedNode other : simulation.nodes) {
-      if (node.isRunning()
-          && other.isRunning()
-          && !node.server().cluster().heartbeats().link(other.address).connected()) {
-        skipped.add(new Attempt(other.server(), password));
-      }
-    }
   }
 
   private void changeSetting(SimulatedNode node) {
@@ -122,9 +108,7 @@ final class ConfigWorkload {
     }
     Attempt attempt = new Attempt(node.server(), password);
     boolean wasRefused = refused.contains(attempt);
-    boolean mustKnow =
-        revoked.contains(password)
-            && !(skipped.contains(attempt) && node.server().cluster().isCaughtUp());
+    boolean mustKnow = revoked.contains(password);
     SimulatedClient client = node.connect();
     String violation = node + " has accepted the revoked password " + password;
     client.send(

@@ -1,0 +1,65 @@
+package io.miniredis.server.cluster.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Nobody who signs in with a password after its revocation was confirmed stays connected. */
+class RevocationTest {
+  private static final String OK = "+OK";
+  private static final String ADD = "ACL SETUSER app on ~* +@all >old";
+  private static final String REVOKE = "ACL SETUSER app <old";
+
+  @Test
+  void aRevocationWaitsForANodeThatOnlyTheLeaderReaches() {
+    Scenario.play(
+        simulation -> {
+          SimulatedNode sender = simulation.follower();
+          SimulatedNode slow = simulation.followers(sender.group).getLast();
+          assertThat(sender.call(ADD)).isEqualTo(OK);
+          simulation.network.partition(List.of(sender.address), List.of(slow.address));
+          simulation.runUntil(
+              "their link is down",
+              () -> !sender.server().cluster().heartbeats().link(slow.address).connected());
+          assertThat(slow.server().cluster().isCaughtUp()).isTrue();
+          slow.server().log().applier.hold(true);
+          simulation.isolate(slow); // or it would fetch the users from the leader
+
+          assertThat(sender.call(REVOKE)).isEqualTo(OK);
+
+          assertThat(slow.server().cluster().isCaughtUp()).isFalse();
+        });
+  }
+
+  @Test
+  void otherChangesDoNotWaitForANodeThatIsDown() {
+    Scenario.play(
+        simulation -> {
+          simulation.follower().crash();
+          long start = simulation.now();
+
+          assertThat(simulation.leader().call(ADD, "ACL SETUSER app >new", "ACL DELUSER app"))
+              .isEqualTo(":1");
+
+          assertThat(simulation.now() - start).isLessThan(1000);
+        });
+  }
+
+  @Test
+  void aClientThatSignedInBeforeStaysConnected() {
+    Scenario.play(
+        simulation -> {
+          assertThat(simulation.leader().call(ADD)).isEqualTo(OK);
+          simulation.runFor(200);
+          SimulatedClient client = simulation.follower().connect();
+          assertThat(client.call("AUTH app old")).isEqualTo(OK);
+          long start = simulation.now();
+
+          assertThat(simulation.leader().call(REVOKE)).isEqualTo(OK);
+
+          assertThat(simulation.now() - start).isLessThan(1000);
+          assertThat(client.call("DBSIZE")).isEqualTo(":0");
+        });
+  }
+}
