@@ -196,6 +196,7 @@
       -Xep:UnusedNestedClass:ERROR -Xep:UnusedVariable:ERROR -Xep:VariableNameSameAsType:ERROR
       -Xep:WaitNotInLoop:ERROR
     </errorprone.flags>
+    <errorprone.test.flags>${errorprone.flags}</errorprone.test.flags>
     <nullaway.flags>
       -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.miniredis
       -XepOpt:NullAway:JSpecifyMode=true
@@ -825,7 +826,7 @@
                   <id>default-testCompile</id>
                   <configuration>
                     <compilerArgs combine.children="append">
-                      <arg>-Xplugin:ErrorProne ${errorprone.flags}</arg>
+                      <arg>-Xplugin:ErrorProne ${errorprone.test.flags}</arg>
                     </compilerArgs>
                   </configuration>
                 </execution>
