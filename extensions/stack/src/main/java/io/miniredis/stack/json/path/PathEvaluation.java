@@ -20,11 +20,11 @@ import java.util.regex.PatternSyntaxException;
  * {@link HeapReservation}.
  */
 public final class PathEvaluation {
-  private static final long BASE_STEPS = 50_000_000;
+  private static final long BASE_STEPS = 10_000_000;
   private static final int STEPS_PER_BYTE = 16;
 
   /** At most this many paths of a command each get a step budget for the size of the document. */
-  private static final int FULL_PATHS = 16;
+  private static final int FULL_PATHS = 4;
 
   /** Each path adds enough for a few lookups, so any number of simple paths fits. */
   private static final int STEPS_PER_PATH = 1024;
