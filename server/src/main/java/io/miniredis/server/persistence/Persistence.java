@@ -14,6 +14,7 @@ import io.miniredis.server.settings.ConfigException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -533,6 +534,14 @@ public final class Persistence {
     } else {
       jobs.schedule(PersistenceJobs.Kind.SAVE);
     }
+  }
+
+  /**
+   * The end of a job that a command has already stopped, such as a save after FLUSHALL; null if
+   * there is none.
+   */
+  public @Nullable CompletableFuture<?> cleanup() {
+    return jobs.cleanup();
   }
 
   /**

@@ -231,6 +231,12 @@ final class PersistenceJobs {
     return current.get().cancelled;
   }
 
+  /** The end of the running job, if that only cleans up: it was cancelled, or ends the file. */
+  @Nullable CompletableFuture<?> cleanup() {
+    Work work = current.get();
+    return work.kind == Kind.END || (work.kind != Kind.NONE && work.cancelled) ? work.done : null;
+  }
+
   /** Whether a job of this kind is scheduled. */
   boolean isScheduled(Kind kind) {
     return scheduled.contains(kind);

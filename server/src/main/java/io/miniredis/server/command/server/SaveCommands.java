@@ -7,6 +7,7 @@ import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.persistence.JobStart;
 import io.miniredis.server.persistence.Persistence;
+import java.util.concurrent.CompletableFuture;
 
 /** Commands that write snapshots and rewrite the append-only file. */
 final class SaveCommands {
@@ -42,7 +43,7 @@ final class SaveCommands {
    */
   void save(Call call) {
     persistence.requireSaveTarget();
-    if (persistence.info().isSaving() && !call.isResumed()) {
+    if (persistence.info().isSaving() && !call.isResumed() && persistence.cleanup() == null) {
       throw ALREADY;
     }
     if (!call.offload(persistence::saveInTurn)) {
@@ -68,6 +69,7 @@ final class SaveCommands {
       throw CommandError.SYNTAX;
     }
     persistence.requireSaveTarget();
+    awaitCleanup(call);
     JobStart begun =
         call.isNested() ? persistence.saveLater() : persistence.saveInBackground(schedules);
     switch (begun) {
@@ -93,6 +95,7 @@ final class SaveCommands {
     if (persistence.appendOnly() == null) {
       throw persistence.noAppendOnlyFile("BGREWRITEAOF");
     }
+    awaitCleanup(call);
     JobStart begun =
         call.isNested() ? persistence.rewriteLater() : persistence.rewriteInBackground();
     if (begun == JobStart.ALREADY_RUNNING) {
@@ -102,5 +105,15 @@ final class SaveCommands {
         .simple(
             "Background append only file rewriting "
                 + (begun == JobStart.STARTED ? "started" : "scheduled"));
+  }
+
+  /** Redis stops a job before it replies, so a client does not expect to meet that job again. */
+  private void awaitCleanup(Call call) {
+    CompletableFuture<?> cleanup = persistence.cleanup();
+    if (call.isResumed()) {
+      call.offloaded();
+    } else if (cleanup != null && !call.isNested()) {
+      call.offload(cleanup::join);
+    }
   }
 }

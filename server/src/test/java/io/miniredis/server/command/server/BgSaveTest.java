@@ -16,6 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** BGSAVE and BGREWRITEAOF: jobs that start, that are scheduled, and that settings start. */
 class BgSaveTest {
@@ -88,6 +90,14 @@ class BgSaveTest {
         .containsOnly("-ERR Background save already in progress");
     assertThat(client.send("BGREWRITEAOF"))
         .isEqualTo("+Background append only file rewriting scheduled");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"CONFIG SET appendonly yes, CONFIG SET appendonly no", "BGSAVE, FLUSHALL"})
+  void aJobThatACommandHasStoppedIsNotInTheWay(String start, String stop) {
+    client.pipeline("SET k v", "CONFIG SET rdb-key-save-delay 100000000");
+    assertThat(client.pipeline(start, stop, "BGSAVE").getLast())
+        .isEqualTo("+Background saving started");
   }
 
   @Test
