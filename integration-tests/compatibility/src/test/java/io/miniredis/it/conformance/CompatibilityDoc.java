@@ -121,11 +121,11 @@ final class CompatibilityDoc {
 
         | units | Redis 8.8 passes | this server passes |
         | --- | --- | --- |
-        | 80 of 81 | 4,218 | 3,984 (94.5 %) |
+        | `unit/` | 3,700 | 3,564 (96.3 %) |
+        | `integration/` | 597 | 489 (81.9 %) |
+        | all | 4,297 | 4,053 (94.3 %) |
 
-        The figures come from one run of each unit on each server, not from one run of the whole suite. The runs used several development builds of this server, many with the optimizing compiler off, and shared two overloaded cores. A test that missed a time limit counts as a failure, except that `unit/info`, `unit/pause` and `unit/slowlog` were repeated for that reason or after a fix. `integration/aof-multi-part` ran in two halves. For `unit/maxmemory`, `unit/obuf-limits`, `unit/scan` and `unit/sort`, a later run was too slow to end, and the earlier one counts. Three zipmap tests of `integration/corrupt-dump` count as failures, and have been fixed since. With longer expiry times, the tests that are listed below for a short expiry pass.
-
-        `integration/replication` did not reach its end on that machine, where a full synchronization of 200 MB missed a time limit. It is not in the figures, and its entries in the list may be incomplete or out of date.
+        The figures come from one run on two cores, two units at a time. `unit/wait` was repeated after a fix.
 
         These tests fail (timing-dependent ones only intermittently):
 
