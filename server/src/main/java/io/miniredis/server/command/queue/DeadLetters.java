@@ -18,15 +18,18 @@ final class DeadLetters {
    * Moves a dead job to the dead letter queue of its queue, created if absent; its MAXSIZE does not
    * apply. The letter keeps the time of its first put, its error, its group, its headers, its
    * limits and its {@link JobOrigin}. Without such a queue the job stays, in state dead. It also
-   * stays if the other queue is shut down, if its key has another type, or if it is this queue
-   * itself after a RENAME. And it stays if the heap has no room for a copy of a large payload.
+   * stays if it holds its group, if the other queue is shut down, if its key has another type, or
+   * if it is this queue itself after a RENAME. And it stays if the heap has no room for a copy of a
+   * large payload.
    *
    * @param leaseEnded whether the last delivery failed because its lease ended
    */
   static void deadLetter(Call call, QueueValue queue, QueueJob job, boolean leaseEnded) {
     queue.fail(job, leaseEnded);
     byte[] key = queue.deadLetterKey();
-    if (key.length > 0 && hasRoomForCopy(call, job.payload(new Slice()))) {
+    if (key.length > 0
+        && !queue.holdsGroupIfDead(job)
+        && hasRoomForCopy(call, job.payload(new Slice()))) {
       Call other = call.linked(key);
       QueueValue target = target(other);
       if (target != null && target != queue) {

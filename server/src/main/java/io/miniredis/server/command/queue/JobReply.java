@@ -6,9 +6,11 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.queue.FinishedJob;
 import io.miniredis.server.value.queue.JobAttempt;
+import io.miniredis.server.value.queue.JobGroup;
 import io.miniredis.server.value.queue.JobHeaders;
 import io.miniredis.server.value.queue.JobOrigin;
 import io.miniredis.server.value.queue.JobProgress;
+import io.miniredis.server.value.queue.JobState;
 import io.miniredis.server.value.queue.QueueConsumer;
 import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueValue;
@@ -40,12 +42,13 @@ final class JobReply {
   /**
    * Writes a job as a map: id, state, payload, deliveries, priority, when it was put (milliseconds
    * since the epoch), in how many milliseconds it becomes ready or its lease ends (-1 if neither),
-   * and the last error or nil. A job of a group also has group, and one with headers or limits has
-   * headers, maxdeliveries or timelimit; a dead letter has origin, the key of the queue that it
+   * and the last error or nil. A job of a group also has group; if it is ready, the waits-for and
+   * blocked-by of that group, and if it is dead, perhaps holds-group. One with headers or limits
+   * has headers, maxdeliveries or timelimit; a dead letter has origin, the key of the queue that it
    * comes from, origin-deliveries and origin-id. A leased job has consumer; {@link #history} has
    * the rest.
    */
-  static void describe(Call call, QueueJob job) {
+  static void describe(Call call, QueueValue queue, QueueJob job) {
     Slice text = call.scratch();
     ReplyMap map = new ReplyMap(call.reply());
     map.put("id", job.id(text));
@@ -56,9 +59,14 @@ final class JobReply {
     map.put("put", job.putAt());
     map.put("due-in", job.isTimed() ? Math.max(0, job.due() - call.monotonicMillis().now()) : -1);
     map.put("error", job.error());
-    Slice group = job.group(text);
+    JobGroup group = job.group();
     if (group != null) {
-      map.put("group", group);
+      map.put("group", group.name(text));
+      if (job.state() == JobState.READY) {
+        QGroups.describeWait(map, queue, group);
+      } else if (job.state() == JobState.DEAD && queue.holdsGroupIfDead(job)) {
+        map.put("holds-group", 1);
+      }
     }
     if (job.limits().maxDeliveries() > 0) {
       map.put("maxdeliveries", job.limits().maxDeliveries());
@@ -88,7 +96,7 @@ final class JobReply {
     QueueJob job = queue.find(id);
     FinishedJob finished = job == null ? queue.finished(id, call.monotonicMillis().now()) : null;
     if (job != null) {
-      describe(call, job);
+      describe(call, queue, job);
     } else if (finished != null) {
       describe(call, finished);
     }

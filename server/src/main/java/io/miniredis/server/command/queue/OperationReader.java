@@ -29,8 +29,6 @@ final class OperationReader {
   enum Jobs {
     ANY("job"),
     READY("ready job"),
-    /** Ready, and not waiting for another job of its group. */
-    DELIVERABLE("deliverable job"),
     DELAYED("delayed job"),
     WAITING("ready or delayed job"),
     LEASED("leased job"),
@@ -50,7 +48,6 @@ final class OperationReader {
       return switch (this) {
         case ANY, NEWEST -> true;
         case READY -> job.state() == JobState.READY;
-        case DELIVERABLE -> job.state() == JobState.READY && !job.waitsForGroup();
         case WAITING -> job.isWaiting();
         case DELAYED -> job.state() == JobState.DELAYED;
         case LEASED -> job.state() == JobState.LEASED;

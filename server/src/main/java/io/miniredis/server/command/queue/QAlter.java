@@ -21,7 +21,7 @@ final class QAlter implements Command {
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
           .docs(
               "1.0.0",
-              "O(1); O(N log N) for N jobs with another ORDER",
+              "O(1); O(N log N) for N jobs with another ORDER, or N groups with other GROUP options",
               "Changes options of a queue.");
 
   @Override

@@ -29,7 +29,8 @@ final class QCreate implements Command {
       "[MAXSIZE n] [ORDER <FIFO | LIFO | PRIORITY>] [LEASE ms] [MAXDELIVERIES n] [DEADLETTER key]"
           + " [DEDUP ms] [BACKOFF ms] [FACTOR f] [MAX ms] [RESULTS ms] [RESULTBYTES n] [TIMELIMIT ms] [MAXLEASED n] [DEADAGE ms] [MAXDEAD n] [IDLE ms]"
           + " [RATE n] [RATEWINDOW ms] [GROUPRATE n] [GROUPWINDOW ms]"
-          + " [HISTORYBYTES n] [JITTER percent] [ISOLATE ms]";
+          + " [HISTORYBYTES n] [JITTER percent] [ISOLATE ms]"
+          + " [GROUPLEASED n] [GROUPDEAD <SKIP | HOLD>]";
 
   private final PersistenceWarning warning;
 

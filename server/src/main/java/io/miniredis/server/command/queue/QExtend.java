@@ -8,7 +8,8 @@ import io.miniredis.server.value.queue.QueueValue;
 
 /**
  * Sets the remaining lease of a job in milliseconds, and replies with it. DELIVERY requires that
- * the job has not been delivered again, and suffices also after the end of the lease.
+ * the job has not been delivered again, and suffices also after the end of the lease, unless
+ * MAXLEASED or GROUPLEASED other jobs are leased by then.
  *
  * <p>All extensions together end TIMELIMIT after the delivery: then the job is retried.
  *
@@ -40,7 +41,7 @@ final class QExtend implements Command {
     long now = call.monotonicMillis().now();
     long latest =
         job == null ? now : queue.latestEnd(job, QueueArguments.timeLimitStart(call, job));
-    if (job == null || latest <= now) {
+    if (job == null || latest <= now || !queue.hasRoomToLease(job)) {
       throw QueueArguments.notLeased(call.arg(2).toString());
     }
     queue.resume(job, now);

@@ -45,7 +45,7 @@ final class QFail implements Command {
       QueueOperations.RELEASE.write(call, 1, job);
       if (options.delay > 0 && !job.hasEnded()) {
         long until = Math.max(call.monotonicMillis().after(options.delay), job.heldUntil());
-        queue.throttle(job, until, call.monotonicMillis().now());
+        queue.postpone(job, until, call.monotonicMillis().now());
         QueueOperations.POSTPONE.write(call, 1, job, until);
       }
       reply(call, job);
@@ -84,7 +84,7 @@ final class QFail implements Command {
       return;
     }
     QueueJob job = QueueArguments.find(call, queue, 2, options.delivery);
-    if (job != null && (options.dead || queue.isSpentIfHeld(job))) {
+    if (job != null && !queue.holdsGroupIfDead(job) && (options.dead || queue.isSpentIfHeld(job))) {
       call.permissions().require(Slice.of(queue.deadLetterKey()), false, true);
     }
   }

@@ -16,8 +16,10 @@ import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeySpec;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.queue.JobGroup;
 import io.miniredis.server.value.queue.JobIsolation;
 import io.miniredis.server.value.queue.JobOutcome;
+import io.miniredis.server.value.queue.JobState;
 import io.miniredis.server.value.queue.QueueConsumer;
 import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueValue;
@@ -36,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>WITHLEASE adds the milliseconds of the lease to each job, and WITHHEADERS then an array with
  * the names and values of its headers, and WITHISOLATION then the ordinal of its {@link
- * JobIsolation}. CONSUMER is the {@linkplain ConsumerName name} for Q.CONSUMERS. A job that RATE,
- * GROUPRATE or its isolation holds back counts as absent.
+ * JobIsolation}, and WITHGROUP then its group or nil. CONSUMER is the {@linkplain ConsumerName
+ * name} for Q.CONSUMERS. A job that RATE, its group or its isolation holds back counts as absent.
  *
  * <p>DONE acknowledges the previous job first, as Q.DONE does: a worker needs one command a job.
  * That happens once, also if the client then blocks. Every reply but NOTLEASED, NOQUEUE and those
@@ -73,7 +75,7 @@ final class QGet implements Command {
               "Q.GET",
               -2,
               "key [key ...] [COUNT n] [LEASE ms] [DONE id delivery] [CONSUMER name] [WITHLEASE]"
-                  + " [WITHHEADERS] [WITHISOLATION] [TIMEOUT ms | NOWAIT]")
+                  + " [WITHHEADERS] [WITHISOLATION] [WITHGROUP] [TIMEOUT ms | NOWAIT]")
           .keys(KeySpec.readWrite(1, ACCESS, DELETE, INCOMPLETE).upTo(QGetOptions.WORDS))
           .flags(CommandFlag.WRITE, CommandFlag.BLOCKING, CommandFlag.FAST)
           .docs(
@@ -177,22 +179,17 @@ final class QGet implements Command {
   }
 
   /**
-   * Whether a job can be taken. Stale ones are dropped, in case their timers are late. Those of
-   * groups at their rate limit are delayed.
+   * Whether a job can be taken. Stale ones are dropped, in case their timers are late. Groups at
+   * their rate limit are throttled.
    */
   private static boolean hasJobs(Call call, int key, QueueValue queue) {
     for (QueueJob first = queue.first();
         first != null && first.hasConditions();
         first = queue.first()) {
       long now = call.monotonicMillis().now();
-      long free = queue.groupFreeAt(first, now);
       if (first.isStale(now)) {
         QueueTimedWork.dropStale(call, key, queue, first);
-      } else if (free > 0) {
-        queue.throttle(first, free, now);
-        QueueOperations.THROTTLE.write(call, key, first, free);
-        call.changed(key, QueueEvents.THROTTLE);
-      } else {
+      } else if (!throttle(call, key, queue, first, now)) {
         break;
       }
     }
@@ -201,6 +198,22 @@ final class QGet implements Command {
       queue.slideRate(call.monotonicMillis().now()); // its timer may be late
     }
     return queue.canGet();
+  }
+
+  /** Throttles the group of a job if it has reached its rate limit. Returns whether it has. */
+  private static boolean throttle(Call call, int key, QueueValue queue, QueueJob job, long now) {
+    long free = queue.groupFreeAt(job, now);
+    Slice group = free == 0 ? null : job.group(new Slice());
+    if (group != null) {
+      QueueOperations.THROTTLE.apply(call, key, queue, group, free);
+    }
+    return group != null;
+  }
+
+  /** Whether the delivery of a job has used up the rate of a group in which others are ready. */
+  private static boolean exhaustsRate(QueueValue queue, QueueJob job, long now) {
+    JobGroup group = job.group();
+    return group != null && group.count(JobState.READY) > 0 && queue.groupFreeAt(job, now) > 0;
   }
 
   private static boolean mayTakeNext(QueueValue queue, long now) {
@@ -233,7 +246,10 @@ final class QGet implements Command {
             : QueueOperations.DELIVERTO.write(
                 call, key, consumer, tick, until, queue.nextDelivery(now));
     int n = 0;
-    for (long checked = call.reply().size(); n == 0 || (n < max && mayTakeNext(queue, now)); n++) {
+    QueueJob exhausting = null;
+    for (long checked = call.reply().size();
+        n == 0 || (n < max && exhausting == null && mayTakeNext(queue, now));
+        n++) {
       if (call.reply().size() - checked > UNCHECKED_BYTES) {
         if (!mayTakeMore(call, n)) {
           break;
@@ -256,9 +272,13 @@ final class QGet implements Command {
       if (undo != null) {
         undo.add(key, job);
       }
+      exhausting = exhaustsRate(queue, job, now) ? job : null;
     }
     call.monotonicMillis().stamp(queue.lastTick());
     logged.end();
+    if (exhausting != null) {
+      throttle(call, key, queue, exhausting, now); // now, or one get might find a million of them
+    }
     return n;
   }
 
@@ -274,7 +294,8 @@ final class QGet implements Command {
         5
             + (options.withLease ? 1 : 0)
             + (options.withHeaders ? 1 : 0)
-            + (options.withIsolation ? 1 : 0));
+            + (options.withIsolation ? 1 : 0)
+            + (options.withGroup ? 1 : 0));
     call.reply(call.arg(key));
     Slice text = call.scratch();
     JobReply.bulk(reply, job.id(text));
@@ -289,6 +310,14 @@ final class QGet implements Command {
     }
     if (options.withIsolation) {
       reply.integer(job.isolation().ordinal());
+    }
+    if (options.withGroup) {
+      Slice group = job.group(text);
+      if (group == null) {
+        reply.nil();
+      } else {
+        JobReply.bulk(reply, group);
+      }
     }
   }
 }

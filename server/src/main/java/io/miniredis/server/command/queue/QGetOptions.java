@@ -17,6 +17,7 @@ final class QGetOptions {
     new KeySpec.Option("WITHLEASE", 0),
     new KeySpec.Option("WITHHEADERS", 0),
     new KeySpec.Option("WITHISOLATION", 0),
+    new KeySpec.Option("WITHGROUP", 0),
     new KeySpec.Option("TIMEOUT", 1),
     new KeySpec.Option("NOWAIT", 0)
   };
@@ -41,6 +42,7 @@ final class QGetOptions {
   boolean withLease;
   boolean withHeaders;
   boolean withIsolation;
+  boolean withGroup;
   private boolean hasTimeout;
   private int consumer; // its index, or 0
   private final ConsumerName ofSession = new ConsumerName();
@@ -71,6 +73,7 @@ final class QGetOptions {
     withLease = false;
     withHeaders = false;
     withIsolation = false;
+    withGroup = false;
     timeout = 0;
     noWait = false;
     hasTimeout = false;
@@ -85,6 +88,8 @@ final class QGetOptions {
       withHeaders = true;
     } else if (options.accept("WITHISOLATION")) {
       withIsolation = true;
+    } else if (options.accept("WITHGROUP")) {
+      withGroup = true;
     } else if (options.option("CONSUMER")) {
       consumer = options.value();
       ConsumerName.given(call, consumer);

@@ -10,15 +10,17 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.persistence.Persistence;
+import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.queue.QueueValue;
 
 /**
  * Replies with a map of a queue's options, the number of jobs in each state, counters since its
  * creation, the numbers of blocked clients, and crash-loses: the jobs that a crash would lose. That
  * is {@code everything} without files, {@code since-snapshot}, {@code since-fsync} if the machine
- * crashes, or {@code nothing}. A pause with an end adds resumes-in. Times are milliseconds.
+ * crashes, or {@code nothing}. A pause with an end adds resumes-in. Times are milliseconds. With
+ * GROUP the reply is the map of that group, as in Q.GROUPS.
  *
- * <p>Checked: that the queue exists (NOQUEUE) and is one.
+ * <p>Checked in this order: the option, that the queue exists (NOQUEUE) and is one.
  */
 final class QInfo implements Command {
   private final Config config;
@@ -32,14 +34,19 @@ final class QInfo implements Command {
   }
 
   static final CommandSpec Q_INFO =
-      CommandSpec.queue("Q.INFO", 2, "key")
+      CommandSpec.queue("Q.INFO", -2, "key [GROUP name]")
           .reads(1)
           .fast()
           .docs("1.0.0", "O(1)", "Returns the options and statistics of a queue.");
 
   @Override
   public void execute(Call call) {
+    Slice group = QueueArguments.group(call, 2);
     QueueValue queue = QueueArguments.existing(call);
+    if (group != null) {
+      QGroups.describe(call, queue, group, queue.group(group));
+      return;
+    }
     ReplyMap reply = new ReplyMap(call.reply());
     QueueInfoReply.options(reply, queue.options());
     QueueInfoReply.jobs(reply, queue, call.now());
@@ -53,6 +60,7 @@ final class QInfo implements Command {
       reply.put("resumes-in", Math.max(0, queue.pauseEnd() - call.monotonicMillis().now()));
     }
     reply.put("crash-loses", crashLoses());
+    QueueInfoReply.groups(reply, queue);
     reply.end();
   }
 

@@ -58,7 +58,7 @@ final class QPeek implements Command {
           start,
           count,
           job -> {
-            JobReply.describe(call, job);
+            JobReply.describe(call, queue, job);
             n[0]++;
           });
     }

@@ -16,7 +16,8 @@ import java.nio.ByteBuffer;
  * milliseconds (default 0: no timeout) the reply is nil. With NOWAIT, in a transaction and in a
  * script, a full queue is an error (QUEUEFULL).
  *
- * <p>Jobs of a GROUP are delivered one at a time, in the order of their puts; groups take turns.
+ * <p>Groups take turns. Jobs of a GROUP are delivered one at a time and in the order of their puts,
+ * unless the queue has another GROUPLEASED.
  *
  * <p>The reply is 0, and nothing is put, if the id is taken: by a ready, delayed or leased job, or
  * in a queue with DEDUP by one that was put so recently. The id of a dead job is free. REPLACE puts

@@ -197,14 +197,15 @@ final class QPutOptions {
     JobHeaders.pack(headers, call.arg(name + 1));
   }
 
-  /** Reserves memory for the headers and the limits of each job of a batch. */
+  /** Reserves memory for the headers, the limits and the group of each job of a batch. */
   void reserveAttributes(Call call, long jobs) {
     int headerBytes = headers == null ? 0 : headers.position();
     int attributes = (headerBytes > 0 ? 1 : 0) + (maxDeliveries > 0 || timeLimit > 0 ? 1 : 0);
+    attributes += group > 0 ? 1 : 0;
     if (attributes > 0) {
       long bytes = jobs * (attributes * ATTRIBUTE_OVERHEAD + headerBytes);
       call.memory().reserve(bytes);
-      call.memory().reserveEffects(bytes);
+      call.memory().reserveEffects(bytes + (group > 0 ? jobs * call.length(group) : 0));
     }
   }
 

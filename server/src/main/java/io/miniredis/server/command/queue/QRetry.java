@@ -10,7 +10,9 @@ import io.miniredis.server.value.queue.JobOrigin;
 import io.miniredis.server.value.queue.JobState;
 import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueValue;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +43,7 @@ final class QRetry implements Command {
     List<QueueJob> jobs = new ArrayList<>();
     QueueJob job = queue.find(call.arg(2));
     if (call.argIs(2, "ALL")) {
-      queue.forEach(JobState.DEAD, 0, Integer.MAX_VALUE, jobs::add);
+      addDead(queue, jobs);
       queue.forEach(JobState.DELAYED, 0, Integer.MAX_VALUE, each -> addLetter(each, jobs));
       queue.forEach(JobState.READY, 0, Integer.MAX_VALUE, each -> addLetter(each, jobs));
     } else if (job != null) {
@@ -62,6 +64,23 @@ final class QRetry implements Command {
     if (n > 0) {
       call.changed(1, QueueEvents.RETRY);
     }
+  }
+
+  /** Jobs that hold a group return to its front, so the one that died first must come last. */
+  private static void addDead(QueueValue queue, List<QueueJob> jobs) {
+    Deque<QueueJob> holding = new ArrayDeque<>();
+    queue.forEach(
+        JobState.DEAD,
+        0,
+        Integer.MAX_VALUE,
+        job -> {
+          if (queue.holdsGroupIfDead(job) && queue.options().ordersGroups()) {
+            holding.push(job);
+          } else {
+            jobs.add(job);
+          }
+        });
+    jobs.addAll(holding);
   }
 
   /** Propagates a retry by id. In a replay, ALL could take the jobs in another order. */

@@ -8,6 +8,7 @@ import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.value.bytes.GlobPattern;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.queue.FinishedJob;
+import io.miniredis.server.value.queue.JobGroup;
 import io.miniredis.server.value.queue.JobState;
 import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueOrder;
@@ -21,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * and the ids that this one has found. A job that is there from the first step to the last is in a
  * reply, maybe in two.
  *
- * <p>Without STATE, a scan covers all jobs but the finished ones. MATCH is a glob pattern for the
- * id, the payload, the last error or the group. COUNT (100) bounds the work of a step, in which a
- * KiB of searched text counts as one more job.
+ * <p>Without STATE, a scan covers all jobs but the finished ones. GROUP restricts it to the jobs of
+ * one group. MATCH is a glob pattern for the id, the payload, the last error or the group. COUNT
+ * (100) bounds the work of a step, in which a KiB of searched text counts as one more job.
  *
  * <p>WITHDETAILS replies for each job with an array: the id, the priority, a rank, and the first
  * line of the last error (256 bytes at most) or nil. Ranks order the jobs of one state by the time
@@ -42,7 +43,7 @@ final class QScan implements Command {
       CommandSpec.queue(
               "Q.SCAN",
               -3,
-              "key cursor [STATE <READY | DELAYED | LEASED | DEAD | FINISHED>] [MATCH pattern] [COUNT count] [WITHDETAILS]")
+              "key cursor [STATE <READY | DELAYED | LEASED | DEAD | FINISHED>] [GROUP name] [MATCH pattern] [COUNT count] [WITHDETAILS]")
           .reads(1)
           .docs(
               "1.0.0",
@@ -99,6 +100,7 @@ final class QScan implements Command {
     private boolean withDetails;
     private boolean isLifo;
     private @Nullable Slice pattern;
+    private @Nullable Slice group;
     private long workLeft = COUNT;
 
     Step(Call call) {
@@ -108,6 +110,8 @@ final class QScan implements Command {
           int name = options.value();
           finished = call.argIs(name, "FINISHED");
           state = finished ? null : QueueArguments.parse(call, name - 1);
+        } else if (options.option("GROUP")) {
+          group = Slice.of(QueueArguments.id(call, options.value()).toBytes());
         } else if (options.option("MATCH")) {
           pattern = Slice.of(call.arg(options.value()).toBytes());
         } else if (options.option("COUNT")) {
@@ -129,6 +133,15 @@ final class QScan implements Command {
         queue.forEach(state, 0, workLeft, this::visit); // few dead jobs among many others
         return 0;
       }
+      if (cursor == 0 && group != null && !finished && pattern == null) {
+        JobGroup members = queue.group(group);
+        if (members == null) {
+          return 0;
+        } else if (members.size() <= workLeft) {
+          members.forEach(this::visit); // a small group among many others
+          return 0;
+        }
+      }
       long next = cursor;
       do {
         next =
@@ -143,6 +156,7 @@ final class QScan implements Command {
       workLeft--;
       byte[] error = job.error();
       if ((state == null || job.state() == state)
+          && isInGroup(job.group(text))
           && (matches(job.id(text))
               || matches(job.payload(text))
               || matches(job.group(text))
@@ -156,9 +170,14 @@ final class QScan implements Command {
 
     private void visitFinished(FinishedJob job) {
       workLeft--;
-      if (matches(job.id()) || matches(job.error()) || matches(job.group())) {
+      if (isInGroup(job.group())
+          && (matches(job.id()) || matches(job.error()) || matches(job.group()))) {
         found.add(new Found(job.id(), job.priority(), job.finishedAt(), job.error()));
       }
+    }
+
+    private boolean isInGroup(@Nullable Slice name) {
+      return group == null || (name != null && name.contentEquals(group));
     }
 
     private boolean matches(@Nullable Slice field) {

@@ -142,6 +142,18 @@ final class QueueArguments {
     return id;
   }
 
+  /** The name after GROUP, which must be the last option, at an argument; null if there is none. */
+  static @Nullable Slice group(Call call, int arg) {
+    if (arg == call.argc()) {
+      return null;
+    }
+    if (arg + 2 != call.argc() || !call.argIs(arg, "GROUP")) {
+      throw unexpected(call.arg(arg));
+    }
+    id(call, arg + 1);
+    return call.arg(arg + 1, new Slice());
+  }
+
   /** The queue at argument 1; throws NOQUEUE if it is absent. */
   static QueueValue existing(Call call) {
     QueueValue queue = call.find(1, QueueValue.TYPE);

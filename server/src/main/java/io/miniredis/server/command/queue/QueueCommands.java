@@ -26,6 +26,7 @@ public final class QueueCommands {
         command(QFail.Q_FAIL, new QFail()),
         command(QFollow.Q_FOLLOW, new QFollow()),
         command(QGet.Q_GET, new QGet(engine.clock(), engine.downtime())),
+        command(QGroups.Q_GROUPS, new QGroups()),
         command(QInfo.Q_INFO, new QInfo(engine.config(), server.cluster(), server.persistence())),
         command(QJob.Q_JOB, new QJob()),
         command(QJoin.Q_JOIN, new QJoin()),

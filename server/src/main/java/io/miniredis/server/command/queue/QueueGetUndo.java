@@ -22,6 +22,7 @@ final class QueueGetUndo implements DeliveryUndo {
       Slice payload,
       long priority,
       long put,
+      Slice group,
       byte @Nullable [] headers) {}
 
   private static final Slice NOTHING = new Slice();
@@ -31,6 +32,7 @@ final class QueueGetUndo implements DeliveryUndo {
   void add(int key, QueueJob job) {
     Slice view = new Slice();
     long delivery = job.delivery();
+    Slice group = job.group() == null ? null : job.group(new Slice());
     jobs.add(
         new Job(
             key,
@@ -42,6 +44,7 @@ final class QueueGetUndo implements DeliveryUndo {
                 : DeliveryUndo.keep(job.payload(view), HeapReservation.unlimited()),
             job.priority(),
             job.putAt(),
+            group == null ? NOTHING : group,
             job.headers()));
   }
 
@@ -63,9 +66,10 @@ final class QueueGetUndo implements DeliveryUndo {
     Slice id = Slice.of(given.id);
     if (given.delivery == 0) {
       Slice payload = given.payload;
-      QueueJob restored = queue.restoreTaken(id, payload, given.before, given.priority, given.put);
+      QueueJob restored =
+          queue.restoreTaken(id, payload, given.before, given.priority, given.put, given.group);
       QueueOperations.UNTAKE.write(
-          call, given.key, id, payload, given.put, given.before, given.priority);
+          call, given.key, id, payload, given.put, given.before, given.priority, given.group);
       if (restored != null && given.headers != null) {
         Slice headers = Slice.of(given.headers);
         queue.attribute(restored, JobAttribute.HEADERS, headers);

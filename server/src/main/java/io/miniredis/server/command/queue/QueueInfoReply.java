@@ -1,12 +1,14 @@
 package io.miniredis.server.command.queue;
 
 import io.miniredis.server.command.shared.ReplyMap;
+import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.queue.JobState;
 import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueOption;
 import io.miniredis.server.value.queue.QueueOptions;
 import io.miniredis.server.value.queue.QueueStats;
 import io.miniredis.server.value.queue.QueueValue;
+import io.miniredis.server.value.queue.WaitReason;
 import java.util.Locale;
 
 /** The map that Q.INFO replies with. */
@@ -16,7 +18,7 @@ final class QueueInfoReply {
   static void options(ReplyMap map, QueueOptions options) {
     for (QueueOption option : QueueOption.values()) {
       String name = name(option);
-      if (option == QueueOption.ORDER) {
+      if (option.isChoice()) {
         map.put(name, options.text(option).toLowerCase(Locale.ROOT));
       } else if (option == QueueOption.FACTOR) {
         map.put(name, options.factor());
@@ -44,8 +46,23 @@ final class QueueInfoReply {
     map.put("unfinished", queue.unfinished());
     map.put("paused", queue.isPaused() ? 1 : 0);
     map.put("shutdown", queue.isShutDown() ? 1 : 0);
-    QueueJob first = queue.first();
+    QueueJob first = queue.firstReady();
     map.put("next-age", first == null ? -1 : Math.max(0, millis - first.putAt()));
+  }
+
+  /** Writes the numbers of groups, and why no ready job can be taken if that is so. */
+  static void groups(ReplyMap map, QueueValue queue) {
+    map.put("groups", queue.countGroups());
+    map.put("groups-paused", queue.countPausedGroups());
+    map.put("groups-held", queue.countHeldGroups());
+    WaitReason reason = queue.waitsFor();
+    if (reason != null) {
+      map.put("waits-for", reason.label());
+    }
+    QueueJob first = queue.firstReady();
+    if (reason == WaitReason.GROUP && first != null) {
+      map.put("next-group", first.group(new Slice()));
+    }
   }
 
   static void totals(ReplyMap map, QueueStats totals) {

@@ -245,17 +245,25 @@ final class QueueOperations {
 
   static final class Untake extends QueueOperation {
     private Untake() {
-      super("UNTAKE id payload put deliveries priority", QueueEvents.RELEASE);
+      super("UNTAKE id payload put deliveries priority group", QueueEvents.RELEASE);
     }
 
     void write(
-        Call call, int key, Slice id, Slice payload, long putAt, int deliveries, long priority) {
+        Call call,
+        int key,
+        Slice id,
+        Slice payload,
+        long putAt,
+        int deliveries,
+        long priority,
+        Slice group) {
       begin(call, key)
           .text(id)
           .text(payload)
           .number(putAt)
           .number(deliveries)
           .number(priority)
+          .text(group)
           .end();
     }
 
@@ -266,7 +274,7 @@ final class QueueOperations {
       long putAt = in.time();
       int deliveries = (int) in.number(0, Integer.MAX_VALUE);
       long priority = in.number();
-      in.queue().restoreTaken(id, payload, deliveries, priority, putAt);
+      in.queue().restoreTaken(id, payload, deliveries, priority, putAt, in.text());
     }
   }
 
@@ -281,13 +289,32 @@ final class QueueOperations {
 
   /** A job that was released is delayed. */
   static final OfJobAndTime POSTPONE =
-      register(new OfJobAndTime("POSTPONE id until", UNNAMED, Jobs.WAITING, QueueValue::throttle));
+      register(new OfJobAndTime("POSTPONE id until", UNNAMED, Jobs.WAITING, QueueValue::postpone));
 
-  /** A job is delayed by the rate limit of its group. */
-  static final OfJobAndTime THROTTLE =
+  /** A group waits for its rate limit until a time. */
+  static final OfGroup THROTTLE =
       register(
-          new OfJobAndTime(
-              "THROTTLE id until", QueueEvents.THROTTLE, Jobs.DELIVERABLE, QueueValue::throttle));
+          new OfGroup("THROTTLE group until", QueueEvents.THROTTLE, QueueValue::throttleGroup));
+
+  /** That wait has ended. */
+  static final OfGroup UNTHROTTLE =
+      register(
+          new OfGroup(
+              "UNTHROTTLE group at",
+              QueueEvents.READY,
+              (queue, name, at) -> queue.throttleGroup(name, 0)));
+
+  /** A group is paused until a time, unless it is paused for longer. */
+  static final OfGroup PAUSEGROUP =
+      register(new OfGroup("PAUSEGROUP group until", QueueEvents.PAUSE, QueueValue::pauseGroup));
+
+  /** The pause of a group has ended. */
+  static final OfGroup RESUMEGROUP =
+      register(
+          new OfGroup(
+              "RESUMEGROUP group at",
+              QueueEvents.RESUME,
+              (queue, name, at) -> queue.resumeGroup(name)));
 
   /** The window of the queue's rate limit has moved. */
   static final OfNumber SLIDE =
@@ -748,6 +775,33 @@ final class QueueOperations {
         QueueArguments.resume(in.call(), in.queue(), job);
       }
       change.apply(in.queue(), job, time, in.now());
+    }
+  }
+
+  /** An operation whose arguments are the name of a group and a time. */
+  static final class OfGroup extends QueueOperation {
+    interface GroupChange {
+      void apply(QueueValue queue, Slice name, long time);
+    }
+
+    private final GroupChange change;
+
+    private OfGroup(String usage, KeyspaceEvent event, GroupChange change) {
+      super(usage, event);
+      this.change = change;
+    }
+
+    /** Changes the queue at an argument, and logs the change. */
+    void apply(Call call, int key, QueueValue queue, Slice name, long time) {
+      change.apply(queue, name, time);
+      begin(call, key).text(name).number(time).end();
+      call.changed(key, event);
+    }
+
+    @Override
+    void replay(OperationReader in) {
+      Slice name = in.text();
+      change.apply(in.queue(), name, in.time());
     }
   }
 

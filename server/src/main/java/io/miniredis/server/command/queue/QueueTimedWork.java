@@ -6,6 +6,7 @@ import io.miniredis.server.engine.TimedWork;
 import io.miniredis.server.engine.clock.Downtime;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.queue.GroupHold;
 import io.miniredis.server.value.queue.JobExpiry;
 import io.miniredis.server.value.queue.JobOutcome;
 import io.miniredis.server.value.queue.JobState;
@@ -73,6 +74,8 @@ final class QueueTimedWork implements TimedWork {
           RepeatScheduler.fire(call, queue, repeat);
         } else if (node instanceof JobExpiry expiry) {
           dropStale(call, 1, queue, expiry.job());
+        } else if (node instanceof GroupHold hold) {
+          endHold(call, queue, hold, now);
         } else {
           handle(call, queue, (QueueJob) node, now, downtime);
         }
@@ -95,6 +98,16 @@ final class QueueTimedWork implements TimedWork {
     if (heldBack && queue.canGet()) {
       QueueOperations.SLIDE.write(call, now);
       call.changed(1, QueueEvents.READY);
+    }
+  }
+
+  private static void endHold(Call call, QueueValue queue, GroupHold hold, long now) {
+    Slice name = hold.group().name(new Slice());
+    if (hold.isPauseOver(now)) {
+      QueueOperations.RESUMEGROUP.apply(call, 1, queue, name, now);
+    }
+    if (hold.isThrottleOver(now)) {
+      QueueOperations.UNTHROTTLE.apply(call, 1, queue, name, now);
     }
   }
 

@@ -10,14 +10,15 @@ import io.miniredis.server.value.queue.QueueVisitor;
 import io.miniredis.server.value.queue.RepeatSchedule;
 
 /**
- * Hashes the options, jobs and repeating jobs of a queue. It leaves out what a member keeps or
- * drops by its own clock, and the counters for the next id and delivery, which a replay only has to
- * keep ahead of those in use.
+ * Hashes the options, jobs, paused groups and repeating jobs of a queue. It leaves out what a
+ * member keeps or drops by its own clock, and the counters for the next id and delivery, which a
+ * replay only has to keep ahead of those in use.
  */
 final class QueueHasher implements QueueVisitor {
   private static final int QUEUE = 0;
   private static final int JOB = 1;
   private static final int REPEAT = 2;
+  private static final int GROUP_PAUSE = 3;
 
   private final Hasher out;
   private final long seed;
@@ -74,5 +75,9 @@ final class QueueHasher implements QueueVisitor {
   public void result(Slice id, Slice result, long until) {}
 
   @Override
-  public void entry(QueueEntry kind, Slice key, Slice value, long time) {}
+  public void entry(QueueEntry kind, Slice key, Slice value, long time) {
+    if (kind == QueueEntry.GROUP_PAUSE) {
+      out.begin(seed).add(GROUP_PAUSE).add(key).add(time).end();
+    }
+  }
 }

@@ -52,7 +52,9 @@ public record FinishedJob(
     Slice consumer = holder == null || !(taken || running) ? NOTHING : holder.name();
     JobDetails details = job.details;
     Slice group =
-        details == null || details.group == null ? NOTHING : details.group.name(new Slice());
+        details == null || details.member == null
+            ? NOTHING
+            : details.member.group.name(new Slice());
     Slice error = details == null ? NOTHING : upTo(details.error, MAX_ERROR_LENGTH);
     Slice progress =
         details == null || details.progress == null ? NOTHING : details.progress.text();

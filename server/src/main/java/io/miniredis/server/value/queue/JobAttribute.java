@@ -5,7 +5,7 @@ public enum JobAttribute {
   /** The time in ticks at which the job is dropped, unless it was delivered before. */
   EXPIRY,
 
-  /** The name of the group whose jobs are delivered one at a time. */
+  /** The name of the job's group. */
   GROUP,
 
   /** The same for a ready or delayed job that does not have the turn in its group. */
@@ -19,10 +19,7 @@ public enum JobAttribute {
   PROGRESS,
   /** The last failed {@linkplain JobAttempt attempts}. */
   ATTEMPTS,
-  /**
-   * The job is delayed by a rate limit or by its consumer, and keeps its turn in its group. No
-   * text.
-   */
+  /** The job was postponed, and keeps its turn in its group. No text. */
   THROTTLED,
   /** The packed {@link JobHeaders}. */
   HEADERS,

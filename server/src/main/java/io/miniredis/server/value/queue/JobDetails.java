@@ -2,6 +2,7 @@ package io.miniredis.server.value.queue;
 
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.queue.GroupMember.Place;
 import io.miniredis.server.value.table.PackedRecord;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,7 @@ final class JobDetails {
   byte @Nullable [] error;
 
   @Nullable JobExpiry expiry;
-  @Nullable JobGroup group;
+  @Nullable GroupMember member;
   @Nullable JobOrigin origin;
   @Nullable JobProgress progress;
 
@@ -43,6 +44,7 @@ final class JobDetails {
         + (attempts == null ? 0 : PackedRecord.heapBytes(attempts))
         + (headers == null ? 0 : PackedRecord.heapBytes(headers))
         + (expiry == null ? 0 : JobExpiry.BYTES)
+        + (member == null ? 0 : GroupMember.BYTES)
         + (limits.isEmpty() ? 0 : JobLimits.BYTES)
         + (o == null
             ? 0
@@ -78,10 +80,11 @@ final class JobDetails {
       image.attribute(JobAttribute.ATTEMPTS, Slice.of(attempts));
     }
 
-    JobGroup g = group;
-    if (g != null) {
-      boolean waits = job.isWaiting() && g.current != job;
-      image.attribute(waits ? JobAttribute.WAITING_GROUP : JobAttribute.GROUP, g.name(new Slice()));
+    GroupMember m = member;
+    if (m != null) {
+      boolean waits = job.isWaiting() && m.place != Place.OFFERED && m.place != Place.RETRYING;
+      image.attribute(
+          waits ? JobAttribute.WAITING_GROUP : JobAttribute.GROUP, m.group.name(new Slice()));
     }
     JobOrigin o = origin;
     if (o != null) {

@@ -29,6 +29,10 @@ final class JobPager implements Consumer<QueueJob> {
     }
   }
 
+  boolean isComplete() {
+    return left == 0;
+  }
+
   /** Iterates over a list until the range is complete. */
   void walk(QueueNode end, boolean forwards) {
     QueueNode node = forwards ? end.after : end.before;

@@ -37,6 +37,7 @@ public final class QueueBuilder implements QueueVisitor {
   static QueueValue copy(QueueValue original) {
     QueueBuilder copy = new QueueBuilder(original.jobs().named());
     original.show(copy);
+    copy.queue.jobs().endRestore();
     return copy.queue;
   }
 
@@ -47,6 +48,7 @@ public final class QueueBuilder implements QueueVisitor {
       timed.sort(BY_TIME);
       timed.forEach(job -> queue.jobs().timed(job, job.due, NOW));
     }
+    queue.jobs().endRestore();
     return queue;
   }
 
@@ -56,6 +58,7 @@ public final class QueueBuilder implements QueueVisitor {
     queue = new QueueValue(options, QueueStats.of(totals), false);
     queue.restore(lastId, lastDelivery, flags);
     queue.jobs().reserve(expected);
+    queue.jobs().beginRestore();
     unordered = (flags & QueueVisitor.UNORDERED) != 0;
   }
 
@@ -168,6 +171,8 @@ public final class QueueBuilder implements QueueVisitor {
       case TOKEN -> queue.history.token(key, value, time);
       case SKIPPED -> queue.repeats().restoreSkipped(key, value);
       case PAUSE_END -> queue.restorePauseEnd(time);
+      case GROUP_PAUSE -> queue.pauseGroup(key, time);
+      case GROUP_THROTTLE -> queue.throttleGroup(key, time);
       case UNREPEATED -> queue.repeats().rememberRemoved(key);
     }
   }

@@ -18,5 +18,9 @@ public enum QueueEntry {
   /** The name of a repeating job that was removed. No value and no time. */
   UNREPEATED,
   /** The end of the pause of the queue. No key and no value. */
-  PAUSE_END
+  PAUSE_END,
+  /** The pause of a group, by its name, with its end or 0. No value. */
+  GROUP_PAUSE,
+  /** The time until which the group of a name waits for its rate limit. No value. */
+  GROUP_THROTTLE
 }

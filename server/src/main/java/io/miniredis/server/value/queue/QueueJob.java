@@ -27,7 +27,7 @@ public class QueueJob extends QueueNode {
   @Nullable QueueConsumer consumer; // of the last delivery
   boolean marked;
   boolean scheduled; // put with a delay that is not over
-  boolean throttled; // delayed by the rate limit of its group, or put off by its consumer
+  boolean throttled; // postponed, by its consumer or during its turn in its group
   boolean ended;
   boolean resets; // of a successor: it inherits nothing from a failed delivery
 
@@ -207,16 +207,22 @@ public class QueueJob extends QueueNode {
     return state == JobState.DELAYED && (deliveries > 0 || throttled) ? due : 0;
   }
 
-  /** The group, or null. */
-  final @Nullable JobGroup group() {
+  /** The membership in its group, or null. */
+  final @Nullable GroupMember member() {
     JobDetails d = details;
-    return d == null ? null : d.group;
+    return d == null ? null : d.member;
   }
 
-  /** Whether the job is ready, but another one of its group comes first. */
-  public final boolean waitsForGroup() {
-    JobGroup group = group();
-    return state == JobState.READY && group != null && group.current != this;
+  /** The group, or null. */
+  public final @Nullable JobGroup group() {
+    GroupMember member = member();
+    return member == null ? null : member.group;
+  }
+
+  /** Whether the job is ready, but its group does not offer it yet. */
+  final boolean waitsForGroup() {
+    GroupMember member = member();
+    return member != null && member.place == GroupMember.Place.IN_LINE;
   }
 
   /** Points {@code into} at the name of the group; null if there is none. */
@@ -249,7 +255,7 @@ public class QueueJob extends QueueNode {
   /** Whether its delivery may depend on the time: it has a TTL or a group. */
   public final boolean hasConditions() {
     JobDetails d = details;
-    return d != null && (d.expiry != null || d.group != null);
+    return d != null && (d.expiry != null || d.member != null);
   }
 
   /** Whether the TTL of the job has expired. */

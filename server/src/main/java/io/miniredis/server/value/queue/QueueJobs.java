@@ -4,16 +4,19 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.TableSnapshotIterator;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The jobs of a queue. Each is in an index by id, and in one list by state: ready jobs in a linked
  * list (FIFO, LIFO) or a heap (priorities), delayed and leased ones in a timer wheel, dead ones in
- * a linked list. Ready jobs that have lost a lease are with the {@link SuspectJobs}.
+ * a linked list. Ready jobs that have lost a lease are with the {@link SuspectJobs}, and those that
+ * wait for their group with the {@link JobGroups}.
  */
 final class QueueJobs {
   static final long NUMBERS_PER_MILLI = 1000; // more than are possible
@@ -32,20 +35,53 @@ final class QueueJobs {
   private @Nullable JobGroups groups; // created with the first
   private @Nullable QueueConsumers consumers; // created with the first
   private @Nullable SuspectJobs suspects; // created with the first
-  private long spread; // the option ISOLATE
+  private QueueOptions options;
+  private boolean restoring;
   private boolean hadLetters;
   private long bytes;
   private long lastReady = Long.MAX_VALUE; // the tick; the wall clock of a put may be far ahead
   private final Slice text = new Slice();
 
-  QueueJobs(QueueOrder order) {
-    this.order = order;
+  QueueJobs(QueueOptions options) {
+    this.options = options;
+    this.order = options.order();
     this.heap = order == QueueOrder.PRIORITY ? new QueueHeap() : null;
   }
 
-  /** Sets the option ISOLATE. */
-  void spread(long millis) {
-    spread = millis;
+  QueueOrder order() {
+    return order;
+  }
+
+  QueueOptions options() {
+    return options;
+  }
+
+  /** Changes the options, except for the order. */
+  void options(QueueOptions changed) {
+    QueueOptions former = options;
+    options = changed;
+    Predicate<QueueOption> differs = option -> former.value(option) != changed.value(option);
+    boolean rate = differs.test(QueueOption.GROUPRATE) || differs.test(QueueOption.GROUPWINDOW);
+    if (groups != null
+        && (rate || differs.test(QueueOption.GROUPLEASED) || differs.test(QueueOption.GROUPDEAD))) {
+      groups.settleAll(rate);
+    }
+  }
+
+  private long spread() {
+    return options.value(QueueOption.ISOLATE);
+  }
+
+  /** The groups; null if there has never been one. */
+  @Nullable JobGroups groupsIfAny() {
+    return groups;
+  }
+
+  JobGroups groups() {
+    if (groups == null) {
+      groups = new JobGroups(this);
+    }
+    return groups;
   }
 
   /** The heap size, without this object. */
@@ -90,7 +126,7 @@ final class QueueJobs {
     QueueJob first = first(ready, heap);
     SuspectJobs s = suspects;
     QueueJob suspect = s == null ? null : first(s.ready, s.heap);
-    if (s == null || suspect == null || !s.admits(suspect, spread)) {
+    if (s == null || suspect == null || !s.admits(suspect, spread())) {
       return first;
     }
     return first == null || comesBefore(suspect, first) ? suspect : first;
@@ -167,11 +203,18 @@ final class QueueJobs {
 
   /** Starts to visit all jobs in steps, in no order. */
   List<TableSnapshotIterator> walk(QueueVisitor image) {
-    return byId.walk(job -> show(job, image));
+    List<TableSnapshotIterator> tables = new ArrayList<>(byId.walk(job -> show(job, image)));
+    if (groups != null) {
+      tables.add(groups.walk(image));
+    }
+    return tables;
   }
 
   void moved() {
     byId.moved();
+    if (groups != null) {
+      groups.moved();
+    }
   }
 
   private static void show(QueueJob job, QueueVisitor image) {
@@ -181,7 +224,7 @@ final class QueueJobs {
       image.attribute(JobAttribute.CONSUMER, consumer.name());
     }
     if (job.throttled) {
-      image.attribute(JobAttribute.THROTTLED, new Slice()); // before the group, which depends on it
+      image.attribute(JobAttribute.THROTTLED, new Slice());
     }
     if (job.resets) {
       image.attribute(JobAttribute.RESET, new Slice());
@@ -200,7 +243,7 @@ final class QueueJobs {
   private void waitInGroups(JobPager page) {
     JobGroups g = groups;
     if (g != null) {
-      g.forEachWaiting(page);
+      g.forEachInLine(page);
     }
   }
 
@@ -215,6 +258,9 @@ final class QueueJobs {
     forEach(JobState.LEASED, 0, Long.MAX_VALUE, visitor);
     waitInGroups(new JobPager(JobState.READY, 0, Long.MAX_VALUE, visitor));
     forEach(JobState.DEAD, 0, Long.MAX_VALUE, visitor);
+    if (groups != null) {
+      groups.show(image);
+    }
   }
 
   // ---- adding and removing jobs
@@ -271,12 +317,26 @@ final class QueueJobs {
     leaveGroup(job);
   }
 
+  /**
+   * Lets a job that has no place yet follow one that would hold its group: it gets that group,
+   * unless it has another, and the turn.
+   */
+  void inheritTurn(QueueJob job, Slice group) {
+    if (job.member() == null) {
+      changeGroup(job, group);
+    }
+    GroupMember member = job.member();
+    if (member != null && isInGroup(job, group)) {
+      groups().move(member, GroupMember.Place.HEIR);
+    }
+  }
+
   private void addSuccessor(QueueJob job) {
     QueueJob next = job.successor();
     if (next != null) {
       next.resets = false;
       insert(next);
-      place(next, next.due, 0);
+      placeInTurn(next, next.due, 0);
     }
   }
 
@@ -317,12 +377,13 @@ final class QueueJobs {
       p.priority = next.priority();
     }
     clearPutOptions(job);
-    JobDetails options = next.details;
-    if (options != null) {
-      options.showPutOptions((attribute, value) -> attribute(job, attribute, value));
-      if (options.group != null) {
-        joinGroup(job, options.group.name(new Slice()), false);
-      }
+    JobDetails put = next.details;
+    if (put != null) {
+      put.showPutOptions((attribute, value) -> attribute(job, attribute, value));
+    }
+    Slice group = next.group(new Slice());
+    if (group != null && !isInGroup(job, group)) {
+      changeGroup(job, group);
     }
     return next.due;
   }
@@ -350,19 +411,30 @@ final class QueueJobs {
   /** See {@link QueueValue#replace}. */
   void replace(QueueJob job, Slice payload, long priority, long due, long now) {
     payload(job, payload);
-    boolean reorders = priority != job.priority() && !job.waitsForGroup();
-    boolean moves = reorders || due != 0 || job.state == JobState.DELAYED;
-    JobGroup group = job.group();
-    job.throttled |= due != 0 && job.deliveries == 0 && group != null && group.current == job;
-    if (moves) {
+    GroupMember member = job.member();
+    if (member != null && job.waitsForGroup() && due == 0) {
+      if (job instanceof QueueJob.Prioritized p && priority != p.priority) {
+        groups().prioritize(member, p, priority);
+      }
+    } else if (due != 0 || job.state == JobState.DELAYED || priority != job.priority()) {
       unlink(job);
+      if (job instanceof QueueJob.Prioritized p) {
+        p.priority = priority;
+      }
+      placeInTurn(job, due, now);
     }
-    if (job instanceof QueueJob.Prioritized p) {
-      p.priority = priority;
-    }
-    if (moves) {
-      place(job, due, now);
-    }
+  }
+
+  /** As {@link #place}; a job that has the turn in an ordered group keeps it during its delay. */
+  void placeInTurn(QueueJob job, long due, long now) {
+    GroupMember member = job.member();
+    job.throttled |=
+        due != 0
+            && job.deliveries == 0
+            && member != null
+            && options.ordersGroups()
+            && groups().hasTurn(member);
+    place(job, due, now);
   }
 
   /** See {@link JobAttribute#RESET}. */
@@ -375,6 +447,9 @@ final class QueueJobs {
       job.resets = true;
       return;
     }
+    if (restoring) {
+      throw new IllegalArgumentException("a job that is no successor is reset");
+    }
     error(job, null);
     attempts(job, List.of());
     if (job.progress().reports() > 0) {
@@ -384,7 +459,7 @@ final class QueueJobs {
     job.delivery = 0;
     job.throttled = false;
     boolean isDelayed = job.state == JobState.DELAYED;
-    boolean moves = isDelayed || (job.isSuspect() && !job.waitsForGroup());
+    boolean moves = isDelayed || job.isSuspect();
     if (moves) {
       unlink(job);
     }
@@ -412,10 +487,7 @@ final class QueueJobs {
     if (n > 0 && n < Arrays.stream(counts).sum() / REBUILT_SHARE) {
       List<QueueJob> few = new ArrayList<>(n);
       forEach(state, 0, n, few::add);
-      for (QueueJob job : few) {
-        remove(job);
-        visitor.accept(job);
-      }
+      removeAll(few, visitor);
     } else if (n > 0) {
       JobIndex rest = new JobIndex();
       List<QueueJob> succeeded = new ArrayList<>();
@@ -435,9 +507,39 @@ final class QueueJobs {
           });
       byId.abandon();
       byId = rest;
-      succeeded.forEach(this::addSuccessor);
+      addSuccessors(succeeded);
     }
     return n;
+  }
+
+  /** As {@link #purge(JobState, Consumer)}, for the jobs of a group. */
+  int purge(JobState state, JobGroup group, Consumer<QueueJob> visitor) {
+    List<QueueJob> found = new ArrayList<>(group.count(state));
+    if (group.count(state) > 0) {
+      group.forEach(new JobPager(state, 0, Long.MAX_VALUE, found::add));
+    }
+    removeAll(found, visitor);
+    return found.size();
+  }
+
+  private void removeAll(List<QueueJob> purged, Consumer<QueueJob> visitor) {
+    List<QueueJob> succeeded = new ArrayList<>();
+    for (QueueJob job : purged) {
+      unlink(job);
+      byId.remove(job);
+      ended(job);
+      if (job.successor() != null) {
+        succeeded.add(job);
+      }
+      visitor.accept(job);
+    }
+    addSuccessors(succeeded);
+  }
+
+  /** Adds successors in an order that does not depend on how a replica finds their jobs. */
+  private void addSuccessors(List<QueueJob> succeeded) {
+    succeeded.sort(Comparator.comparingLong(job -> job.delivery));
+    succeeded.forEach(this::addSuccessor);
   }
 
   /** Must be called before a field of a job changes. Leaving a list includes it. */
@@ -503,10 +605,12 @@ final class QueueJobs {
 
   private void restoreIsolation(QueueJob job, Slice name) {
     JobIsolation isolation = name.oneOf(JobIsolation.values());
-    if (isolation == null || find(job.id(text)) != job) {
+    if (isolation == null
+        || find(job.id(text)) != job
+        || (job.state == JobState.READY && job.member() != null)) {
       throw new IllegalArgumentException("a job has the isolation " + name);
     }
-    if (job.state == JobState.READY && !job.waitsForGroup()) {
+    if (job.state == JobState.READY) {
       unlink(job);
       isolate(job, isolation);
       readyList(job).precededBy(job);
@@ -590,61 +694,55 @@ final class QueueJobs {
     if (waits && !job.isWaiting()) {
       throw new IllegalArgumentException("a leased or dead job waits for its group " + name);
     }
-    JobGroup former = job.group();
-    if (!waits && former != null && former.name(text).contentEquals(name)) {
+    if (job.member() != null && restoring) {
+      throw new IllegalArgumentException("a job has a second group " + name);
+    }
+    if (isInGroup(job, name)) {
       return; // keeps its place
     }
-    boolean waited = job.waitsForGroup();
-    leaveGroup(job);
-    JobGroups g = groups;
-    if (g == null) {
-      g = new JobGroups();
-      groups = g;
-    }
-    JobGroup group = g.join(name);
-    details(job, details -> details.group = group);
-    if (find(job.id(text)) != job) {
-      return; // a successor, which has no place yet
-    }
-    if (waits) {
-      if (job.state == JobState.READY) {
-        unlink(job);
-        group.line().precededBy(job);
-      }
-    } else if (waited || (job.state == JobState.READY && !group.admits(job))) {
+    boolean hasPlace = find(job.id(text)) == job; // unlike a successor
+    boolean moves = hasPlace && job.state == JobState.READY && job.member() != null;
+    if (moves) {
       unlink(job);
-      ready(job, job.due / NUMBERS_PER_MILLI);
-    } else if (isCurrent(job)) {
-      group.admits(job);
     }
+    GroupMember member = changeGroup(job, name);
+    if (moves) {
+      groups().ready(member, false);
+    } else if (hasPlace && restoring) {
+      groups().restore(member, !waits);
+    } else if (hasPlace && job.state == JobState.READY) {
+      groups().adopt(member);
+    } else if (hasPlace) {
+      groups().placed(member);
+    }
+  }
+
+  private boolean isInGroup(QueueJob job, Slice name) {
+    Slice group = job.group(text);
+    return group != null && group.contentEquals(name);
+  }
+
+  /** Makes a job a member of a group, in which it has no place yet. */
+  private GroupMember changeGroup(QueueJob job, Slice name) {
+    beforeChange(job);
+    leaveGroup(job);
+    GroupMember member = new GroupMember(groups().named(name), job);
+    member.group.add(member);
+    details(job, details -> details.member = member);
+    return member;
   }
 
   private void leaveGroup(QueueJob job) {
-    JobGroups g = groups;
-    JobGroup group = job.group();
-    if (g != null && group != null) {
-      followInGroup(job);
-      g.leave(group);
+    GroupMember member = job.member();
+    if (member != null) {
+      groups().leave(member);
     }
   }
 
-  /** Whether the next job of the group has to wait for this one. */
-  private static boolean isCurrent(QueueJob job) {
-    return job.state == JobState.LEASED
-        || job.throttled
-        || (job.state == JobState.DELAYED && job.deliveries > 0); // a failed one is retried first
-  }
-
-  /** Makes the next job of a group ready if this one was the current one. */
-  private void followInGroup(QueueJob job) {
-    JobGroup group = job.group();
-    if (group != null && group.current == job) {
-      group.current = null;
-      if (group.waiting.after instanceof QueueJob next) {
-        unlink(next);
-        ready(next, next.due / NUMBERS_PER_MILLI);
-      }
-      group.advanced();
+  private void placedInGroup(QueueJob job) {
+    GroupMember member = job.member();
+    if (member != null) {
+      groups().placed(member);
     }
   }
 
@@ -701,6 +799,14 @@ final class QueueJobs {
   /** Removes a job from its list. */
   void unlink(QueueJob job) {
     beforeChange(job);
+    GroupMember member = job.member();
+    if (member != null) {
+      groups().unlink(member);
+    }
+    leaveList(job);
+  }
+
+  private void leaveList(QueueJob job) {
     QueueHeap h = heapFor(job);
     if (h != null && job.state == JobState.READY && !((QueueJob.Prioritized) job).isOut()) {
       h.remove((QueueJob.Prioritized) job);
@@ -713,18 +819,41 @@ final class QueueJobs {
    */
   void ready(QueueJob job, long now) {
     state(job, JobState.READY);
-    QueueNode list = listFor(job);
     lastReady = now > 0 ? now : lastReady;
-    long since = now > 0 ? now : Math.min(job.putAt(), lastReady);
-    boolean hasItsTurn = list == readyList(job);
+    job.due = (now > 0 ? now : Math.min(job.putAt(), lastReady)) * NUMBERS_PER_MILLI;
+    GroupMember member = job.member();
+    if (member == null) {
+      append(job);
+    } else {
+      groups().ready(member, false);
+    }
+  }
+
+  private void append(QueueJob job) {
     long last =
-        hasItsTurn && suspects != null
-            ? Math.max(ready.before.due, suspects.ready.before.due)
-            : list.before.due;
-    job.due = Math.max(last + 1, since * NUMBERS_PER_MILLI);
-    list.precededBy(job);
-    if (hasItsTurn) {
-      addToHeap(job);
+        suspects == null ? ready.before.due : Math.max(ready.before.due, suspects.ready.before.due);
+    job.due = Math.max(last + 1, job.due);
+    readyList(job).precededBy(job);
+    addToHeap(job);
+  }
+
+  private void prepend(QueueJob job) {
+    QueueJob oldest = oldestReady();
+    job.due = oldest == null ? job.due : oldest.due - 1;
+    readyList(job).after.precededBy(job);
+    addToHeap(job);
+  }
+
+  /**
+   * Adds the offer of a group to the ready jobs, behind those of other groups.
+   *
+   * @param isNew whether the job has just become ready, which puts it on top of a LIFO queue
+   */
+  void offer(QueueJob job, boolean isNew) {
+    if (order == QueueOrder.LIFO && !isNew) {
+      prepend(job);
+    } else {
+      append(job);
     }
   }
 
@@ -746,23 +875,23 @@ final class QueueJobs {
         : first;
   }
 
-  /** The list for a ready job: that of its group if another one of that comes first. */
-  private QueueNode listFor(QueueJob job) {
-    JobGroup group = job.group();
-    return group == null || group.admits(job) ? readyList(job) : group.line();
-  }
-
   /** Adds a job to the ready ones as the next to be taken, among those of its priority. */
   void readyFirst(QueueJob job) {
-    QueueJob oldest = oldestReady();
-    if (order == QueueOrder.LIFO || oldest == null || listFor(job) != readyList(job)) {
-      ready(job, 0);
-      return;
-    }
     state(job, JobState.READY);
-    job.due = oldest.due - 1;
-    readyList(job).after.precededBy(job);
-    addToHeap(job);
+    job.due = Math.min(job.putAt(), lastReady) * NUMBERS_PER_MILLI;
+    GroupMember member = job.member();
+    if (member != null) {
+      groups().ready(member, groups().hasTurn(member));
+      if (job.waitsForGroup()) {
+        return;
+      }
+      leaveList(job);
+    }
+    if (order == QueueOrder.LIFO) {
+      append(job);
+    } else {
+      prepend(job);
+    }
   }
 
   private void addToHeap(QueueJob job) {
@@ -774,7 +903,8 @@ final class QueueJobs {
 
   /** The tick since which a job has been ready, the longest of all; Long.MAX_VALUE if none is. */
   long readySince() {
-    long first = groups == null ? Long.MAX_VALUE : groups.firstWaiting();
+    QueueJob inLine = groups == null ? null : groups.oldestInLine();
+    long first = inLine == null ? Long.MAX_VALUE : inLine.due;
     QueueJob oldest = oldestReady();
     first = oldest == null ? first : Math.min(first, oldest.due);
     return first == Long.MAX_VALUE ? first : first / NUMBERS_PER_MILLI;
@@ -784,12 +914,7 @@ final class QueueJobs {
   void timed(QueueJob job, JobState state, long due, long now) {
     state(job, state);
     timed(job, due, now);
-    JobGroup group = job.group();
-    if (group != null && isCurrent(job)) {
-      group.admits(job); // also a dead one that its late consumer revives
-    } else {
-      followInGroup(job);
-    }
+    placedInGroup(job);
   }
 
   /** Adds a job to the dead ones. Its {@code due} orders them, and contains the time. */
@@ -798,12 +923,29 @@ final class QueueJobs {
     isolate(job, JobIsolation.NONE);
     job.due = Math.max(dead.before.due + 1, now * NUMBERS_PER_MILLI);
     dead.precededBy(job);
-    followInGroup(job);
+    placedInGroup(job);
   }
 
   /** The job that died first; null if there is none. */
   @Nullable QueueJob firstDead() {
     return dead.isAlone() ? null : (QueueJob) dead.after;
+  }
+
+  /** Begins to restore jobs: until {@link #endRestore}, groups neither make nor withdraw offers. */
+  void beginRestore() {
+    restoring = true;
+  }
+
+  boolean isRestoring() {
+    return restoring;
+  }
+
+  /** Ends the restore, and mends offers that the options do not allow. */
+  void endRestore() {
+    restoring = false;
+    if (groups != null) {
+      groups.settleAll(false);
+    }
   }
 
   /**
@@ -893,7 +1035,7 @@ final class QueueJobs {
   private long endOfSpacing() {
     SuspectJobs s = suspects;
     QueueJob suspect = s == null ? null : first(s.ready, s.heap);
-    return s == null || suspect == null ? Long.MAX_VALUE : s.nextDue(suspect, spread);
+    return s == null || suspect == null ? Long.MAX_VALUE : s.nextDue(suspect, spread());
   }
 
   /** Lets the next suspect be delivered if it has waited for this tick. Returns whether it has. */

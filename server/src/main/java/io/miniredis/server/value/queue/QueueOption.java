@@ -2,6 +2,8 @@ package io.miniredis.server.value.queue;
 
 import io.miniredis.backport.ShortestDecimal;
 import io.miniredis.server.value.bytes.Slice;
+import java.util.List;
+import java.util.Locale;
 
 /**
  * An option of a queue, named as in Q.CREATE. Times are in milliseconds. 0 stands for none, unless
@@ -71,7 +73,13 @@ public enum QueueOption {
   JITTER(Kind.PERCENT, 50),
 
   /** The time over which jobs that have lost a lease are spread. 0: no {@link JobIsolation}. */
-  ISOLATE(Kind.TIME, 30_000);
+  ISOLATE(Kind.TIME, 30_000),
+
+  /** The maximum number of leased jobs of one group. With 1, groups are ordered. */
+  GROUPLEASED(Kind.COUNT, 1),
+
+  /** Whether a group skips a dead job (0), or is held by it (1). */
+  GROUPDEAD(Kind.SKIP_OR_HOLD, 0);
 
   private static final double MAX_FACTOR = 1000;
 
@@ -82,15 +90,27 @@ public enum QueueOption {
     GROUP_RATE(100_000, "a number from 0 to 100000"), // each delivery copies the group's window
     PERCENT(100, "a percentage from 0 to 100"),
     BYTES(Long.MAX_VALUE, "a number of bytes"),
-    ORDER(QueueOrder.values().length - 1, "FIFO, LIFO or PRIORITY"),
+    ORDER("FIFO, LIFO or PRIORITY"), // as QueueOrder has them
+    SKIP_OR_HOLD("SKIP or HOLD"),
     FACTOR(Long.MAX_VALUE, "a number from 1 to 1000"),
     KEY(0, "a key");
 
     private final long max;
     private final String domain;
 
+    @SuppressWarnings("ImmutableEnumChecker") // List.of
+    private final List<String> words;
+
     Kind(long max, String domain) {
       this.max = max;
+      this.domain = domain;
+      this.words = List.of();
+    }
+
+    /** A choice, whose values are the indexes of the words. */
+    Kind(String domain) {
+      this.words = List.of(domain.split(", | or "));
+      this.max = words.size() - 1;
       this.domain = domain;
     }
   }
@@ -108,6 +128,11 @@ public enum QueueOption {
     return kind == Kind.KEY;
   }
 
+  /** Whether the value is one of a few words. */
+  public boolean isChoice() {
+    return !kind.words.isEmpty();
+  }
+
   /**
    * Parses a value as {@link #text} formats it.
    *
@@ -115,10 +140,8 @@ public enum QueueOption {
    */
   long parse(Slice text) {
     return switch (kind) {
-      case ORDER -> {
-        QueueOrder order = text.oneOf(QueueOrder.values());
-        yield check(order == null ? -1 : order.ordinal());
-      }
+      case ORDER, SKIP_OR_HOLD ->
+          check(kind.words.indexOf(text.toString().toUpperCase(Locale.ROOT)));
       case FACTOR -> check(text.isDouble() ? Double.doubleToRawLongBits(text.asDouble()) : -1);
       default -> check(text.isLong() ? text.asLong() : -1);
     };
@@ -127,7 +150,7 @@ public enum QueueOption {
   /** Formats a value. */
   String text(long value) {
     return switch (kind) {
-      case ORDER -> QueueOrder.values()[(int) value].name();
+      case ORDER, SKIP_OR_HOLD -> kind.words.get((int) value);
       case FACTOR -> ShortestDecimal.of(Double.longBitsToDouble(value));
       default -> Long.toString(value);
     };

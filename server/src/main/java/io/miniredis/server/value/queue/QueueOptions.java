@@ -80,6 +80,16 @@ public final class QueueOptions {
     return order;
   }
 
+  /** Whether the jobs of a group are delivered in order, one at a time. */
+  public boolean ordersGroups() {
+    return value(QueueOption.GROUPLEASED) == 1;
+  }
+
+  /** Whether a dead job holds up its group. */
+  public boolean holdsGroups() {
+    return value(QueueOption.GROUPDEAD) == 1;
+  }
+
   public long lease() {
     return value(QueueOption.LEASE);
   }

@@ -34,7 +34,7 @@ public final class QueueValue extends Value {
           QueueValue.class,
           limits -> new QueueValue(QueueOptions.DEFAULT, new QueueStats(), true));
 
-  private static final int OBJECT_BYTES = 472; // including options and counters
+  private static final int OBJECT_BYTES = 488; // including options and counters
 
   private QueueOptions options;
   private byte[] deadLetterKey;
@@ -64,8 +64,7 @@ public final class QueueValue extends Value {
     this.options = options;
     this.implicit = implicit;
     this.totals = totals;
-    this.jobs = new QueueJobs(options.order());
-    jobs.spread(options.value(QueueOption.ISOLATE));
+    this.jobs = new QueueJobs(options);
     this.repeats = new RepeatingJobRegistry(jobs);
     this.deadLetterKey = options.deadLetterKey();
     this.linkedHash = hash(deadLetterKey);
@@ -96,14 +95,17 @@ public final class QueueValue extends Value {
     return options;
   }
 
-  /** Changes the options. Another order takes time in proportion to the number of jobs. */
+  /**
+   * Changes the options. Another order takes time in proportion to the number of jobs, and other
+   * rules for groups to the number of groups.
+   */
   public void options(QueueOptions changed) {
     boolean reorders = changed.order() != options.order();
     options = changed;
     deadLetterKey = changed.deadLetterKey();
     linkedHash = hash(deadLetterKey);
     history.limit(changed);
-    jobs.spread(changed.value(QueueOption.ISOLATE));
+    jobs.options(changed);
     if (reorders) {
       QueueValue reordered = copy();
       jobs = reordered.jobs;
@@ -183,11 +185,39 @@ public final class QueueValue extends Value {
 
   /** Whether a job can be taken. */
   public boolean canGet() {
+    return !paused && first() != null && !isThrottled() && !isFull();
+  }
+
+  private boolean isFull() {
     long max = options.value(QueueOption.MAXLEASED);
-    return !paused
-        && first() != null
-        && !isThrottled()
-        && (max == 0 || count(JobState.LEASED) < max);
+    return max > 0 && count(JobState.LEASED) >= max;
+  }
+
+  /** Why no ready job can be taken; null if one can, or there is none. */
+  public @Nullable WaitReason waitsFor() {
+    if (count(JobState.READY) == 0 || canGet()) {
+      return null;
+    } else if (paused) {
+      return WaitReason.PAUSE;
+    } else if (isThrottled()) {
+      return WaitReason.RATE;
+    } else if (isFull()) {
+      return WaitReason.LEASE;
+    }
+    return jobs.oldestReady() == null ? WaitReason.GROUP : WaitReason.ISOLATION;
+  }
+
+  /** The next job to take, or else the oldest that is held back; null if no job is ready. */
+  public @Nullable QueueJob firstReady() {
+    QueueJob first = first() == null ? jobs.oldestReady() : first();
+    JobGroups groups = jobs.groupsIfAny();
+    return first != null || groups == null ? first : groups.oldestInLine();
+  }
+
+  /** Whether MAXLEASED and GROUPLEASED allow that a late consumer keeps a job leased. */
+  public boolean hasRoomToLease(QueueJob job) {
+    JobGroup group = job.group();
+    return job.state == JobState.LEASED || !(isFull() || (group != null && group.isFull(options)));
   }
 
   /** Whether RATE allows no delivery, as of the last {@link #slideRate}. */
@@ -208,11 +238,8 @@ public final class QueueValue extends Value {
     return group == null ? 0 : rates().groupFreeAt(options, group, now);
   }
 
-  /**
-   * Delays a job, for the rate limit of its group or at the wish of its last consumer. It keeps its
-   * turn in its group.
-   */
-  public void throttle(QueueJob job, long until, long now) {
+  /** Delays a job at the wish of its last consumer. It keeps its turn in its group. */
+  public void postpone(QueueJob job, long until, long now) {
     jobs.unlink(job);
     job.throttled = true;
     jobs.timed(job, JobState.DELAYED, until, now);
@@ -264,6 +291,64 @@ public final class QueueValue extends Value {
 
   void restorePauseEnd(long end) {
     pauseEnd = paused ? end : 0;
+  }
+
+  // ---- groups
+
+  /** Returns the group of a name; null if it has no jobs, and is neither paused nor throttled. */
+  public @Nullable JobGroup group(Slice name) {
+    JobGroups groups = jobs.groupsIfAny();
+    return groups == null ? null : groups.find(name);
+  }
+
+  public int countGroups() {
+    JobGroups groups = jobs.groupsIfAny();
+    return groups == null ? 0 : groups.size();
+  }
+
+  public int countPausedGroups() {
+    JobGroups groups = jobs.groupsIfAny();
+    return groups == null ? 0 : groups.paused();
+  }
+
+  /** The number of groups that a dead job holds. */
+  public int countHeldGroups() {
+    JobGroups groups = jobs.groupsIfAny();
+    return groups == null || !options.holdsGroups() ? 0 : groups.withDead();
+  }
+
+  /** As {@link #scan}, for the groups. */
+  public long scanGroups(long cursor, Consumer<JobGroup> visitor) {
+    JobGroups groups = jobs.groupsIfAny();
+    return groups == null ? 0 : groups.scan(cursor, visitor);
+  }
+
+  /** Whether a job holds up its group while it is dead. It then stays in this queue. */
+  public boolean holdsGroupIfDead(QueueJob job) {
+    return options.holdsGroups() && job.member() != null;
+  }
+
+  /**
+   * Pauses a group, also one without jobs, unless it is paused for longer already.
+   *
+   * @param end a tick; 0 for no end
+   */
+  public void pauseGroup(Slice name, long end) {
+    JobGroup group = jobs.groups().named(name);
+    long former = group.hold == null ? 0 : group.hold.pauseEnd;
+    jobs.groups().pause(group, end == 0 ? GroupHold.NO_END : Math.max(former, end));
+  }
+
+  public void resumeGroup(Slice name) {
+    JobGroup group = group(name);
+    if (group != null) {
+      jobs.groups().pause(group, 0);
+    }
+  }
+
+  /** Lets a group wait for its rate limit until a tick; 0 ends the wait. */
+  public void throttleGroup(Slice name, long end) {
+    jobs.groups().throttle(jobs.groups().named(name), end);
   }
 
   // ---- jobs
@@ -415,7 +500,8 @@ public final class QueueValue extends Value {
   }
 
   /**
-   * Removes and returns the next job whose delay or lease has ended, or the next due repeating job.
+   * Removes and returns the next job whose delay or lease has ended, or the next other timer that
+   * is due.
    */
   public @Nullable QueueNode pollDue() {
     return jobs.pollDue();
@@ -460,8 +546,9 @@ public final class QueueValue extends Value {
   // ---- putting jobs
 
   /**
-   * Puts a job. A dead one with its id is dropped. A ready or delayed one is {@linkplain #replace
-   * changed} into this job, and a leased one gets it as its successor.
+   * Puts a job. A dead one with its id is dropped, and passes on its turn if it holds its group. A
+   * ready or delayed one is {@linkplain #replace changed} into this job, and a leased one gets it
+   * as its successor.
    *
    * @param id null for the next free number
    * @param priority ignored unless this is a priority queue
@@ -485,6 +572,7 @@ public final class QueueValue extends Value {
       replace(old, payload, priority, due, now);
       return old;
     }
+    Slice heldGroup = old != null && holdsGroupIfDead(old) ? old.group(new Slice()) : null;
     if (old != null) {
       jobs.remove(old);
     }
@@ -492,7 +580,10 @@ public final class QueueValue extends Value {
     history.forget(free); // of an earlier job
     totals.put++;
     QueueJob job = jobs.add(QueueJob.record(free, payload, millis), priority);
-    jobs.place(job, due, now);
+    if (heldGroup != null) {
+      jobs.inheritTurn(job, heldGroup);
+    }
+    jobs.placeInTurn(job, due, now);
     return job;
   }
 
@@ -803,13 +894,17 @@ public final class QueueValue extends Value {
       jobs.unlink(job);
       jobs.readyFirst(job);
     } else {
-      throttle(job, due, 0);
+      postpone(job, due, 0);
     }
   }
 
-  /** Restores a job that {@link #take} has removed. Returns null if it has no place any more. */
+  /**
+   * Restores a job that {@link #take} has removed. Returns null if it has no place any more.
+   *
+   * @param group empty for none
+   */
   public @Nullable QueueJob restoreTaken(
-      Slice id, Slice payload, int deliveries, long priority, long millis) {
+      Slice id, Slice payload, int deliveries, long priority, long millis, Slice group) {
     totals.delivered--;
     totals.done--;
     if (jobs.find(id) != null || emptied) {
@@ -818,6 +913,9 @@ public final class QueueValue extends Value {
     history.forgetFinished(id);
     QueueJob job = jobs.add(QueueJob.record(id, payload, millis), priority);
     job.deliveries = deliveries;
+    if (!group.isEmpty()) {
+      jobs.inheritTurn(job, group);
+    }
     jobs.readyFirst(job);
     return job;
   }
@@ -825,12 +923,18 @@ public final class QueueValue extends Value {
   /** Makes a job dead and keeps it; or drops it if it has a successor, which needs the id. */
   public void bury(QueueJob job, long now) {
     totals.dead++;
-    if (job.successor() == null) {
+    QueueJob successor = job.successor();
+    if (successor == null) {
       jobs.unlink(job);
       jobs.dead(job, now);
-    } else {
-      jobs.remove(job);
+      return;
     }
+    Slice heldGroup = holdsGroupIfDead(job) ? job.group(new Slice()) : null;
+    if (heldGroup != null) {
+      jobs.beforeChange(job);
+      jobs.inheritTurn(successor, heldGroup);
+    }
+    jobs.remove(job);
   }
 
   /** Removes a dead letter that goes back to the queue that it comes from. */
@@ -898,21 +1002,27 @@ public final class QueueValue extends Value {
     if (immediately) {
       emptied = true;
       jobs.forEach(JobState.LEASED, 0, Long.MAX_VALUE, jobs::dropSuccessor);
-      totals.done += purge(JobState.READY, visitor) + purge(JobState.DELAYED, visitor);
+      totals.done += purge(JobState.READY, null, visitor) + purge(JobState.DELAYED, null, visitor);
     }
   }
 
   /**
    * Removes all jobs in a state, frees their ids, and passes them to {@code visitor}. Returns their
    * number.
+   *
+   * @param group the name of the group whose jobs are removed; null for all jobs
    */
-  public int purge(JobState state, Consumer<QueueJob> visitor) {
-    return jobs.purge(
-        state,
+  public int purge(JobState state, @Nullable Slice group, Consumer<QueueJob> visitor) {
+    Consumer<QueueJob> removed =
         job -> {
           forgetId(job);
           visitor.accept(job);
-        });
+        };
+    if (group == null) {
+      return jobs.purge(state, removed);
+    }
+    JobGroup found = group(group);
+    return found == null ? 0 : jobs.purge(state, found, removed);
   }
 
   // ---- the whole queue

@@ -172,6 +172,7 @@ class QueueAsKeyTest extends QueueTestBase {
           "Q.CHECK s 1 1",
           "Q.CONSUMERS s",
           "Q.SCAN s 0",
+          "Q.GROUPS s 0",
           "Q.FOLLOW s 1 0",
           "Q.PROGRESS s 1 1",
           "Q.JOIN s",

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.testkit.TestClient;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Jobs of a group are delivered one at a time and in order, and groups take turns. */
+/** Job groups give order, a limit or fairness. {@code JobGroupsModelTest} has random commands. */
 class QueueGroupTest extends QueueTestBase {
   private void put(String group, String... payloads) {
     for (String payload : payloads) {
@@ -15,7 +17,13 @@ class QueueGroupTest extends QueueTestBase {
   }
 
   private String get() {
-    return jobs(send("Q.GET q NOWAIT")).replaceAll("\\[\\[q \\d+ (\\S+) .*", "$1");
+    return get(1);
+  }
+
+  /** The payloads of up to this many jobs. */
+  private String get(int count) {
+    return jobs(send("Q.GET q NOWAIT COUNT " + count))
+        .replaceAll("\\[+q \\S+ (\\S+) :\\d+]+", "$1");
   }
 
   @Test
@@ -147,5 +155,186 @@ class QueueGroupTest extends QueueTestBase {
     assertThat(send("Q.EXTEND q 1 100 DELIVERY " + delivery)).isEqualTo(":100");
     put("anna", "a2");
     assertThat(get()).isEqualTo("nil");
+  }
+
+  @Test
+  void aLoneTenantUsesAllWorkersAndSharesThemWithTheNext() {
+    send("Q.CREATE q GROUPLEASED 0");
+    put("big", "b1", "b2", "b3", "b4", "b5", "b6");
+    assertThat(get(3)).isEqualTo("b1 b2 b3");
+    put("small", "s1", "s2");
+    assertThat(get(9)).isEqualTo("b4 s1 b5 s2 b6");
+  }
+
+  @Test
+  void groupsTakeTurnsInALifoQueue() {
+    send("Q.CREATE q GROUPLEASED 0 ORDER LIFO");
+    put("small", "s1", "s2");
+    put("big", "b1", "b2", "b3");
+    assertThat(get(9)).isEqualTo("b3 s2 b2 s1 b1");
+  }
+
+  @Test
+  void anUrgentJobOvertakesItsGroupUnlessThatIsOrdered() {
+    send("Q.CREATE q GROUPLEASED 5 ORDER PRIORITY");
+    put("anna", "a1", "a2", "a3");
+    send("Q.PUT q urgent GROUP anna PRIORITY -1");
+    send("Q.UPDATE q 3 PRIORITY -2");
+    assertThat(get(9)).isEqualTo("a3 urgent a1 a2");
+  }
+
+  @Test
+  void anIsolatedJobHoldsUpOnlyAnOrderedGroup() {
+    send("Q.CREATE q GROUPLEASED 0 LEASE 100");
+    put("anna", "a1", "a2");
+    get(2);
+    pass(101);
+    put("anna", "a3", "a4");
+    assertThat(get(9)).isEqualTo("a1 a3 a4");
+    assertThat(send("Q.INFO q")).contains("waits-for isolation");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"GROUPLEASED 1", "GROUPLEASED 0 MAXLEASED 1"})
+  void aLateWorkerCannotRenewItsLeaseBeyondALimit(String limit) {
+    send("Q.CREATE q LEASE 100 MAXDELIVERIES 1 " + limit);
+    put("anna", "a1", "a2");
+    String delivery = send("Q.GET q").replaceAll(".*:(\\d+)]]", "$1");
+    pass(101);
+    assertThat(get()).isEqualTo("a2");
+    assertThat(send("Q.EXTEND q 1 100 DELIVERY " + delivery)).startsWith("-NOTLEASED");
+    assertThat(send("Q.DONE q 1 DELIVERY " + delivery)).isEqualTo(":1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Q.RETRY q first,                          created",
+    "Q.RETRY q ALL,                            created",
+    "Q.RETRY q first PAYLOAD mended,           mended",
+    "Q.PUT q again ID first GROUP order,       again",
+    "Q.CANCEL q first,                         paid",
+    "Q.PURGE q STATE DEAD GROUP order,         paid",
+    "Q.ALTER q GROUPDEAD SKIP,                 paid",
+    "Q.ALTER q DEADAGE 10,                     paid"
+  })
+  void aDeadJobHoldsItsGroupVisiblyUntilItIsRetriedOrGone(String remedy, String next) {
+    send("Q.CREATE q GROUPDEAD HOLD DEADLETTER letters");
+    send("Q.PUT q created ID first GROUP order");
+    put("order", "paid", "shipped");
+    get();
+    send("Q.FAIL q first DEAD");
+    pass(7);
+    reload();
+    assertThat(send("EXISTS letters")).isEqualTo(":0");
+    assertThat(send("Q.INFO q"))
+        .contains("next-age :7 ", "groups-held :1 waits-for group next-group order");
+    assertThat(send("Q.GROUPS q 0 WAITSFOR DEAD"))
+        .contains("name order ready :2", "waits-for dead blocked-by first");
+    assertThat(send("Q.JOB q 1")).contains("waits-for dead blocked-by first");
+    assertThat(send("Q.JOB q first")).contains("holds-group :1");
+    TestClient worker = waiter("Q.GET q");
+    send(remedy);
+    pass(10);
+    assertThat(worker.read()).contains(" " + next + " :1 ");
+    assertThat(send("Q.INFO q")).contains("groups-held :0");
+  }
+
+  @Test
+  void theSuccessorOfADeadJobKeepsTheStrictOrder() {
+    send("Q.CREATE q GROUPDEAD HOLD");
+    send("Q.PUT q old ID first GROUP order");
+    put("order", "paid");
+    get();
+    send("Q.PUT q new ID first REPLACE DELAY 50 GROUP order");
+    send("Q.FAIL q first DEAD");
+    assertThat(get()).isEqualTo("nil");
+    pass(50);
+    assertThat(get()).isEqualTo("new");
+  }
+
+  @Test
+  void severalDeadJobsAreRetriedInTheirOrder() {
+    put("order", "created", "paid", "shipped");
+    for (int id = 1; id <= 2; id++) {
+      get();
+      send("Q.FAIL q " + id + " DEAD");
+    }
+    send("Q.ALTER q GROUPDEAD HOLD LEASE 0");
+    assertThat(send("Q.RETRY q ALL")).isEqualTo(":2");
+    assertThat(get(9)).isEqualTo("created paid shipped");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "GROUPLEASED 2, PING, Q.DONE q 1",
+    "GROUPLEASED 2, PING, Q.FAIL q 1 DELAY 5000",
+    "GROUPLEASED 2, PING, Q.ALTER q GROUPLEASED 3",
+    "GROUPLEASED 0, Q.PAUSE q GROUP anna, Q.RESUME q GROUP anna",
+    "GROUPLEASED 0, Q.PAUSE q GROUP anna FOR 100, PING",
+    "GROUPLEASED 0 GROUPRATE 2 GROUPWINDOW 100, PING, PING",
+    "GROUPLEASED 0 GROUPRATE 2 GROUPWINDOW 9000, PING, Q.ALTER q GROUPRATE 0"
+  })
+  void aBlockedWorkerIsServedWhenTheGroupIsFree(String options, String closes, String opens) {
+    send("Q.CREATE q " + options);
+    put("anna", "a1", "a2", "a3");
+    get(2);
+    send(closes);
+    reload();
+    TestClient worker = waiter("Q.GET q WITHGROUP");
+    send(opens);
+    pass(100);
+    assertThat(worker.read()).matches("\\[\\[q 3 a3 :1 :\\d+ anna]]");
+  }
+
+  @Test
+  void aPauseOfAGroupOutlivesItsJobsAndIsNeverShortened() {
+    send("Q.CREATE q");
+    send("Q.PAUSE q GROUP anna FOR 100");
+    send("Q.PAUSE q FOR 10 GROUP anna");
+    send("Q.RESUME q");
+    assertThat(send("Q.INFO q GROUP anna")).contains("paused :1", "resumes-in :100");
+    put("anna", "a1");
+    put("ben", "b1");
+    assertThat(get(9)).isEqualTo("b1");
+    pass(100);
+    assertThat(get(9)).isEqualTo("a1");
+    send("Q.DONE q 1 2");
+    assertThat(send("Q.INFO q")).contains("groups :0 groups-paused :0");
+  }
+
+  @Test
+  void aTenantIsCountedScannedAndPurgedWithoutTheOthers() {
+    put("acme", "a1", "a2");
+    send("Q.PUT q acme ID acme GROUP other");
+    send("Q.PUT q later GROUP acme DELAY 100");
+    get();
+    assertThat(send("Q.LEN q GROUP acme")).isEqualTo(":2");
+    assertThat(send("Q.SCAN q 0 GROUP acme STATE DELAYED")).isEqualTo("[0 [3]]");
+    assertThat(send("Q.SCAN q 0 GROUP acme MATCH a2 COUNT 999")).isEqualTo("[0 [2]]");
+    assertThat(send("Q.GROUPS q 0 MATCH o*")).contains("name other").doesNotContain("acme");
+    assertThat(send("Q.PURGE q GROUP acme")).isEqualTo(":2");
+    assertThat(send("Q.LEN q")).isEqualTo(":1");
+    send("Q.DONE q 1");
+    assertThat(send("Q.SCAN q 0 GROUP other STATE FINISHED COUNT 999")).isEqualTo("[0 []]");
+    assertThat(send("Q.SCAN q 0 GROUP acme STATE FINISHED COUNT 999")).isEqualTo("[0 [1]]");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          Q.ALTER q GROUPDEAD NEVER    | -ERR GROUPDEAD must be SKIP or HOLD
+          Q.ALTER q GROUPLEASED -1     | -ERR GROUPLEASED must be a number from 0 to 2147483647
+          Q.GROUPS q 0 WAITSFOR GROUP  | -ERR WAITSFOR must be PAUSE, DEAD, LEASE, RETRY or RATE
+          Q.PAUSE q GROUP              | -ERR syntax error at GROUP
+          Q.PAUSE q GROUP a GROUP b    | -ERR syntax error at GROUP
+          Q.RESUME q anna              | -ERR syntax error at anna
+          Q.PURGE q GROUP              | -ERR syntax error
+          """)
+  void aWrongArgumentChangesNothing(String command, String error) {
+    put("anna", "a1");
+    assertThat(send(command)).isEqualTo(error);
+    assertThat(get()).isEqualTo("a1");
   }
 }

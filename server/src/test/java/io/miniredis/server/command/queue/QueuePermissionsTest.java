@@ -52,6 +52,8 @@ class QueuePermissionsTest extends LinkedKeysTest {
           Q.CHECK jobs j 1                   | %W~jobs | %R~jobs
           Q.FOLLOW jobs j 9                  | %W~jobs | %R~jobs
           Q.CONSUMERS jobs                   | %W~jobs | %R~jobs
+          Q.GROUPS jobs 0                    | %W~jobs | %R~jobs
+          Q.PAUSE jobs GROUP g FOR 5         | %R~jobs | %W~jobs
           Q.JOB jobs k                       | %W~jobs | %R~jobs
           Q.PEEK jobs STATE FINISHED         | %W~jobs | %R~jobs
           Q.INFO jobs                        | %W~jobs | %R~jobs

@@ -29,6 +29,7 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
             + perhaps("MAXDEAD 2")
             + perhaps("RATE 3 RATEWINDOW 25")
             + perhaps("GROUPRATE 2 GROUPWINDOW 40")
+            + groupRules()
             + perhaps("HISTORYBYTES 900"));
     send("Q.CREATE d");
     send("Q.REPEAT q daily CRON @yearly" + perhaps("GROUP a PRIORITY 1") + " p");
@@ -38,7 +39,8 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
     send("COPY q kept"); // for the comparison with the replay
     local.advance(Duration.ofSeconds(10));
     local.advance(Duration.ofSeconds(10));
-    send("Q.ALTER q RATE 0 GROUPRATE 0");
+    send("Q.ALTER q RATE 0 GROUPRATE 0 GROUPDEAD SKIP");
+    send("Q.RESUME q GROUP a");
     for (String queue : List.of("q", "d")) {
       send("Q.GET " + queue + " COUNT 1000 LEASE 0 NOWAIT");
       assertThat(send("Q.LEN " + queue)).as(send("Q.PEEK " + queue)).isEqualTo(":0");
@@ -88,8 +90,15 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
   }
 
   private void changeTheWholeQueue() {
-    switch (random.nextInt(8)) {
-      case 0 -> send("Q.PURGE q STATE " + oneOf("READY", "DELAYED", "LEASED", "DEAD"));
+    switch (random.nextInt(10)) {
+      case 0 ->
+          send(
+              "Q.PURGE q STATE "
+                  + oneOf("READY", "DELAYED", "LEASED", "DEAD")
+                  + perhaps("GROUP a"));
+      case 6 -> send("Q.ALTER q" + groupRules());
+      case 7 -> send(oneOf("Q.PAUSE", "Q.RESUME") + " q GROUP a");
+      case 8 -> send("Q.PAUSE q FOR 15 GROUP " + oneOf("a", "b"));
       case 1 -> {
         send("COPY q copy");
         send("RENAME copy q");
@@ -102,6 +111,10 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
       }
       default -> {}
     }
+  }
+
+  private String groupRules() {
+    return " GROUPLEASED " + oneOf("0", "1", "1", "2") + " GROUPDEAD " + oneOf("SKIP", "HOLD");
   }
 
   private String send(String command) {

@@ -209,7 +209,7 @@ class QueueModelTest {
   private void purge() {
     JobState state = JobState.values()[random.nextInt(4)];
     List<String> gone = new ArrayList<>();
-    queue.purge(state, job -> gone.add(job.id(new Slice()).toString()));
+    queue.purge(state, null, job -> gone.add(job.id(new Slice()).toString()));
     List<String> expected =
         model.values().stream().filter(j -> j.state == state).map(j -> j.id).toList();
     assertThat(gone).as("seed %s", seed).containsExactlyInAnyOrderElementsOf(expected);

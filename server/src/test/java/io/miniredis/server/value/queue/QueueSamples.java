@@ -20,6 +20,9 @@ public final class QueueSamples {
     }
     if (random.nextBoolean()) {
       queue.pause(true);
+      queue.pauseGroup(Slice.of("group0"), now + 90);
+      queue.pauseGroup(Slice.of("group3"), 0);
+      queue.throttleGroup(Slice.of("group1"), now + 80);
       RepeatingJob repeat = queue.repeats().put(Slice.of("r"), Slice.of("p"), EVERY);
       queue.repeats().pending(repeat, queue.first());
       queue.repeats().next(repeat, now + 70, now + 70, now);
@@ -46,6 +49,8 @@ public final class QueueSamples {
               case ORDER -> options;
               case DEADLETTER -> options.with(option, Slice.of("letters"));
               case FACTOR -> options.with(option, Double.doubleToRawLongBits(1.5));
+              case GROUPLEASED -> options.with(option, random.nextInt(4));
+              case GROUPDEAD -> options.with(option, 1);
               case JITTER -> options.with(option, random.nextInt(101));
               default -> options.with(option, 1 + random.nextInt(50_000));
             };

@@ -44,7 +44,10 @@ class QueueSnapshotIteratorTest {
 
   private static void change(QueueValue queue, Random random) {
     switch (random.nextInt(60)) {
-      case 0 -> queue.purge(JobState.values()[random.nextInt(4)], job -> {});
+      case 0 -> queue.purge(JobState.values()[random.nextInt(4)], null, job -> {});
+      case 6 -> queue.purge(JobState.READY, Slice.of("group1"), job -> {});
+      case 7 -> queue.resumeGroup(Slice.of("group" + random.nextInt(4)));
+      case 8 -> queue.pauseGroup(Slice.of("group" + random.nextInt(4)), 0);
       case 1 -> queue.repeats().forEach(r -> queue.repeats().next(r, NOW + 5, NOW + 5, NOW));
       case 2 -> queue.repeats().forEach(r -> queue.repeats().pending(r, queue.first()));
       case 3 -> queue.repeats().put(Slice.of("r"), Slice.of("new"), QueueSamples.EVERY);

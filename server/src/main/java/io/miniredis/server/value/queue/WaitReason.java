@@ -1,0 +1,28 @@
+package io.miniredis.server.value.queue;
+
+import java.util.Locale;
+
+/** Why a queue or a job group delivers no job. */
+public enum WaitReason {
+  /** It is paused. */
+  PAUSE,
+  /** A dead job holds the group: GROUPDEAD HOLD. */
+  DEAD,
+  /** It has as many leased jobs as MAXLEASED or GROUPLEASED allows. */
+  LEASE,
+  /** The job that has the turn in an ordered group is delayed. */
+  RETRY,
+  /** It has reached RATE or GROUPRATE. */
+  RATE,
+  /** The next job of the queue has lost a lease, and waits for other such jobs. */
+  ISOLATION,
+  /** All ready jobs of the queue wait for their groups. */
+  GROUP;
+
+  private final String label = name().toLowerCase(Locale.ROOT);
+
+  /** The name in commands and replies. */
+  public String label() {
+    return label;
+  }
+}

@@ -1,0 +1,317 @@
+package io.miniredis.server.engine.changelog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.engine.changelog.JobGroupsModel.Job;
+import io.miniredis.server.testing.SeededRandom;
+import io.miniredis.server.value.queue.JobState;
+import io.miniredis.server.value.queue.QueueOrder;
+import java.io.ByteArrayOutputStream;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Random commands on job groups, compared with {@link JobGroupsModel} after each one. A replica
+ * follows and takes over now and then, and the server restarts from its log or its saved form.
+ * {@code -Dgroups.steps=N} sets the length of a run.
+ */
+class JobGroupsModelTest {
+  private static final int STEPS = Integer.getInteger("groups.steps", 1000);
+  private static final List<String> GROUPS = List.of("a", "b", "c");
+  private static final Pattern JOB = Pattern.compile("\\[\\[q (\\S+) p :\\d+ :(\\d+) (\\S+)]]");
+
+  private final Random random = SeededRandom.random("job groups");
+  private final ByteArrayOutputStream log = new ByteArrayOutputStream();
+  private final Set<Long> deadlines = new HashSet<>();
+
+  /** For each group that could deliver: those that have been served since. */
+  private final Map<String, Set<String>> overtaken = new HashMap<>();
+
+  private JobGroupsModel model;
+  private LocalEngine primary;
+  private LocalEngine.Client client;
+  private LocalEngine replica;
+  private LocalEngine.Client reader;
+  private int replicated;
+  private boolean logs = true;
+  private int puts;
+  private int deliveries;
+
+  @ParameterizedTest
+  @CsvSource({"FIFO,1", "FIFO,3", "FIFO,0", "PRIORITY,1", "PRIORITY,2", "LIFO,1", "LIFO,0"})
+  void groupsFollowTheModel(QueueOrder order, int limit) throws Exception {
+    model = new JobGroupsModel(order, limit);
+    newReplica();
+    promoteReplica();
+    send("Q.CREATE q ORDER %s GROUPLEASED %d MAXDELIVERIES 3 ISOLATE 0", order, limit);
+    for (int i = 0; i < STEPS; i++) {
+      step();
+      replicate();
+      GROUPS.forEach(this::compare);
+      if (i % 10 == 0) {
+        assertThat(reader.send("DEBUG DIGEST")).isEqualTo(send("DEBUG DIGEST"));
+      }
+      if (random.nextInt(STEPS / 4) == 0) {
+        restart();
+      }
+    }
+    assertThat(deliveries).isGreaterThan(STEPS / 20);
+    primary.close();
+    replica.close();
+  }
+
+  private void step() {
+    String group = GROUPS.get(random.nextInt(GROUPS.size()));
+    switch (random.nextInt(25)) {
+      case 0, 1, 2, 3, 4 -> put(group);
+      case 5, 6, 7, 8, 9, 10 -> get();
+      case 11, 12, 13, 14, 15 -> any(job -> job.state == JobState.LEASED, this::endDelivery);
+      case 16 -> any(job -> job.state != JobState.LEASED && !job.delivery.isEmpty(), this::late);
+      case 17, 18 -> any(job -> job.state == JobState.DEAD, this::retry);
+      case 19 -> administer(group);
+      case 20 -> alter();
+      case 21 -> reload();
+      default -> advance(1 + random.nextInt(30));
+    }
+  }
+
+  private void put(String group) {
+    Job job = new Job("j" + puts++, group, random.nextInt(3));
+    long delay = random.nextInt(5) == 0 ? millis() : 0;
+    String priority = model.order == QueueOrder.PRIORITY ? " PRIORITY " + job.priority : "";
+    send("Q.PUT q p ID %s GROUP %s DELAY %d%s", job.id, group, delay, priority);
+    model.place(job, delay == 0 ? 0 : model.now + delay);
+  }
+
+  private void get() {
+    long lease = millis();
+    String reply = send("Q.GET q LEASE %d WITHGROUP NOWAIT", lease);
+    List<Job> allowed = GROUPS.stream().flatMap(group -> model.next(group).stream()).toList();
+    Matcher got = JOB.matcher(reply);
+    assertThat(got.matches()).as(reply).isEqualTo(!allowed.isEmpty());
+    if (allowed.isEmpty()) {
+      return;
+    }
+    Job job = model.next(got.group(3)).orElseThrow();
+    assertThat(got.group(1)).isEqualTo(job.id);
+    for (Job other : allowed) {
+      if (model.order == QueueOrder.PRIORITY) {
+        assertThat(job.priority).isLessThanOrEqualTo(other.priority);
+      } else if (model.order == QueueOrder.FIFO && other != job) {
+        Set<String> served = overtaken.computeIfAbsent(other.group, group -> new HashSet<>());
+        assertThat(served.add(job.group)).as("groups take turns").isTrue();
+      }
+    }
+    overtaken.remove(job.group);
+    model.lease(job, model.now + lease);
+    job.deliveries++;
+    job.delivery = got.group(2);
+    deliveries++;
+  }
+
+  private void endDelivery(Job job) {
+    job.delivery = "";
+    switch (random.nextInt(8)) {
+      case 0 -> {
+        send("Q.FAIL q %s RELEASE", job.id);
+        model.release(job);
+        overtaken.clear();
+      }
+      case 1 -> {
+        send("Q.FAIL q %s DEAD", job.id);
+        job.state = JobState.DEAD;
+      }
+      case 2, 3 -> {
+        long delay = random.nextBoolean() ? millis() : 0;
+        send("Q.FAIL q %s DELAY %d", job.id, delay);
+        model.fail(job, delay == 0 ? 0 : model.now + delay);
+      }
+      default -> {
+        send("Q.DONE q %s", job.id);
+        model.jobs.remove(job);
+      }
+    }
+  }
+
+  /** The worker of an expired lease renews it, which must not exceed the limit. */
+  private void late(Job job) {
+    long lease = millis();
+    String reply = client.send("Q.EXTEND q " + job.id + " " + lease + " DELIVERY " + job.delivery);
+    assertThat(reply).startsWith(model.isFull(job.group) ? "-NOTLEASED" : ":");
+    if (!model.isFull(job.group)) {
+      model.lease(job, model.now + lease);
+      job.deliveries = Math.max(1, job.deliveries);
+      overtaken.clear();
+    }
+  }
+
+  private void retry(Job job) {
+    assertThat(send("Q.RETRY q %s", job.id)).isEqualTo(":1");
+    model.retryDead(job);
+  }
+
+  private void administer(String group) {
+    overtaken.clear();
+    switch (random.nextInt(6)) {
+      case 0 -> {
+        send("Q.PAUSE q GROUP %s", group);
+        model.pauseEnds.put(group, Long.MAX_VALUE);
+      }
+      case 1 -> {
+        long millis = millis();
+        send("Q.PAUSE q GROUP %s FOR %d", group, millis);
+        model.pauseEnds.merge(group, model.now + millis, Math::max);
+      }
+      case 2 -> {
+        JobState state = JobState.values()[random.nextInt(JobState.values().length)];
+        List<Job> purged = model.jobs(group, state).toList();
+        assertThat(send("Q.PURGE q GROUP %s STATE %s", group, state))
+            .isEqualTo(":" + purged.size());
+        model.jobs.removeAll(purged);
+      }
+      case 3 ->
+          any(
+              job -> true,
+              job -> {
+                send("Q.CANCEL q %s", job.id);
+                model.jobs.remove(job);
+              });
+      default -> {
+        GROUPS.forEach(each -> send("Q.RESUME q GROUP %s", each));
+        model.pauseEnds.clear();
+      }
+    }
+  }
+
+  /** Only a FIFO queue has one order of a group's jobs with any limit. */
+  private void alter() {
+    if (model.order == QueueOrder.FIFO) {
+      model.limit = random.nextInt(8) == 0 ? random.nextInt(4) : model.limit;
+    } else if (model.limit != 1) {
+      model.limit = List.of(0, 2, 3).get(random.nextInt(3));
+    }
+    model.holds = random.nextBoolean();
+    send("Q.ALTER q GROUPLEASED %d GROUPDEAD %s", model.limit, model.holds ? "HOLD" : "SKIP");
+  }
+
+  private void compare(String group) {
+    String info = send("Q.INFO q GROUP %s", group);
+    for (JobState state : JobState.values()) {
+      assertThat(info).contains(state.label() + " :" + model.jobs(group, state).count() + " ");
+    }
+    String reason = model.waitsFor(group);
+    assertThat(field(info, "waits-for")).as(info).isEqualTo(reason);
+    JobState blocking =
+        Map.of("dead", JobState.DEAD, "lease", JobState.LEASED, "retry", JobState.DELAYED)
+            .get(reason);
+    if (blocking != null) {
+      assertThat(model.jobs(group, blocking).filter(job -> job.hasStarted).map(job -> job.id))
+          .contains(field(info, "blocked-by"));
+    }
+    if (model.next(group).isEmpty()) {
+      overtaken.remove(group);
+    }
+  }
+
+  private static String field(String map, String name) {
+    List<String> words = List.of(map.split("[ \\[\\]]"));
+    return words.contains(name) ? words.get(words.indexOf(name) + 1) : "";
+  }
+
+  // ---- servers
+
+  private void advance(long millis) {
+    primary.advance(Duration.ofMillis(millis));
+    replica.clock.advance(Duration.ofMillis(millis));
+    model.advance(millis);
+  }
+
+  private void replicate() throws Exception {
+    if (replicated < log.size()) {
+      byte[] all = log.toByteArray();
+      ChangeLogTestBase.replay(replica, Arrays.copyOfRange(all, replicated, all.length));
+      replicated = all.length;
+    }
+  }
+
+  /** Fails over, either to the replica or to a server that has just replayed the whole log. */
+  private void restart() throws Exception {
+    primary.close();
+    if (random.nextBoolean()) {
+      replica.close();
+      newReplica();
+    }
+    promoteReplica();
+  }
+
+  /** Replaces the queue by what its saved form loads as, on the primary alone. */
+  private void reload() {
+    logs = false;
+    String script = "return redis.call('RESTORE', 'q', 0, redis.call('DUMP', 'q'), 'REPLACE')";
+    assertThat(client.sendWords("EVAL", script, "1", "q")).isEqualTo("+OK");
+    logs = true;
+  }
+
+  private void newReplica() throws Exception {
+    replica = new LocalEngine();
+    replica.clock.advance(Duration.ofMillis(model.now));
+    reader = replica.client();
+    replicated = 0;
+    replicate();
+  }
+
+  private void promoteReplica() throws Exception {
+    primary = replica;
+    client = reader;
+    primary.engine.follow(
+        new ChangeLog.Follower() {
+          @Override
+          public void append(byte[] bytes, int offset, int length) {
+            log.write(bytes, offset, logs ? length : 0);
+          }
+
+          @Override
+          public void missed() {
+            throw new AssertionError("a change is not in the log");
+          }
+        });
+    newReplica();
+  }
+
+  /** A duration whose end no other timer has, so that the order of the timers is certain. */
+  private long millis() {
+    long millis = 1 + random.nextInt(60);
+    while (!deadlines.add(model.now + millis)) {
+      millis++;
+    }
+    return millis;
+  }
+
+  private void any(Predicate<Job> filter, Consumer<Job> action) {
+    List<Job> found = model.jobs.stream().filter(filter).toList();
+    if (!found.isEmpty()) {
+      action.accept(found.get(random.nextInt(found.size())));
+    }
+  }
+
+  @SuppressWarnings("AnnotateFormatMethod")
+  private String send(String format, Object... arguments) {
+    String command = format.formatted(arguments);
+    String reply = client.send(command);
+    assertThat(reply).as(command).doesNotStartWith("-");
+    return reply;
+  }
+}
