@@ -30,7 +30,8 @@ final class GetArguments extends CommandArgs<byte[], byte[]> {
    * @param leaseMillis negative for the queue's own lease
    */
   static CommandArgs<byte[], byte[]> shared(List<byte[]> keys, long leaseMillis) {
-    CommandArgs<byte[], byte[]> arguments = Request.arguments().addKeys(keys).add("WITHHEADERS");
+    CommandArgs<byte[], byte[]> arguments =
+        Request.arguments().addKeys(keys).add("WITHHEADERS").add("WITHGROUP");
     return leaseMillis < 0 ? arguments : arguments.add("LEASE").add(leaseMillis);
   }
 

@@ -1,6 +1,7 @@
 package io.miniredis.client;
 
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,7 @@ public final class Job<T> {
   private final int deliveries;
   private final long delivery;
   private final Map<String, String> headers;
+  private final @Nullable String group;
 
   /** Creates a job without headers, for example for the test of a handler. */
   public Job(String queue, String id, T payload, int deliveries, long delivery) {
@@ -30,12 +32,24 @@ public final class Job<T> {
       int deliveries,
       long delivery,
       Map<String, String> headers) {
+    this(queue, id, payload, deliveries, delivery, headers, null);
+  }
+
+  Job(
+      String queue,
+      String id,
+      T payload,
+      int deliveries,
+      long delivery,
+      Map<String, String> headers,
+      @Nullable String group) {
     this.queue = queue;
     this.id = id;
     this.payload = payload;
     this.deliveries = deliveries;
     this.delivery = delivery;
     this.headers = Map.copyOf(headers);
+    this.group = group;
   }
 
   /** The name of its queue. */
@@ -74,9 +88,19 @@ public final class Job<T> {
     return headers;
   }
 
+  /** The {@linkplain PutOptions#group(String) job group}; empty if it has none. */
+  public Optional<String> group() {
+    return Optional.ofNullable(group);
+  }
+
   /** Returns the same delivery with another payload, such as a decoded one. */
   public <U> Job<U> withPayload(U other) {
-    return new Job<>(queue, id, other, deliveries, delivery, headers);
+    return new Job<>(queue, id, other, deliveries, delivery, headers, group);
+  }
+
+  /** Returns this job in a job group, for example for the test of a handler. */
+  public Job<T> withGroup(String name) {
+    return new Job<>(queue, id, payload, deliveries, delivery, headers, name);
   }
 
   @Override
@@ -108,6 +132,8 @@ public final class Job<T> {
         "delivery",
         delivery,
         "headers",
-        headers);
+        headers,
+        "group",
+        group);
   }
 }

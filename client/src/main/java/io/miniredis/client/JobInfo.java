@@ -30,6 +30,8 @@ public final class JobInfo<T> {
   private final Optional<Progress> progress;
   private final List<JobAttempt> attempts;
   private final Optional<Instant> finished;
+  private final Optional<WaitReason> waitsFor;
+  private final Optional<String> blockedBy;
 
   JobInfo(@Nullable Object reply, Codec<T> codec) {
     QueueInfo.Facts facts = new QueueInfo.Facts(reply);
@@ -44,6 +46,8 @@ public final class JobInfo<T> {
     dueIn = due < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(due));
     error = facts.optional("error");
     group = facts.optional("group");
+    waitsFor = WaitReason.read(facts);
+    blockedBy = facts.optional("blocked-by");
     maxDeliveries = facts.optional("maxdeliveries").map(Integer::valueOf);
     timeLimit = facts.optional("timelimit").map(Long::valueOf).map(Duration::ofMillis);
     origin = facts.optional("origin");
@@ -102,7 +106,7 @@ public final class JobInfo<T> {
     return error;
   }
 
-  /** The job group, whose jobs are delivered one at a time. */
+  /** The {@linkplain PutOptions#group(String) job group}. */
   public Optional<String> group() {
     return group;
   }
@@ -159,6 +163,16 @@ public final class JobInfo<T> {
     }
   }
 
+  /** Why the group of a ready job delivers nothing; empty if it delivers. */
+  public Optional<WaitReason> waitsFor() {
+    return waitsFor;
+  }
+
+  /** The ID of a job that the group of a ready job waits for. */
+  public Optional<String> blockedBy() {
+    return blockedBy;
+  }
+
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof JobInfo<?> that && components().equals(that.components());
@@ -208,6 +222,10 @@ public final class JobInfo<T> {
         "attempts",
         attempts,
         "finished",
-        finished);
+        finished,
+        "waitsFor",
+        waitsFor,
+        "blockedBy",
+        blockedBy);
   }
 }

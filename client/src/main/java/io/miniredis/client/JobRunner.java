@@ -267,8 +267,8 @@ final class JobRunner {
 
   /** Reports a failure. The result is whether the job has died of it. */
   private CompletableFuture<Boolean> failed(LeasedJob job, Throwable failure) {
-    if (verdict(failure) instanceof PauseQueueException pause && pause.delay().toMillis() > 0) {
-      pauseQueue(job, pause);
+    if (verdict(failure) instanceof RetryLaterException later && later.delay().toMillis() > 0) {
+      pauseIfAsked(job, later);
     }
     if (job.lost) {
       LOG.debug("{} failed after its lease was lost", job, failure);
@@ -314,9 +314,21 @@ final class JobRunner {
     return died;
   }
 
-  private void pauseQueue(LeasedJob job, PauseQueueException pause) {
-    options.warnings().warn(job + " pauses its queue: " + pause.getMessage(), null);
-    Request<String> request = QueueCommands.pause(job.raw.key(), pause.delay());
+  private void pauseIfAsked(LeasedJob job, RetryLaterException later) {
+    String group = job.raw.group();
+    if (later instanceof PauseQueueException) {
+      pause(job, null, later);
+    } else if (later instanceof PauseGroupException && group != null) {
+      pause(job, group, later);
+    } else if (later instanceof PauseGroupException) {
+      options.warnings().warn(job + " has no job group to pause: " + later.getMessage(), null);
+    }
+  }
+
+  private void pause(LeasedJob job, @Nullable String group, RetryLaterException later) {
+    String paused = group == null ? "its queue" : "job group " + group;
+    options.warnings().warn(job + " pauses " + paused + ": " + later.getMessage(), null);
+    Request<String> request = QueueCommands.pause(job.raw.key(), group, later.delay());
     unacknowledged.add(request);
     link.send(request)
         .whenComplete(
@@ -325,7 +337,7 @@ final class JobRunner {
               if (problem != null) {
                 options
                     .warnings()
-                    .warn("cannot pause queue " + job.queue + ": " + problem.getMessage(), null);
+                    .warn(job + " cannot pause " + paused + ": " + problem.getMessage(), null);
               }
             });
   }

@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the reply of Q.GET with WITHHEADERS as a list of {@link RawJob}, or null. The tree of a
- * {@link ReplyOutput} would cost a busy worker more than its handlers' threads do.
+ * Collects the reply of Q.GET with WITHHEADERS and WITHGROUP as a list of {@link RawJob}, or null.
+ * The tree of a {@link ReplyOutput} would cost a busy worker more than its handlers' threads do.
  */
 final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
   private static final int KEY = 0;
@@ -35,6 +35,7 @@ final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
   private int deliveries;
   private long delivery;
   private long leaseMillis;
+  private int isolation;
   private int headerTexts; // names and values that are still to come
   private String headerName = "";
 
@@ -57,6 +58,10 @@ final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
 
   @Override
   public void set(@Nullable ByteBuffer bytes) {
+    if (field != KEY && field == fields - 1) {
+      endJob(bytes == null ? null : text(bytes));
+      return;
+    }
     if (bytes == null) {
       return;
     }
@@ -97,18 +102,16 @@ final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
       case DELIVERIES -> deliveries = (int) number;
       case DELIVERY -> delivery = number;
       case LEASE -> leaseMillis = number;
-      default -> endJob((int) number);
+      default -> isolation = (int) number;
     }
   }
 
   private void endHeaders(Map<String, String> all) {
     itsHeaders = all;
-    if (++field == fields) {
-      endJob(0);
-    }
+    field++;
   }
 
-  private void endJob(int isolation) {
+  private void endJob(@Nullable String group) {
     jobs.add(
         new RawJob(
             key.array(),
@@ -119,7 +122,8 @@ final class JobsOutput extends CommandOutput<byte[], byte[], @Nullable Object> {
             delivery,
             leaseMillis,
             itsHeaders,
-            isolation));
+            isolation,
+            group));
     field = KEY;
   }
 

@@ -26,6 +26,8 @@ enum Keyword implements ProtocolKeyword {
   PROGRESS("Q.PROGRESS"),
   FOLLOW("Q.FOLLOW"),
   CONSUMERS("Q.CONSUMERS"),
+  GROUPS("Q.GROUPS"),
+  SCAN("Q.SCAN"),
   JOIN("Q.JOIN"),
   SHUTDOWN("Q.SHUTDOWN"),
   PAUSE("Q.PAUSE"),

@@ -7,7 +7,7 @@ import java.time.Duration;
  * is postponed for as long, without using an attempt. Jobs that workers have already fetched still
  * run.
  *
- * <p>To hold back only the job's group, throw a plain {@link RetryLaterException}.
+ * @see PauseGroupException
  */
 public class PauseQueueException extends RetryLaterException {
   private static final long serialVersionUID = 1;

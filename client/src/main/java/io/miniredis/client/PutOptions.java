@@ -210,7 +210,8 @@ public final class PutOptions {
   }
 
   /**
-   * Sets the job group, whose jobs are delivered one at a time and in order. Job groups take turns.
+   * Sets the job group, such as a tenant. Job groups take turns. The jobs of one are delivered in
+   * order and one at a time, unless the queue has another {@link QueueOptions#groupConcurrency()}.
    */
   public PutOptions group(String group) {
     return with(v -> v.group = group);

@@ -4,7 +4,9 @@ import io.lettuce.core.protocol.CommandArgs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the payloads
  */
 public final class QueueAdmin<T> {
+  private static final int PAGE = 1000;
+
   private final SharedConnection link;
   private final byte[] key;
   private final Codec<T> codec;
@@ -54,7 +58,7 @@ public final class QueueAdmin<T> {
    * @param duration at least 1 ms, in whole milliseconds
    */
   public void pause(Duration duration) {
-    Queue.await(link.send(QueueCommands.pause(key, duration)));
+    Queue.await(link.send(QueueCommands.pause(key, null, duration)));
   }
 
   /**
@@ -151,6 +155,83 @@ public final class QueueAdmin<T> {
   public long purge(JobState state) {
     return Queue.await(
         link.send(QueueCommands.number(Keyword.PURGE, arguments().add("STATE").add(state.name()))));
+  }
+
+  /**
+   * Returns the state of a job group; all counts are 0 if it has no jobs.
+   *
+   * @throws NoSuchQueueException if the queue does not exist
+   */
+  public GroupInfo group(String name) {
+    return Queue.await(link.send(new Request<>(Keyword.INFO, ofGroup(name), true, GroupInfo::new)));
+  }
+
+  /**
+   * Returns the job groups that have jobs or are paused, in no order. The stream fetches them in
+   * pages as it is consumed. A group that exists all the while comes at least once, rarely twice.
+   */
+  public Stream<GroupInfo> groups() {
+    return scan(Keyword.GROUPS, null).map(GroupInfo::new);
+  }
+
+  /** Like {@link #groups}, for the IDs of a group's unfinished and dead jobs. */
+  public Stream<String> jobsOfGroup(String name) {
+    return scan(Keyword.SCAN, Objects.requireNonNull(name)).map(Replies::text);
+  }
+
+  private Stream<@Nullable Object> scan(Keyword keyword, @Nullable String group) {
+    return Stream.iterate(
+            Optional.of(page(keyword, "0", group)),
+            Optional::isPresent,
+            last ->
+                last.map(Page::cursor)
+                    .filter(next -> !next.equals("0"))
+                    .map(next -> page(keyword, next, group)))
+        .flatMap(page -> page.orElseThrow().elements.stream());
+  }
+
+  private record Page(String cursor, List<@Nullable Object> elements) {}
+
+  private Page page(Keyword keyword, String cursor, @Nullable String group) {
+    CommandArgs<byte[], byte[]> arguments = arguments().add(cursor).add("COUNT").add(PAGE);
+    if (group != null) {
+      arguments.add("GROUP").add(PendingCalls.key(group));
+    }
+    List<@Nullable Object> reply =
+        Queue.await(link.send(new Request<>(keyword, arguments, true, Replies::list)));
+    return new Page(Replies.text(reply.get(0)), Replies.list(reply.get(1)));
+  }
+
+  /** Like {@link #pause()}, for one job group, which need not have jobs yet. */
+  public void pauseGroup(String name) {
+    Queue.await(link.send(QueueCommands.text(Keyword.PAUSE, ofGroup(name))));
+  }
+
+  /** Like {@link #pause(Duration)}, for one job group. */
+  public void pauseGroup(String name, Duration duration) {
+    Queue.await(link.send(QueueCommands.pause(key, Objects.requireNonNull(name), duration)));
+  }
+
+  /** Ends the pause of a job group. {@link #resume} does not. */
+  public void resumeGroup(String name) {
+    Queue.await(link.send(QueueCommands.text(Keyword.RESUME, ofGroup(name))));
+  }
+
+  /** Removes the ready, delayed and dead jobs of a job group; returns their number. */
+  public long purgeGroup(String name) {
+    return Queue.await(link.send(QueueCommands.number(Keyword.PURGE, ofGroup(name))));
+  }
+
+  /** Removes the jobs of a job group that are in one state; returns their number. */
+  public long purgeGroup(String name, JobState state) {
+    return Queue.await(
+        link.send(
+            QueueCommands.number(Keyword.PURGE, ofGroup(name).add("STATE").add(state.name()))));
+  }
+
+  /** A null name must not select the whole queue. */
+  private CommandArgs<byte[], byte[]> ofGroup(String name) {
+    return QueueCommands.arguments(key, Objects.requireNonNull(name, "the name of the job group"));
   }
 
   /** Like {@link #repeat(String, Duration, Object, RepeatOptions)}, with the default options. */

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Creates the commands for the queue as a whole. */
 final class QueueCommands {
@@ -64,8 +65,15 @@ final class QueueCommands {
         reply -> reply == null ? Optional.empty() : Optional.of(Replies.bytes(reply)));
   }
 
-  static Request<String> pause(byte[] key, Duration duration) {
-    return text(Keyword.PAUSE, Request.arguments().addKey(key).add("FOR").add(duration.toMillis()));
+  /** Pauses a job group, or the queue if that is null. */
+  static Request<String> pause(byte[] key, @Nullable String group, Duration duration) {
+    return text(Keyword.PAUSE, arguments(key, group).add("FOR").add(duration.toMillis()));
+  }
+
+  /** The key, and the option GROUP unless the group is null. */
+  static CommandArgs<byte[], byte[]> arguments(byte[] key, @Nullable String group) {
+    CommandArgs<byte[], byte[]> arguments = Request.arguments().addKey(key);
+    return group == null ? arguments : arguments.add("GROUP").add(PendingCalls.key(group));
   }
 
   static Request<String> shutdown(byte[] key, boolean immediate) {

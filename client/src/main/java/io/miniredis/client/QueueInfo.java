@@ -35,6 +35,11 @@ public final class QueueInfo {
   private final long finished;
   private final boolean throttled;
   private final CrashLoss crashLoses;
+  private final long groups;
+  private final long pausedGroups;
+  private final long heldGroups;
+  private final Optional<WaitReason> waitsFor;
+  private final Optional<String> nextGroup;
 
   QueueInfo(@Nullable Object reply) {
     Facts facts = new Facts(reply);
@@ -63,6 +68,11 @@ public final class QueueInfo {
     waitingJoins = facts.number("waiting-joins");
     finished = facts.number("finished");
     throttled = facts.number("throttled") != 0;
+    groups = facts.number("groups");
+    pausedGroups = facts.number("groups-paused");
+    heldGroups = facts.number("groups-held");
+    waitsFor = WaitReason.read(facts);
+    nextGroup = facts.optional("next-group");
     crashLoses =
         CrashLoss.valueOf(facts.text("crash-loses").toUpperCase(Locale.ROOT).replace('-', '_'));
   }
@@ -112,7 +122,10 @@ public final class QueueInfo {
     return shutDown;
   }
 
-  /** The time since the put of the next job to be delivered; empty if there is none. */
+  /**
+   * The time since the put of the next job to be delivered, or else of the oldest that is held
+   * back; empty if none is ready.
+   */
   public Optional<Duration> nextAge() {
     return nextAge;
   }
@@ -192,6 +205,31 @@ public final class QueueInfo {
     return crashLoses;
   }
 
+  /** The number of job groups that have jobs or are paused. */
+  public long groups() {
+    return groups;
+  }
+
+  /** The number of paused job groups. */
+  public long pausedGroups() {
+    return pausedGroups;
+  }
+
+  /** The number of job groups that a dead job holds: see {@link QueueOptions#strictOrder()}. */
+  public long heldGroups() {
+    return heldGroups;
+  }
+
+  /** Why no ready job can be delivered; empty if one can, or none is ready. */
+  public Optional<WaitReason> waitsFor() {
+    return waitsFor;
+  }
+
+  /** The job group of the oldest ready job, if all wait for their groups. */
+  public Optional<String> nextGroup() {
+    return nextGroup;
+  }
+
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof QueueInfo that && components().equals(that.components());
@@ -259,7 +297,17 @@ public final class QueueInfo {
         "throttled",
         throttled,
         "crashLoses",
-        crashLoses);
+        crashLoses,
+        "groups",
+        groups,
+        "pausedGroups",
+        pausedGroups,
+        "heldGroups",
+        heldGroups,
+        "waitsFor",
+        waitsFor,
+        "nextGroup",
+        nextGroup);
   }
 
   /** A reply of alternating names and values. Unknown names of newer servers are ignored. */

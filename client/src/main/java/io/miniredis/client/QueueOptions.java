@@ -37,6 +37,8 @@ public final class QueueOptions {
           Map.entry("IDLE", "0"),
           Map.entry("RATE", "0"),
           Map.entry("RATEWINDOW", "1000"),
+          Map.entry("GROUPLEASED", "1"),
+          Map.entry("GROUPDEAD", "SKIP"),
           Map.entry("GROUPRATE", "0"),
           Map.entry("GROUPWINDOW", "1000"));
 
@@ -270,6 +272,50 @@ public final class QueueOptions {
   /** Sets the maximum number of jobs that all consumers together hold; 0 for no limit. */
   public QueueOptions maxLeased(int maxLeased) {
     return with("MAXLEASED", maxLeased);
+  }
+
+  /**
+   * The maximum number of jobs of one {@linkplain PutOptions#group(String) job group} that all
+   * consumers together hold; default 1.
+   */
+  public int groupConcurrency() {
+    return (int) number("GROUPLEASED");
+  }
+
+  /**
+   * Sets the {@linkplain #groupConcurrency() limit for each job group}. With 1, the jobs of a group
+   * run in order, and one that fails is retried before the next. With any other value a failed job
+   * holds up nothing. Groups take turns in any case.
+   *
+   * @param jobs 0 for no limit: a lone group uses all workers, and shares them fairly with others
+   * @throws IllegalArgumentException if it is not 1, and {@link #strictOrder()} is set
+   */
+  public QueueOptions groupConcurrency(int jobs) {
+    return with("GROUPLEASED", jobs).checkOrder();
+  }
+
+  /** Whether a dead job holds up its job group; default false: the group goes on without it. */
+  public boolean strictOrder() {
+    return value("GROUPDEAD").equalsIgnoreCase("HOLD");
+  }
+
+  /**
+   * Sets whether a dead job holds up its job group until it is retried, and then runs first, or is
+   * removed. Such a job does not move to the {@linkplain #deadLetter() dead-letter queue}. {@link
+   * #deadAge()} and {@link #maxDead()} still remove it.
+   *
+   * @throws IllegalArgumentException if true, and {@link #groupConcurrency()} is not 1
+   */
+  public QueueOptions strictOrder(boolean strict) {
+    return with("GROUPDEAD", strict ? "HOLD" : "SKIP").checkOrder();
+  }
+
+  private QueueOptions checkOrder() {
+    if (strictOrder() && groupConcurrency() != 1) {
+      throw new IllegalArgumentException(
+          "strict order needs a group concurrency of 1, was " + groupConcurrency());
+    }
+    return this;
   }
 
   /** The time for which dead jobs are kept; default 0. */

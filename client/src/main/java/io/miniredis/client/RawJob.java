@@ -1,6 +1,7 @@
 package io.miniredis.client;
 
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A delivered job with its encoded payload.
@@ -22,7 +23,8 @@ record RawJob(
     long delivery,
     long leaseMillis,
     Map<String, String> headers,
-    int isolation) {
+    int isolation,
+    @Nullable String group) {
   /** Whether the job was done at its delivery, so that it can be neither failed nor released. */
   boolean isAtMostOnce() {
     return delivery == 0;
@@ -30,7 +32,7 @@ record RawJob(
 
   <T> Job<T> decode(Codec<T> codec) {
     try {
-      return new Job<>(queue, id, codec.decode(payload), deliveries, delivery, headers);
+      return new Job<>(queue, id, codec.decode(payload), deliveries, delivery, headers, group);
     } catch (Exception e) {
       throw new QueueCodecException(
           "cannot decode job " + id + " of queue " + queue + ": " + e.getMessage(), e);

@@ -4,10 +4,11 @@ import java.time.Duration;
 
 /**
  * Thrown by a handler to postpone its job. That is no failure and uses no attempt, so a job can be
- * postponed any number of times. The other jobs of its job group wait for it. It also counts as the
- * cause of another exception.
+ * postponed any number of times. In an ordered job group, the other jobs wait for it. It also
+ * counts as the cause of another exception.
  *
  * @see PauseQueueException
+ * @see PauseGroupException
  */
 public class RetryLaterException extends RuntimeException {
   private static final long serialVersionUID = 1;

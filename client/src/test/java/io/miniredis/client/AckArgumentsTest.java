@@ -15,7 +15,7 @@ class AckArgumentsTest {
 
   private static LeasedJob job(String id, long delivery) {
     return new LeasedJob(
-        new RawJob(KEY, "q", id, new byte[0], 1, delivery, 30_000, Map.of(), 0), 0);
+        new RawJob(KEY, "q", id, new byte[0], 1, delivery, 30_000, Map.of(), 0, null), 0);
   }
 
   private static String encoded(CommandArgs<byte[], byte[]> arguments) {

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 class AckBatcherTest {
   private static LeasedJob job(String id, long delivery) {
     return new LeasedJob(
-        new RawJob(new byte[] {'q'}, "q", id, new byte[0], 1, delivery, 30_000, Map.of(), 0), 0);
+        new RawJob(new byte[] {'q'}, "q", id, new byte[0], 1, delivery, 30_000, Map.of(), 0, null),
+        0);
   }
 
   private static List<List<LeasedJob>> retries(String refused, LeasedJob... batch) {

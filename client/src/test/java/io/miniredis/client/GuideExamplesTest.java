@@ -50,6 +50,22 @@ class GuideExamplesTest {
   }
 
   @Test
+  void aTenantIsLimitedPausedAndPurged() throws Exception {
+    try (TestServer server = new TestServer();
+        MiniRedisQueues queues = server.connect()) {
+      Queue<String> emails = queues.queue("emails", Codec.string());
+      emails.createOrAlter(QueueOptions.defaults().groupConcurrency(3));
+      emails.put("to: you", PutOptions.defaults().group("acme"));
+      GroupInfo acme = emails.admin().group("acme"); // its counts, and why it waits
+      emails.admin().pauseGroup("acme", Duration.ofMinutes(1));
+      emails.admin().purgeGroup("acme");
+      assertThat(acme.ready()).isOne();
+      assertThat(emails.admin().group("acme").ready()).isZero();
+      assertThat(emails.admin().group("acme").resumesIn()).contains(Duration.ofMinutes(1));
+    }
+  }
+
+  @Test
   void aWorkerSendsEmails() throws Exception {
     try (TestServer server = new TestServer();
         MiniRedisQueues queues = server.connect()) {

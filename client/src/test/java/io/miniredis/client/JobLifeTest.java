@@ -306,7 +306,7 @@ class JobLifeTest {
     restart();
     assertThat(takeAll()).isEmpty();
     server.clock.advance(SECOND);
-    Await.until("the delay to end", () -> queue.admin().info().delayed() == 0);
+    Await.until("the wait to end", () -> queue.admin().group("a").waitsFor().isEmpty());
     assertThat(takeAll()).containsExactly("a3", "a4");
   }
 

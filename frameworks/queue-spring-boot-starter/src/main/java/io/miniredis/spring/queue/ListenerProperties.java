@@ -38,6 +38,8 @@ public record ListenerProperties(
     @Nullable String rateLimit,
     @Nullable String groupRateLimit,
     @Nullable Integer maxLeased,
+    @Nullable Integer groupConcurrency,
+    @Nullable Boolean strictOrder,
     @Nullable Duration dedup,
     @Nullable Long maxSize,
     @Nullable Duration results,
@@ -100,6 +102,8 @@ public record ListenerProperties(
     options = with(options, maxDead, QueueOptions::maxDead);
     options = with(options, order, QueueOptions::order);
     options = with(options, maxLeased, QueueOptions::maxLeased);
+    options = with(options, groupConcurrency, QueueOptions::groupConcurrency);
+    options = with(options, strictOrder, QueueOptions::strictOrder);
     options = with(options, dedup, QueueOptions::dedup);
     options = with(options, maxSize, QueueOptions::maxSize);
     options = with(options, results, QueueOptions::results);

@@ -104,6 +104,17 @@ public @interface QueueListener {
   /** The maximum number of jobs that all instances together hold. */
   String maxLeased() default "";
 
+  /**
+   * The maximum number of jobs of one job group that all instances together hold: 1 keeps their
+   * order, and 0 is fairness without a limit. The default is 1.
+   */
+  String groupConcurrency() default "";
+
+  /**
+   * Whether a dead job holds up its job group until it is retried or removed. The default is false.
+   */
+  String strictOrder() default "";
+
   /** The time for which a put with the ID of an earlier job adds nothing. */
   String dedup() default "";
 

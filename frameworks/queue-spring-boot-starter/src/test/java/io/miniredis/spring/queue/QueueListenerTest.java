@@ -30,6 +30,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -232,6 +233,7 @@ class QueueListenerTest {
         rateLimit = "100/5m",
         groupRateLimit = "7/h",
         maxLeased = "8",
+        groupConcurrency = "3",
         dedup = "9m",
         maxSize = "11",
         results = "12h",
@@ -260,6 +262,7 @@ class QueueListenerTest {
                       .rateLimit(100, Duration.ofMinutes(5))
                       .groupRateLimit(7, Duration.ofHours(1))
                       .maxLeased(8)
+                      .groupConcurrency(3)
                       .dedup(Duration.ofMinutes(9))
                       .maxSize(11)
                       .results(Duration.ofHours(12))
@@ -271,6 +274,35 @@ class QueueListenerTest {
               assertThat(jobs(context).put("all", "", PutOptions.defaults().priority(1)))
                   .isPresent();
             });
+  }
+
+  static class Orders {
+    final CompletableFuture<Optional<String>> group = new CompletableFuture<>();
+
+    @QueueListener(value = "orders", strictOrder = "true")
+    void work(Job<String> job) {
+      group.complete(job.group());
+    }
+  }
+
+  @Test
+  void aListenerKnowsItsGroupAndMayAskForStrictOrder() {
+    application
+        .withBean(Orders.class)
+        .run(
+            context -> {
+              jobs(context).put("orders", "created", PutOptions.defaults().group("order-7"));
+              assertThat(context.getBean(Orders.class).group.get()).contains("order-7");
+              assertThat(admin(context, "orders").info().options().strictOrder()).isTrue();
+            });
+    application
+        .withBean(Orders.class)
+        .withPropertyValues("mini-redis.queue.listeners.orders.group-concurrency=3")
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasStackTraceContaining("strict order needs a group concurrency of 1, was 3"));
   }
 
   @Test

@@ -1,0 +1,29 @@
+package io.miniredis.client;
+
+import java.util.Locale;
+import java.util.Optional;
+
+/** Why a queue or a job group delivers no job. */
+public enum WaitReason {
+  /** It is paused. */
+  PAUSE,
+  /** A dead job holds the group, in a queue with {@link QueueOptions#strictOrder()}. */
+  DEAD,
+  /** It has reached {@link QueueOptions#maxLeased()} or {@link QueueOptions#groupConcurrency()}. */
+  LEASE,
+  /** The job whose turn it is in an ordered group has failed, or was postponed. */
+  RETRY,
+  /** It has reached its rate limit. */
+  RATE,
+  /**
+   * The next job of the queue has lost a lease, and is {@linkplain QueueOptions#isolate() kept
+   * apart}.
+   */
+  ISOLATION,
+  /** All ready jobs of the queue wait for their groups. */
+  GROUP;
+
+  static Optional<WaitReason> read(QueueInfo.Facts facts) {
+    return facts.optional("waits-for").map(word -> valueOf(word.toUpperCase(Locale.ROOT)));
+  }
+}
