@@ -2,7 +2,7 @@ package io.miniredis.server.value.queue;
 
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.Slice;
-import io.miniredis.server.value.queue.GroupMember.Place;
+import io.miniredis.server.value.queue.JobMembership.Place;
 import io.miniredis.server.value.table.PackedRecord;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +18,7 @@ final class JobDetails {
   byte @Nullable [] error;
 
   @Nullable JobExpiry expiry;
-  @Nullable GroupMember member;
+  @Nullable JobMembership member;
   @Nullable JobOrigin origin;
   @Nullable JobProgress progress;
 
@@ -44,7 +44,7 @@ final class JobDetails {
         + (attempts == null ? 0 : PackedRecord.heapBytes(attempts))
         + (headers == null ? 0 : PackedRecord.heapBytes(headers))
         + (expiry == null ? 0 : JobExpiry.BYTES)
-        + (member == null ? 0 : GroupMember.BYTES)
+        + (member == null ? 0 : JobMembership.BYTES)
         + (limits.isEmpty() ? 0 : JobLimits.BYTES)
         + (o == null
             ? 0
@@ -80,7 +80,7 @@ final class JobDetails {
       image.attribute(JobAttribute.ATTEMPTS, Slice.of(attempts));
     }
 
-    GroupMember m = member;
+    JobMembership m = member;
     if (m != null) {
       boolean waits = job.isWaiting() && m.place != Place.OFFERED && m.place != Place.RETRYING;
       image.attribute(

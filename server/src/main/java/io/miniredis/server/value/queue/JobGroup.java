@@ -1,7 +1,7 @@
 package io.miniredis.server.value.queue;
 
 import io.miniredis.server.value.bytes.Slice;
-import io.miniredis.server.value.queue.GroupMember.Place;
+import io.miniredis.server.value.queue.JobMembership.Place;
 import io.miniredis.server.value.table.PackedRecord;
 import io.miniredis.server.value.table.RecordTable;
 import java.util.function.Consumer;
@@ -26,8 +26,8 @@ public final class JobGroup extends RecordTable.Holder {
   long accountedBytes;
 
   // Two rings hold all members. A job that can block the group is first in its ring.
-  private @Nullable GroupMember active; // leased jobs, then retrying ones
-  private @Nullable GroupMember others; // dead jobs, then the rest
+  private @Nullable JobMembership active; // leased jobs, then retrying ones
+  private @Nullable JobMembership others; // dead jobs, then the rest
 
   private int ready;
   private int scheduled;
@@ -89,7 +89,7 @@ public final class JobGroup extends RecordTable.Holder {
   /** A job that the group waits for; null if it does not wait for a job. */
   public @Nullable QueueJob blocker(QueueOptions options) {
     WaitReason reason = waitsFor(options);
-    GroupMember first =
+    JobMembership first =
         reason == WaitReason.DEAD
             ? others
             : reason == WaitReason.LEASE || reason == WaitReason.RETRY ? active : null;
@@ -141,18 +141,18 @@ public final class JobGroup extends RecordTable.Holder {
     forEach(others, visitor);
   }
 
-  private static void forEach(@Nullable GroupMember first, Consumer<QueueJob> visitor) {
-    for (GroupMember m = first; m != null; m = m.next == first ? null : m.next) {
+  private static void forEach(@Nullable JobMembership first, Consumer<QueueJob> visitor) {
+    for (JobMembership m = first; m != null; m = m.next == first ? null : m.next) {
       if (m.place != Place.NONE) {
         visitor.accept(m.job);
       }
     }
   }
 
-  void add(GroupMember member) {
+  void add(JobMembership member) {
     count(member.place, 1);
     boolean isActive = member.place == Place.LEASED || member.place == Place.RETRYING;
-    GroupMember first = isActive ? active : others;
+    JobMembership first = isActive ? active : others;
     if (first != null) {
       member.next = first;
       member.previous = first.previous;
@@ -165,9 +165,9 @@ public final class JobGroup extends RecordTable.Holder {
     }
   }
 
-  void remove(GroupMember member) {
+  void remove(JobMembership member) {
     count(member.place, -1);
-    GroupMember next = member.next == member ? null : member.next;
+    JobMembership next = member.next == member ? null : member.next;
     active = active == member ? next : active;
     others = others == member ? next : others;
     member.previous.next = member.next;

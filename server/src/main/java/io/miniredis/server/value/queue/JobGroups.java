@@ -2,7 +2,7 @@ package io.miniredis.server.value.queue;
 
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
-import io.miniredis.server.value.queue.GroupMember.Place;
+import io.miniredis.server.value.queue.JobMembership.Place;
 import io.miniredis.server.value.table.PackedRecord;
 import io.miniredis.server.value.table.RecordTable;
 import io.miniredis.server.value.table.TableSnapshotIterator;
@@ -95,14 +95,14 @@ final class JobGroups {
   // ---- members
 
   /** Removes a job, which is in no list of ready jobs, from its group. */
-  void leave(GroupMember member) {
+  void leave(JobMembership member) {
     move(member, Place.NONE);
     member.group.remove(member);
     settle(member.group, null);
   }
 
   /** Counts a job at another place. The caller settles the group. */
-  void move(GroupMember member, Place place) {
+  void move(JobMembership member, Place place) {
     JobGroup group = member.group;
     withDead -= Math.min(1, group.count(JobState.DEAD));
     group.remove(member);
@@ -112,7 +112,7 @@ final class JobGroups {
   }
 
   /** Whether it is, or has been until now, the turn of a job. */
-  boolean hasTurn(GroupMember member) {
+  boolean hasTurn(JobMembership member) {
     return switch (member.place) {
       case HEIR, OFFERED, RETRYING, LEASED -> true;
       case DEAD -> jobs.options().holdsGroups();
@@ -122,7 +122,7 @@ final class JobGroups {
   }
 
   /** Whether a job in line waits for no other job of its group, but for the end of a pause, say. */
-  private boolean isNext(GroupMember member) {
+  private boolean isNext(JobMembership member) {
     JobGroup group = member.group;
     JobLine suspects = group.suspects();
     JobLine line = suspects == null || suspects.isEmpty() ? group.line : suspects;
@@ -133,7 +133,7 @@ final class JobGroups {
   }
 
   /** Takes a ready job out of its line. The caller places it anew, or removes it. */
-  void unlink(GroupMember member) {
+  void unlink(JobMembership member) {
     JobGroup group = member.group;
     if (member.place == Place.OFFERED) {
       group.lineOf(member.job).offered = null;
@@ -149,7 +149,7 @@ final class JobGroups {
    *
    * @param isNext whether it goes before the other jobs of its group in any case
    */
-  void ready(GroupMember member, boolean isNext) {
+  void ready(JobMembership member, boolean isNext) {
     boolean first = isNext || (jobs.options().ordersGroups() && hasTurn(member));
     JobLine line = member.group.lineOf(member.job);
     if (first || lineOrder() == QueueOrder.LIFO) {
@@ -160,7 +160,7 @@ final class JobGroups {
   }
 
   /** Adds a job that is in the queue's list of ready jobs. It stays there if it is its turn. */
-  void adopt(GroupMember member) {
+  void adopt(JobMembership member) {
     JobGroup group = member.group;
     if (group.count(JobState.READY) == 0 && group.waitsFor(jobs.options()) == null) {
       group.lineOf(member.job).offered = member.job;
@@ -173,7 +173,7 @@ final class JobGroups {
   }
 
   /** Notes that a job is delayed, leased or dead now. */
-  void placed(GroupMember member) {
+  void placed(JobMembership member) {
     QueueJob job = member.job;
     boolean retries = (job.deliveries > 0 || job.throttled) && hasTurn(member);
     move(member, placeOf(job, retries));
@@ -190,7 +190,7 @@ final class JobGroups {
   }
 
   /** Changes the priority of a job in line. It keeps its position in an ordered group. */
-  void prioritize(GroupMember member, QueueJob.Prioritized job, long priority) {
+  void prioritize(JobMembership member, QueueJob.Prioritized job, long priority) {
     JobGroup group = member.group;
     group.lineOf(job).prioritize(job, priority);
     settle(group, null);
@@ -202,14 +202,14 @@ final class JobGroups {
     return jobs.options().ordersGroups() ? QueueOrder.FIFO : jobs.order();
   }
 
-  private void enqueue(GroupMember member, JobLine line, boolean isNext) {
+  private void enqueue(JobMembership member, JobLine line, boolean isNext) {
     line.add(member.job, isNext && lineOrder() != QueueOrder.LIFO);
     move(member, Place.IN_LINE);
   }
 
   private void withdraw(JobLine line) {
     QueueJob offered = line.offered;
-    GroupMember member = offered == null ? null : offered.member();
+    JobMembership member = offered == null ? null : offered.member();
     if (member != null) {
       jobs.unlink(member.job);
       enqueue(member, line, true);
@@ -258,7 +258,7 @@ final class JobGroups {
             && next.priority() < offered.priority())) {
       withdraw(line);
     }
-    GroupMember member = open && line.offered == null && next != null ? next.member() : null;
+    JobMembership member = open && line.offered == null && next != null ? next.member() : null;
     if (member != null) {
       jobs.beforeChange(member.job);
       line.remove(member.job);
@@ -389,7 +389,7 @@ final class JobGroups {
   }
 
   /** Adds a job as it was shown. A ready one is in the queue's list so far. */
-  void restore(GroupMember member, boolean hasTurn) {
+  void restore(JobMembership member, boolean hasTurn) {
     QueueJob job = member.job;
     if (job.state != JobState.READY) {
       move(member, placeOf(job, hasTurn));

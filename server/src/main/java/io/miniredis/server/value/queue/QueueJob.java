@@ -208,21 +208,21 @@ public class QueueJob extends QueueNode {
   }
 
   /** The membership in its group, or null. */
-  final @Nullable GroupMember member() {
+  final @Nullable JobMembership member() {
     JobDetails d = details;
     return d == null ? null : d.member;
   }
 
   /** The group, or null. */
   public final @Nullable JobGroup group() {
-    GroupMember member = member();
+    JobMembership member = member();
     return member == null ? null : member.group;
   }
 
   /** Whether the job is ready, but its group does not offer it yet. */
   final boolean waitsForGroup() {
-    GroupMember member = member();
-    return member != null && member.place == GroupMember.Place.IN_LINE;
+    JobMembership member = member();
+    return member != null && member.place == JobMembership.Place.IN_LINE;
   }
 
   /** Points {@code into} at the name of the group; null if there is none. */

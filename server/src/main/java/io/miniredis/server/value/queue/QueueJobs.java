@@ -325,9 +325,9 @@ final class QueueJobs {
     if (job.member() == null) {
       changeGroup(job, group);
     }
-    GroupMember member = job.member();
+    JobMembership member = job.member();
     if (member != null && isInGroup(job, group)) {
-      groups().move(member, GroupMember.Place.HEIR);
+      groups().move(member, JobMembership.Place.HEIR);
     }
   }
 
@@ -411,7 +411,7 @@ final class QueueJobs {
   /** See {@link QueueValue#replace}. */
   void replace(QueueJob job, Slice payload, long priority, long due, long now) {
     payload(job, payload);
-    GroupMember member = job.member();
+    JobMembership member = job.member();
     if (member != null && job.waitsForGroup() && due == 0) {
       if (job instanceof QueueJob.Prioritized p && priority != p.priority) {
         groups().prioritize(member, p, priority);
@@ -427,7 +427,7 @@ final class QueueJobs {
 
   /** As {@link #place}; a job that has the turn in an ordered group keeps it during its delay. */
   void placeInTurn(QueueJob job, long due, long now) {
-    GroupMember member = job.member();
+    JobMembership member = job.member();
     job.throttled |=
         due != 0
             && job.deliveries == 0
@@ -705,7 +705,7 @@ final class QueueJobs {
     if (moves) {
       unlink(job);
     }
-    GroupMember member = changeGroup(job, name);
+    JobMembership member = changeGroup(job, name);
     if (moves) {
       groups().ready(member, false);
     } else if (hasPlace && restoring) {
@@ -723,24 +723,24 @@ final class QueueJobs {
   }
 
   /** Makes a job a member of a group, in which it has no place yet. */
-  private GroupMember changeGroup(QueueJob job, Slice name) {
+  private JobMembership changeGroup(QueueJob job, Slice name) {
     beforeChange(job);
     leaveGroup(job);
-    GroupMember member = new GroupMember(groups().named(name), job);
+    JobMembership member = new JobMembership(groups().named(name), job);
     member.group.add(member);
     details(job, details -> details.member = member);
     return member;
   }
 
   private void leaveGroup(QueueJob job) {
-    GroupMember member = job.member();
+    JobMembership member = job.member();
     if (member != null) {
       groups().leave(member);
     }
   }
 
   private void placedInGroup(QueueJob job) {
-    GroupMember member = job.member();
+    JobMembership member = job.member();
     if (member != null) {
       groups().placed(member);
     }
@@ -799,7 +799,7 @@ final class QueueJobs {
   /** Removes a job from its list. */
   void unlink(QueueJob job) {
     beforeChange(job);
-    GroupMember member = job.member();
+    JobMembership member = job.member();
     if (member != null) {
       groups().unlink(member);
     }
@@ -821,7 +821,7 @@ final class QueueJobs {
     state(job, JobState.READY);
     lastReady = now > 0 ? now : lastReady;
     job.due = (now > 0 ? now : Math.min(job.putAt(), lastReady)) * NUMBERS_PER_MILLI;
-    GroupMember member = job.member();
+    JobMembership member = job.member();
     if (member == null) {
       append(job);
     } else {
@@ -879,7 +879,7 @@ final class QueueJobs {
   void readyFirst(QueueJob job) {
     state(job, JobState.READY);
     job.due = Math.min(job.putAt(), lastReady) * NUMBERS_PER_MILLI;
-    GroupMember member = job.member();
+    JobMembership member = job.member();
     if (member != null) {
       groups().ready(member, groups().hasTurn(member));
       if (job.waitsForGroup()) {

@@ -1,7 +1,7 @@
 package io.miniredis.server.value.queue;
 
 /** The membership of a job in a group. The members of a group are linked in rings. */
-final class GroupMember {
+final class JobMembership {
   static final int BYTES = 32;
 
   /** Where a job is, as its group sees it. */
@@ -25,10 +25,10 @@ final class GroupMember {
   final JobGroup group;
   final QueueJob job;
   Place place = Place.NONE;
-  GroupMember previous = this;
-  GroupMember next = this;
+  JobMembership previous = this;
+  JobMembership next = this;
 
-  GroupMember(JobGroup group, QueueJob job) {
+  JobMembership(JobGroup group, QueueJob job) {
     this.group = group;
     this.job = job;
   }
