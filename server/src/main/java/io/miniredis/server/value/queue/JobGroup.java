@@ -110,6 +110,11 @@ public final class JobGroup extends RecordTable.Holder {
     return a == null || (b != null && b.putAt() < a.putAt()) ? b : a;
   }
 
+  /** Whether the group has something that it waits for under some options. */
+  boolean mayWait() {
+    return active != null || dead > 0 || hold != null || suspects != null;
+  }
+
   /** Whether no job of the group has a turn that is not over. */
   boolean isIdle() {
     return active == null;

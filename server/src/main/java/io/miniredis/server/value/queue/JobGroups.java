@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,15 +35,15 @@ final class JobGroups {
   private static final int BACKLOG_ENTRY_BYTES = 40;
   private static final Comparator<RecordTable.Holder> BY_NAME =
       (a, b) -> Arrays.compareUnsigned(a.record, b.record);
+  private static final Comparator<JobGroup> BY_BACKLOG =
+      Comparator.<JobGroup>comparingLong(group -> group.backlogSince).thenComparing(BY_NAME);
 
   private final QueueJobs jobs;
   private final RecordTable byName = new RecordTable();
   private final RecordTable holds = new RecordTable();
 
   /** The groups that have jobs in line; first the one whose job was put first. */
-  private final TreeSet<JobGroup> backlog =
-      new TreeSet<>(
-          Comparator.<JobGroup>comparingLong(group -> group.backlogSince).thenComparing(BY_NAME));
+  private final TreeSet<JobGroup> backlog = new TreeSet<>(BY_BACKLOG);
 
   private long bytes = OBJECT_BYTES;
   private int paused;
@@ -289,26 +290,40 @@ final class JobGroups {
     table.removeAt(table.locate(record, at, length, Hashing.hash(record, at, length)));
   }
 
-  /**
-   * Applies changed options to all groups.
-   *
-   * @param endsThrottling whether the rate limit has changed
-   */
-  void settleAll(boolean endsThrottling) {
-    List<JobGroup> all = new ArrayList<>(backlog); // these may make offers, so in a fixed order
-    byName.forEach(
-        each -> {
-          if (each instanceof JobGroup group && group.backlogSince == JobGroup.NO_BACKLOG) {
-            all.add(group);
-          }
-        });
-    for (JobGroup group : all) {
-      if (endsThrottling && group.hold != null) {
+  /** Applies the present options to the groups for which they differ from the former ones. */
+  void optionsChanged(QueueOptions former) {
+    QueueOptions now = jobs.options();
+    Predicate<QueueOption> differs = option -> former.value(option) != now.value(option);
+    boolean rate = differs.test(QueueOption.GROUPRATE) || differs.test(QueueOption.GROUPWINDOW);
+    if (!rate && !differs.test(QueueOption.GROUPLEASED) && !differs.test(QueueOption.GROUPDEAD)) {
+      return;
+    }
+    boolean prioritizes = former.ordersGroups() && lineOrder() == QueueOrder.PRIORITY;
+    List<JobGroup> affected = select(group -> prioritizes || group.mayWait());
+    affected.sort(BY_BACKLOG); // the order of their offers is the same on a replica
+    for (JobGroup group : affected) {
+      if (rate && group.hold != null) {
         throttle(group, 0);
       } else {
         settle(group, null);
       }
     }
+  }
+
+  /** Settles the groups after a restore. */
+  void settleAll() {
+    select(group -> true).forEach(group -> settle(group, null));
+  }
+
+  private List<JobGroup> select(Predicate<JobGroup> filter) {
+    List<JobGroup> selected = new ArrayList<>();
+    byName.forEach(
+        each -> {
+          if (each instanceof JobGroup group && filter.test(group)) {
+            selected.add(group);
+          }
+        });
+    return selected;
   }
 
   // ---- pauses and rate limits

@@ -9,7 +9,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,11 +59,8 @@ final class QueueJobs {
   void options(QueueOptions changed) {
     QueueOptions former = options;
     options = changed;
-    Predicate<QueueOption> differs = option -> former.value(option) != changed.value(option);
-    boolean rate = differs.test(QueueOption.GROUPRATE) || differs.test(QueueOption.GROUPWINDOW);
-    if (groups != null
-        && (rate || differs.test(QueueOption.GROUPLEASED) || differs.test(QueueOption.GROUPDEAD))) {
-      groups.settleAll(rate);
+    if (groups != null) {
+      groups.optionsChanged(former);
     }
   }
 
@@ -944,7 +940,7 @@ final class QueueJobs {
   void endRestore() {
     restoring = false;
     if (groups != null) {
-      groups.settleAll(false);
+      groups.settleAll();
     }
   }
 

@@ -184,6 +184,15 @@ class QueueGroupTest extends QueueTestBase {
   }
 
   @Test
+  void prioritiesApplyAtOnceWhenAGroupIsNoLongerOrdered() {
+    send("Q.CREATE q ORDER PRIORITY");
+    put("anna", "a1");
+    send("Q.PUT q urgent GROUP anna PRIORITY -1");
+    send("Q.ALTER q GROUPLEASED 0");
+    assertThat(get(9)).isEqualTo("urgent a1");
+  }
+
+  @Test
   void anIsolatedJobHoldsUpOnlyAnOrderedGroup() {
     send("Q.CREATE q GROUPLEASED 0 LEASE 100");
     put("anna", "a1", "a2");
