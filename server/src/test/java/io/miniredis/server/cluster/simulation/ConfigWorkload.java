@@ -45,8 +45,11 @@ final class ConfigWorkload {
 
   /** Begins one random change. */
   void step() {
-    SimulatedNode node = simulation.anyOf(simulation.members());
-    if (simulation.oneIn(3)) {
+    step(simulation.anyOf(simulation.members()));
+  }
+
+  void step(SimulatedNode node) {
+    if (simulation.oneIn(4)) {
       changeSetting(node);
     } else if (valid.isEmpty() || simulation.random.nextBoolean()) {
       addPassword(node);
@@ -143,12 +146,35 @@ final class ConfigWorkload {
 
   /** Without a fault, a password can be replaced on any node. */
   void replacePassword() {
-    for (String rules : List.of("on ~* +@all >old", ">new <old")) {
-      String reply = simulation.anyOf(simulation.members()).call("ACL SETUSER app " + rules);
-      simulation.require(reply.equals(OK), () -> "ACL SETUSER still fails with " + reply);
-    }
+    change(simulation.anyOf(simulation.members()), "on ~* +@all >old");
+    change(simulation.anyOf(simulation.members()), ">new <old");
     valid.add("new");
     revoked.add("old");
+  }
+
+  /** A shard that misses a revocation accepts the password, but later ends those connections. */
+  void revokeWithout(SimulatedGroup shard, SimulatedNode home) {
+    change(home, "on ~* +@all >missed");
+    Runnable heal = simulation.isolate(shard);
+    simulation.runFor(50);
+    change(home, "<missed");
+    revoked.add("missed");
+    List<SimulatedClient> intruders =
+        simulation.members(shard).stream().map(SimulatedNode::connect).toList();
+    for (SimulatedClient intruder : intruders) {
+      if (!intruder.call("AUTH app missed").equals(OK)) {
+        intruder.disconnect();
+      }
+    }
+    heal.run();
+    simulation.runUntil(
+        "whoever has used a revoked password is disconnected",
+        () -> intruders.stream().noneMatch(SimulatedClient::isOpen));
+  }
+
+  private void change(SimulatedNode node, String rules) {
+    String reply = node.call("ACL SETUSER app " + rules);
+    simulation.require(reply.equals(OK), () -> "ACL SETUSER still fails with " + reply);
   }
 
   /** Checks that every member has all changes that were confirmed. */

@@ -35,6 +35,8 @@ final class DataWorkload {
   private final List<SimulatedClient> subscribers = new ArrayList<>();
   private final Map<String, Key> created = new LinkedHashMap<>();
   private final Map<String, Key> deleted = new LinkedHashMap<>();
+  private final List<String> imported = new ArrayList<>();
+  private final boolean followsElections;
   private int lastToken = 1000;
   private boolean hasLease;
 
@@ -49,6 +51,14 @@ final class DataWorkload {
       keys.add(new Key(name, slot(name), database, new KeyHistory(simulation, name)));
     }
     queue = keys.getFirst();
+    followsElections = simulation.oneIn(2);
+  }
+
+  /** Gives a member a file, which its group must begin with. No operator moves the key's slot. */
+  void addFile(SimulatedNode member) {
+    String key = simulation.keyOf(member.group, "imported");
+    member.restartWithFile(key, "1");
+    imported.add(key);
   }
 
   static int slot(String key) {
@@ -126,7 +136,7 @@ final class DataWorkload {
   private void readAroundWrite(Key key, SimulatedNode node) {
     Runnable read = () -> read(key, node, /* onReplica= */ true, () -> {});
     read.run();
-    append(key, read);
+    simulation.after(simulation.random.nextInt(10), () -> append(key, read));
   }
 
   private void appended(Key key, String token, int before, String reply) {
@@ -242,11 +252,17 @@ final class DataWorkload {
 
   // ---- routing
 
-  /** Mostly a node that claims the key, which may be a deposed leader. */
+  /**
+   * Mostly a node that claims the key. If clients follow elections, a deposed leader is idle, and
+   * nothing tells it apart from a current one but the log's answer to a read.
+   */
   private SimulatedNode target(Key key) {
     List<SimulatedNode> claimants = claimants(key);
-    return simulation.anyOf(
-        claimants.isEmpty() || simulation.oneIn(5) ? simulation.nodes : claimants);
+    if (claimants.isEmpty() || simulation.oneIn(followsElections ? 20 : 5)) {
+      return simulation.anyOf(simulation.nodes);
+    }
+    SimulatedNode claimant = simulation.anyOf(claimants);
+    return followsElections ? simulation.leader(claimant.group) : claimant;
   }
 
   private List<SimulatedNode> claimants(Key key) {
@@ -259,6 +275,15 @@ final class DataWorkload {
         .map(node -> node.group)
         .findFirst()
         .orElseGet(() -> simulation.anyOf(simulation.groups));
+  }
+
+  /** The leader that has a slot, while there is no fault. */
+  SimulatedNode leaderOf(int slot) {
+    return simulation.groups.stream()
+        .map(simulation::leader)
+        .filter(leader -> leader.serves(slot))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("no leader serves the slot " + slot));
   }
 
   private String prelude(Key key, boolean onReplica) {
@@ -310,7 +335,11 @@ final class DataWorkload {
     for (Key key : keys) {
       verifyNeighbors(key);
     }
-    SimulatedNode leader = simulation.leader(owner(queue));
+    for (String name : imported) {
+      String value = leaderOf(slot(name)).call("GET " + name);
+      simulation.require(value.equals("1"), () -> name + " was in a file, but is now " + value);
+    }
+    SimulatedNode leader = leaderOf(queue.slot);
     List<String> taken = words(leader.call("LRANGE {a}taken 0 -1"));
     List<String> all =
         Stream.concat(taken.stream(), words(leader.call("LRANGE {a}jobs 0 -1")).stream()).toList();

@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.simulation;
 
+import io.miniredis.server.engine.clock.SimulatedScheduler;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.SlotSet;
 import java.util.ArrayList;
@@ -17,9 +18,13 @@ final class Faults {
     WIPE,
     PAUSE,
     ISOLATE,
+    LOST_QUORUM,
+    ISOLATE_SHARD,
     PARTITION,
     ONE_WAY,
     BAD_NETWORK,
+    SLOW_LINK,
+    OVERLOAD,
     ELECTION,
     SLOW_APPLY,
     STALLED_DISK,
@@ -85,6 +90,8 @@ final class Faults {
         yield node::resume;
       }
       case ISOLATE -> isolate(node);
+      case LOST_QUORUM -> cutOffFromGroup(node);
+      case ISOLATE_SHARD -> simulation.shape.hasSlots() ? simulation.isolate(node.group) : isolate(node);
       case PARTITION -> partition(node);
       case ONE_WAY ->
           simulation.oneIn(2)
@@ -94,6 +101,9 @@ final class Faults {
         network.degrade(simulation.random.nextInt(20), simulation.anyOf(List.of(50, 500, 3000)));
         yield () -> network.degrade(0, 0);
       }
+      case SLOW_LINK ->
+          network.delay(node.address, !simulation.oneIn(3), simulation.anyOf(List.of(30, 100, 400)));
+      case OVERLOAD -> overload(node);
       case ELECTION -> {
         forceElection(node.group);
         yield () -> {};
@@ -123,7 +133,7 @@ final class Faults {
   /** The first start needs all members, so a disk is lost only later. */
   private Runnable wipe(SimulatedNode node) {
     Runnable restart = crash(List.of(node));
-    if (node.group.members().contains(node.address) && simulation.now() > 5000) {
+    if (node.group.members().contains(node.address) && node.group.isBootstrapped()) {
       node.storage.wipe(node.group.members());
     }
     return restart;
@@ -137,6 +147,23 @@ final class Faults {
     }
     suspect(node.group);
     return simulation.network.partition(minority, simulation.allBut(minority));
+  }
+
+  /** Other shards still reach the node, and hear what it cannot commit. */
+  private Runnable cutOffFromGroup(SimulatedNode node) {
+    List<NodeAddress> others =
+        node.group.members().stream().filter(other -> !other.equals(node.address)).toList();
+    suspect(node.group);
+    return simulation.network.partition(List.of(node.address), others);
+  }
+
+  private Runnable overload(SimulatedNode node) {
+    if (!node.isRunning()) {
+      return () -> {};
+    }
+    SimulatedScheduler.Host host = node.server().host();
+    host.overload(simulation.anyOf(List.of(5, 30)));
+    return () -> host.overload(0);
   }
 
   /** Followers may see a connection close, and elect a leader before the old one steps down. */
@@ -155,9 +182,6 @@ final class Faults {
     }
     Collections.shuffle(others, simulation.random);
     List<NodeAddress> side = others.subList(0, others.size() / 2 + 1);
-    if (simulation.shape.hasSlots() && simulation.oneIn(2)) {
-      side = node.group.members();
-    }
     return simulation.network.partition(side, simulation.allBut(side));
   }
 
@@ -208,11 +232,6 @@ final class Faults {
 
   /** The key that a corruption changes. No operator moves its slot. */
   String victim(SimulatedGroup group) {
-    SlotSet share = SlotSet.share(simulation.groups.indexOf(group), simulation.groups.size());
-    return Stream.iterate(0, i -> i + 1)
-        .map(i -> "victim" + i)
-        .filter(key -> share.contains(DataWorkload.slot(key)))
-        .findFirst()
-        .orElseThrow();
+    return simulation.keyOf(group, "victim");
   }
 }

@@ -1,5 +1,7 @@
 package io.miniredis.server.cluster.simulation;
 
+import java.util.Collections;
+import java.util.ArrayList;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import java.util.List;
 import java.util.function.Consumer;
@@ -11,45 +13,81 @@ import java.util.stream.IntStream;
 final class Operator {
   private static final String OK = "+OK";
 
+  private static final int MIN_MEMBERS = 3;
+
   private final Simulation simulation;
   private final DataWorkload data;
+  private final List<Consumer<SimulatedGroup>> commands = new ArrayList<>();
   private boolean isChangingMembers;
+  private boolean isDone;
 
+  /** Each operator has a favorite command, so that some seeds repeat it in quick succession. */
   Operator(Simulation simulation, DataWorkload data) {
     this.simulation = simulation;
     this.data = data;
+    commands.addAll(List.of(this::failOver, this::verify, this::changeMembers, this::changeMembers));
+    if (simulation.shape.hasSlots()) {
+      commands.addAll(List.of(this::moveKeys, this::moveKeys, this::moveHome));
+    }
+    commands.addAll(Collections.nCopies(commands.size() / 2, simulation.anyOf(commands)));
   }
 
   /** Sends one random command to a node of a group. */
   void step(SimulatedGroup group) {
-    switch (simulation.random.nextInt(simulation.shape.hasSlots() ? 6 : 3)) {
-      case 0 -> send(simulation.anyOf(simulation.followers(group)), "CLUSTER FAILOVER", ok -> {});
-      case 1 -> send(simulation.anyOf(simulation.members(group)), "CLUSTER VERIFY", ok -> {});
-      case 2 -> changeMembers(group);
-      default -> moveSlot(group);
-    }
+    simulation.anyOf(commands).accept(group);
   }
 
-  /** Some moves are of slot 0, whose shard orders the changes of users. */
-  private void moveSlot(SimulatedGroup target) {
-    int slot = simulation.oneIn(4) ? 0 : simulation.anyOf(data.keys).slot();
+  /** Sends no more commands. */
+  void end() {
+    isDone = true;
+  }
+
+  private void failOver(SimulatedGroup group) {
+    send(simulation.anyOf(simulation.followers(group)), "CLUSTER FAILOVER", ok -> {});
+  }
+
+  private void verify(SimulatedGroup group) {
+    send(simulation.anyOf(simulation.members(group)), "CLUSTER VERIFY", ok -> {});
+  }
+
+  private void moveKeys(SimulatedGroup target) {
+    move(simulation.anyOf(data.keys).slot(), target);
+  }
+
+  /** The shard with slot 0 orders the changes of users. */
+  private void moveHome(SimulatedGroup target) {
+    move(0, target);
+  }
+
+  private void move(int slot, SimulatedGroup wanted) {
+    SimulatedGroup target =
+        wanted.lastElected() != null && simulation.leader(wanted).serves(slot)
+            ? simulation.groups.get((simulation.groups.indexOf(wanted) + 1) % simulation.groups.size())
+            : wanted;
     if (target.lastElected() != null) {
       send(simulation.leader(target), "CLUSTER MIGRATION IMPORT " + slot + " " + slot, ok -> {});
     }
   }
 
-  /** Adds the node that is no member, or else removes any member, the leader included. */
+  /** Adds a node that is no member, or removes any member, the leader included. */
   private void changeMembers(SimulatedGroup group) {
+    List<SimulatedNode> members = simulation.members(group);
+    List<SimulatedNode> outside =
+        simulation.nodes(group).stream().filter(node -> !members.contains(node)).toList();
+    boolean adds = !outside.isEmpty() && (members.size() <= MIN_MEMBERS || simulation.oneIn(2));
+    change(simulation.anyOf(adds ? outside : members), adds, simulation.anyOf(members));
+  }
+
+  /**
+   * Sometimes the change is undone at once, through a node that may not know of it yet, or that is
+   * no member.
+   */
+  private void change(SimulatedNode subject, boolean adds, SimulatedNode through) {
     if (isChangingMembers) {
       return;
     }
     isChangingMembers = true;
-    List<SimulatedNode> outside =
-        simulation.nodes.stream()
-            .filter(node -> node.group.equals(group) && !group.members().contains(node.address))
-            .toList();
-    boolean adds = !outside.isEmpty();
-    SimulatedNode subject = simulation.anyOf(adds ? outside : simulation.members(group));
+    SimulatedGroup group = subject.group;
     NodeAddress address = subject.address;
     if (adds) {
       subject.start();
@@ -62,7 +100,7 @@ final class Operator {
             : "CLUSTER FORGET " + address.endpoint();
     int first = group.commitIndex();
     send(
-        simulation.anyOf(simulation.members(group)),
+        through,
         command,
         ok -> {
           isChangingMembers = false;
@@ -71,6 +109,9 @@ final class Operator {
                   || IntStream.rangeClosed(first, group.commitIndex())
                       .anyMatch(index -> group.entry(index).members.contains(address) == adds),
               () -> command + " has answered OK, but the members are " + group.members());
+          if (ok && !isDone && simulation.oneIn(3)) {
+            change(subject, !adds, simulation.anyOf(simulation.nodes(group)));
+          }
         });
   }
 

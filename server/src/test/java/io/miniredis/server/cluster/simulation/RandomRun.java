@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.simulation;
 
+import io.miniredis.server.cluster.group.EntryKinds;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.cluster.group.Alarm;
@@ -68,6 +69,7 @@ final class RandomRun {
       case 0 -> Shape.cluster(3, 3, settings);
       case 2, 5, 8 -> Shape.cluster(2, 3, settings);
       case 4 -> Shape.group(5, settings);
+      case 7 -> Shape.group(4, settings);
       default -> Shape.group(3, settings);
     };
   }
@@ -84,12 +86,42 @@ final class RandomRun {
                         simulation.oneIn(3) ? Faults.Kind.CRASH : simulation.anyOf(kinds), node));
           }
         });
+    simulation.onProposal(this::beforeProposal);
+    simulation.groups.forEach(this::disturbStart);
     repeat(250, data::step);
     repeat(1500, this::administer);
     repeat(4000, () -> strike(simulation.anyOf(simulation.groups)));
     repeat(1000, () -> config.intrude(simulation.anyOf(simulation.nodes)));
     repeat(100, this::checkInvariants);
     simulation.runFor(FAULTS_MILLIS);
+    operator.end();
+  }
+
+  /** A member may bring a file to import, and any of them may start late. */
+  private void disturbStart(SimulatedGroup group) {
+    if (simulation.oneIn(2)) {
+      data.addFile(simulation.anyOf(simulation.members(group)));
+    }
+    if (simulation.oneIn(2)) {
+      faults.inject(Faults.Kind.CRASH, simulation.anyOf(simulation.members(group)));
+    }
+  }
+
+  /** A leader acts on an entry before its commit, so a decision is often followed by a partition. */
+  private void beforeProposal(SimulatedNode leader, byte[] entry) {
+    if (EntryKinds.isEffects(entry) || simulation.now() >= FAULTS_MILLIS) {
+      return;
+    }
+    boolean movesSlots = EntryKinds.isState(entry) && leader.isHandingOverSlots();
+    if (simulation.oneIn(movesSlots ? 4 : 40)) {
+      faults.inject(
+          movesSlots && simulation.oneIn(2) ? Faults.Kind.ISOLATE_SHARD : Faults.Kind.LOST_QUORUM,
+          leader);
+      burst();
+      for (SimulatedGroup group : simulation.groups) { // both sides change the users meanwhile
+        soon(200, () -> config.step(simulation.anyOf(simulation.members(group))));
+      }
+    }
   }
 
   private void repeat(int meanMillis, Runnable step) {

@@ -30,6 +30,7 @@ final class Recovery {
     simulation.awaitNo(this::hangingCommand);
     simulation.awaitReady();
     simulation.awaitNo(this::openMigration);
+    simulation.awaitNo(this::openSnapshot);
     simulation.groups.forEach(group -> simulation.awaitNo(() -> difference(group)));
     awaitHealthy();
     data.verify();
@@ -38,6 +39,9 @@ final class Recovery {
     failOverUnderLoad(simulation.anyOf(simulation.groups));
     replaceUnfitLeader(simulation.anyOf(simulation.groups));
     config.replacePassword();
+    if (simulation.shape.hasSlots() && simulation.oneIn(2)) {
+      revokeWithoutShard();
+    }
     config.verify();
     restartAll();
     data.verify();
@@ -82,6 +86,14 @@ final class Recovery {
       }
     }
     return null;
+  }
+
+  private @Nullable String openSnapshot() {
+    return simulation.nodes.stream()
+        .filter(node -> node.isRunning() && node.server().persistence().info().isRewriting())
+        .map(node -> node + " holds a snapshot open")
+        .findFirst()
+        .orElse(null);
   }
 
   /** A follower is repaired. If a corrupted member has come to lead, the operator must decide. */
@@ -153,6 +165,14 @@ final class Recovery {
     simulation.runFor(10);
     faults.end();
     simulation.runFor(kind == Kind.ISOLATE ? SETTLE_MILLIS : 0);
+    awaitHealthy();
+  }
+
+  private void revokeWithoutShard() {
+    SimulatedNode home = data.leaderOf(0);
+    config.revokeWithout(
+        simulation.anyOf(simulation.groups.stream().filter(it -> !it.equals(home.group)).toList()),
+        home);
     awaitHealthy();
   }
 

@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.simulation;
 
+import io.miniredis.server.cluster.group.EntryKinds;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -54,6 +55,7 @@ final class SimulatedGroup {
 
   private final List<Entry> committed = new ArrayList<>();
   private long lastTerm;
+  private boolean isBootstrapped;
   private @Nullable NodeAddress lastElected;
 
   SimulatedGroup(List<NodeAddress> founders) {
@@ -78,6 +80,11 @@ final class SimulatedGroup {
     return lastElected;
   }
 
+  /** Whether a first leader has committed the state of the group. */
+  boolean isBootstrapped() {
+    return isBootstrapped;
+  }
+
   long nextTerm() {
     return ++lastTerm;
   }
@@ -94,6 +101,7 @@ final class SimulatedGroup {
         throw new AssertionError("the simulated log has lost a committed entry");
       }
       committed.add(next);
+      isBootstrapped |= next.data != null && EntryKinds.isState(next.data);
     }
     if (!entry(last.index).equals(last)) {
       throw new AssertionError("the simulated log has committed two entries at one index");

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedLog implements GroupLog {
   private static final int HEARTBEAT_MILLIS = 100;
   private static final int ELECTION_MILLIS = 1000;
+  private static final int READ_TIMEOUT_MILLIS = 300;
 
   /** The state up to and including an entry. */
   static final class Snapshot {
@@ -334,12 +335,13 @@ final class SimulatedLog implements GroupLog {
     if (entry.length > MAX_ENTRY_BYTES) {
       simulation.fail("an entry has " + entry.length + " bytes");
     }
-    if (!leads(term)) {
+    if (!leads(term) && simulation.oneIn(2)) {
       failed.run();
-    } else if (refusesProposal) {
+    } else if (!leads(term) || refusesProposal) {
       refusesProposal = false;
       loop.execute(failed);
     } else {
+      simulation.beforeProposal(self, entry);
       proposals.add(new Proposal(storage.last.index + 1, failed));
       append(storage.last.members, entry);
     }
@@ -471,10 +473,20 @@ final class SimulatedLog implements GroupLog {
   @Override
   public void confirmLeadership(long term, Consumer<Boolean> result) {
     if (leads(term)) {
-      reads.add(new Read(++round, result));
+      Read read = new Read(++round, result);
+      reads.add(read);
+      if (simulation.oneIn(2)) {
+        loop.schedule(() -> timeOut(read), simulation.random.nextInt(READ_TIMEOUT_MILLIS));
+      }
       replicate();
     } else {
       result.accept(false);
+    }
+  }
+
+  private void timeOut(Read read) {
+    if (reads.remove(read)) {
+      read.result.accept(false);
     }
   }
 

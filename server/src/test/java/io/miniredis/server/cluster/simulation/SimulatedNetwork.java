@@ -16,6 +16,8 @@ import java.util.Set;
 final class SimulatedNetwork {
   private record Cut(List<NodeAddress> from, List<NodeAddress> to) {}
 
+  private record Delay(NodeAddress node, boolean isInbound, int maxMillis) {}
+
   /** The buses that take requests. */
   final Map<NodeAddress, SimulatedBus> buses = new HashMap<>();
 
@@ -24,6 +26,7 @@ final class SimulatedNetwork {
 
   private final Random random;
   private final List<Cut> cuts = new ArrayList<>();
+  private final List<Delay> delays = new ArrayList<>();
   private int lossPercent;
   private int maxDelayMillis;
 
@@ -44,6 +47,13 @@ final class SimulatedNetwork {
     return () -> heals.forEach(Runnable::run);
   }
 
+  /** Delays each message to or from a node by up to a time, until the result runs. */
+  Runnable delay(NodeAddress node, boolean isInbound, int maxMillis) {
+    Delay delay = new Delay(node, isInbound, maxMillis);
+    delays.add(delay);
+    return () -> delays.remove(delay);
+  }
+
   /** Loses a share of all messages, and delays a quarter of them by up to a time. */
   void degrade(int percent, int millis) {
     lossPercent = percent;
@@ -55,6 +65,9 @@ final class SimulatedNetwork {
     if (passes(from, to)) {
       boolean isLate = maxDelayMillis > 0 && random.nextInt(4) == 0;
       int most = isLate ? maxDelayMillis : random.nextInt(32) == 0 ? 30 : 3;
+      for (Delay delay : delays) {
+        most += delay.node.equals(delay.isInbound ? to : from) ? delay.maxMillis : 0;
+      }
       receiver.schedule(message, 1 + random.nextInt(most));
     }
   }

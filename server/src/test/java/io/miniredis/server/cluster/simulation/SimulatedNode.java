@@ -1,5 +1,9 @@
 package io.miniredis.server.cluster.simulation;
 
+import io.miniredis.server.cluster.slots.MigrationTask;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import java.nio.ByteBuffer;
+import io.miniredis.server.persistence.Persistence;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.cluster.ClusterNode;
@@ -40,7 +44,8 @@ final class SimulatedNode {
       ClusterNode cluster,
       SimulatedLog log,
       SimulatedBus bus,
-      SimulatedTransport transport) {}
+      SimulatedTransport transport,
+      Persistence persistence) {}
 
   final SimulatedGroup group;
   final NodeAddress address;
@@ -52,6 +57,7 @@ final class SimulatedNode {
   private final Simulation simulation;
   private final Deque<SimulatedClient> pool = new ArrayDeque<>();
   private @Nullable Server server;
+  private byte @Nullable [] snapshotFile;
   private long skewMillis;
 
   SimulatedNode(Simulation simulation, SimulatedGroup group, NodeAddress address) {
@@ -86,22 +92,36 @@ final class SimulatedNode {
     Environment environment = host.environment().withClock(new CorrectedClock(host.clock()));
     int databases = simulation.shape.hasSlots() ? 1 : 2;
     Engine engine = new Engine(config, environment, 1, databases, HEAP, new Control());
-    ServerParts parts = ServerParts.around(engine, new CrashingDisk());
+    CrashingDisk disk = new CrashingDisk();
+    ServerParts parts = ServerParts.around(engine, disk);
     Commands.define(parts);
     SimulatedTransport transport = new SimulatedTransport(engine);
     SimulatedLog log = new SimulatedLog(simulation, group, address, storage, host);
     SimulatedBus bus = new SimulatedBus(simulation, address, host);
     try {
+      if (snapshotFile != null) {
+        try (var file = disk.append(parts.persistence().file())) {
+          file.write(ByteBuffer.wrap(snapshotFile));
+        }
+      }
       parts.persistence().useGroupLog(/* hasDirectory= */ true);
       ClusterLayout layout =
           ClusterLayout.of(
               config, address.host(), List.of(address.port()), parts.persistence().initialData());
       ClusterNode cluster =
           parts.join(layout, (settings, self, members) -> new ClusterProvider.Services(log, bus));
-      server = new Server(host, engine, cluster, log, bus, transport);
+      server = new Server(host, engine, cluster, log, bus, transport, parts.persistence());
     } catch (IOException e) {
       throw new AssertionError(address + " cannot start", e);
     }
+  }
+
+  /** Restarts the server beside a snapshot with one key, which is shorter than 64 bytes. */
+  void restartWithFile(String key, String value) {
+    String entry = "\0" + (char) key.length() + key + (char) value.length() + value;
+    snapshotFile = ("REDIS0011" + entry + "\377" + "\0".repeat(Long.BYTES)).getBytes(ISO_8859_1);
+    crash();
+    start();
   }
 
   private Config config() {
@@ -168,6 +188,13 @@ final class SimulatedNode {
     return server != null
         && server.cluster.leads()
         && requireNonNull(server.engine.cluster()).refusal(slot, Access.WRITE, false) == null;
+  }
+
+  /** Whether a slot is changing its owner, to or from this leader. */
+  boolean isHandingOverSlots() {
+    return server().cluster.migrations().stream()
+        .filter(MigrationTask::isActive)
+        .anyMatch(task -> List.of("handoff", "takeover").contains(task.describe().get("state")));
   }
 
   /** Why it is not a healthy member; null if it is one. */

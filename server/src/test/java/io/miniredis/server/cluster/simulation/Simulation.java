@@ -1,5 +1,7 @@
 package io.miniredis.server.cluster.simulation;
 
+import io.miniredis.server.cluster.topology.SlotSet;
+import java.util.function.BiConsumer;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -63,6 +65,7 @@ final class Simulation implements AutoCloseable {
   private final Scheduler.Loop outside;
   private final List<String> expectedErrors = new ArrayList<>();
   private ObjIntConsumer<SimulatedNode> onCriticalMoment = (node, rarity) -> {};
+  private BiConsumer<SimulatedNode, byte[]> onProposal = (leader, entry) -> {};
   private @Nullable AssertionError failure;
 
   /**
@@ -172,6 +175,11 @@ final class Simulation implements AutoCloseable {
     return nodes.get((port - FIRST_PORT) / 10 * (shape.members + 1) + (port - FIRST_PORT) % 10);
   }
 
+  /** The nodes of a group, whether or not they are members. */
+  List<SimulatedNode> nodes(SimulatedGroup group) {
+    return nodes.stream().filter(node -> node.group.equals(group)).toList();
+  }
+
   /** The committed members of all groups. */
   List<SimulatedNode> members() {
     return groups.stream().flatMap(group -> members(group).stream()).toList();
@@ -195,6 +203,12 @@ final class Simulation implements AutoCloseable {
   /** Cuts a node off from all others, until the result runs. Clients still reach it. */
   Runnable isolate(SimulatedNode node) {
     return network.partition(List.of(node.address), allBut(List.of(node.address)));
+  }
+
+  /** Cuts a group off from all others, until the result runs. */
+  Runnable isolate(SimulatedGroup group) {
+    List<NodeAddress> side = nodes(group).stream().map(node -> node.address).toList();
+    return network.partition(side, allBut(side));
   }
 
   List<NodeAddress> allBut(List<NodeAddress> some) {
@@ -221,6 +235,16 @@ final class Simulation implements AutoCloseable {
     return choices.get(random.nextInt(choices.size()));
   }
 
+  /** A key in the slots that a group has at its start. */
+  String keyOf(SimulatedGroup group, String prefix) {
+    SlotSet share = SlotSet.share(groups.indexOf(group), groups.size());
+    return Stream.iterate(0, i -> i + 1)
+        .map(i -> prefix + i)
+        .filter(key -> share.contains(DataWorkload.slot(key)))
+        .findFirst()
+        .orElseThrow();
+  }
+
   boolean oneIn(int times) {
     return random.nextInt(times) == 0;
   }
@@ -236,6 +260,15 @@ final class Simulation implements AutoCloseable {
 
   void onCriticalMoment(ObjIntConsumer<SimulatedNode> listener) {
     onCriticalMoment = listener;
+  }
+
+  /** Reports an entry that a leader is about to send, so that a fault can keep it from the others. */
+  void beforeProposal(NodeAddress leader, byte[] entry) {
+    onProposal.accept(node(leader), entry);
+  }
+
+  void onProposal(BiConsumer<SimulatedNode, byte[]> listener) {
+    onProposal = listener;
   }
 
   void count(String event) {

@@ -41,6 +41,7 @@ public final class SimulatedScheduler implements AutoCloseable {
   private final Hashing.SeededKey hashKey;
   private final PriorityQueue<Task> timers = new PriorityQueue<>();
   private final List<SimulatedLoop> runnable = new ArrayList<>();
+  private final Scheduler.Loop kernel; // wakes the loops of overloaded hosts
   private @Nullable SimulatedLoop current;
   private long now;
   private long lastOrder;
@@ -49,6 +50,7 @@ public final class SimulatedScheduler implements AutoCloseable {
   public SimulatedScheduler(long seed) {
     random = new Random(seed * 0x9e3779b97f4a7c15L); // Random starts alike for neighboring seeds
     hashKey = Hashing.useKey(random.nextLong(), random.nextLong());
+    kernel = new Host().newLoop("kernel");
   }
 
   /** Creates a host. A server that restarts gets a new one. */
@@ -123,6 +125,7 @@ public final class SimulatedScheduler implements AutoCloseable {
     private final Environment environment =
         new Environment(new HostClock(), this, newRandom(), newRandom());
     private long clockOffsetMillis = START;
+    private int maxWaitNanos;
     private boolean paused;
     private boolean crashed;
 
@@ -160,6 +163,11 @@ public final class SimulatedScheduler implements AutoCloseable {
       paused = false;
       runnable.addAll(held);
       held.clear();
+    }
+
+    /** Lets a loop that gets work wait for a CPU, now and then and up to this time; 0 ends that. */
+    public void overload(int maxMillis) {
+      maxWaitNanos = Math.toIntExact(TimeUnit.MILLISECONDS.toNanos(maxMillis));
     }
 
     /** Whether the running task is one of this host. */
@@ -237,7 +245,7 @@ public final class SimulatedScheduler implements AutoCloseable {
     }
   }
 
-  /** While it has tasks, it is among the runnable loops, or among those that its host holds. */
+  /** While it has tasks, it is runnable, or held by its host, or waits for a CPU. */
   private final class SimulatedLoop implements Scheduler.OwnedLoop {
     final Host host;
     final String name;
@@ -266,10 +274,21 @@ public final class SimulatedScheduler implements AutoCloseable {
       if (closed || host.crashed || task.work == null) {
         return;
       }
-      if (tasks.isEmpty()) {
+      tasks.add(task);
+      if (tasks.size() > 1) {
+        return;
+      }
+      if (host.maxWaitNanos > 0 && random.nextInt(4) == 0) {
+        kernel.schedule(this::wake, random.nextInt(host.maxWaitNanos), TimeUnit.NANOSECONDS);
+      } else {
+        wake();
+      }
+    }
+
+    private void wake() {
+      if (!closed && !host.crashed) {
         (host.paused ? host.held : runnable).add(this);
       }
-      tasks.add(task);
     }
 
     void runNext() {
