@@ -15,7 +15,6 @@ import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -83,21 +82,6 @@ class ConsistencyCheckTest {
 
     assertThat(send(group.leader(), "CLUSTER VERIFY")).contains("incomplete", "see its alarms");
     assertThat(TestLogs.takeErrors()).hasSize(1);
-  }
-
-  @Test
-  void slotsThatMoveRaiseNoAlarm() {
-    EmbeddedCluster cluster = clusters.start(2, 1);
-    for (int i = 0; i < 500; i++) {
-      cluster.execute("SET", "key" + i, "value");
-    }
-    List<MiniRedis> masters = cluster.masters();
-
-    var move = CompletableFuture.runAsync(() -> cluster.moveSlots(0, 5000, masters.get(1)));
-    do {
-      masters.forEach(master -> assertThat(send(master, "CLUSTER VERIFY")).isEqualTo("+OK"));
-    } while (!move.isDone());
-    move.join();
   }
 
   @Test

@@ -77,15 +77,13 @@ public final class SlotAssignment {
    * Slots that have an owner stay there: their keys would be lost.
    */
   public CompletableFuture<Void> takeInitialShare() {
-    if (view.state().group.epoch() != 0
-        || layout.otherShards().isEmpty()
-        || !layout.otherShards().stream().allMatch(this::isKnown)) {
+    if (!editor.awaitsInitialShare() || !layout.otherShards().stream().allMatch(this::isKnown)) {
       return Futures.done();
     }
     return change(
         state -> {
           SlotSet busy = layout.slots().intersection(view.topology().assigned());
-          if (state.group.epoch() == 0) {
+          if (editor.awaitsInitialShare()) {
             state.addSlots(layout.slots().minus(busy), layout.epoch());
             state.garbage = state.garbage.plus(busy); // of the initial data
             if (!busy.isEmpty()) {
@@ -140,7 +138,11 @@ public final class SlotAssignment {
     if (topology.epoch() > 0 && topology.own().epoch() == topology.epoch()) {
       return CompletableFuture.completedFuture(false);
     }
-    return change(state -> state.addSlots(SlotSet.EMPTY, view.topology().epoch() + 1))
+    return change(
+            state -> {
+              editor.requireInitialShare();
+              state.addSlots(SlotSet.EMPTY, view.topology().epoch() + 1);
+            })
         .thenApply(done -> true);
   }
 

@@ -145,6 +145,7 @@ public final class SlotImporter {
     return loop.exclusively(
             () -> {
               migrations.requireNone();
+              editor.requireInitialShare();
               source(slots); // another import may just have taken them
               if (withKeys && view.state().isAnyOpen(slots)) {
                 throw NOT_STABLE;

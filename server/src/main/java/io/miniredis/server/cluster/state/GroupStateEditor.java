@@ -22,6 +22,7 @@ import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.engine.client.CommitBarrier;
 import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.persistence.backup.PendingRestore;
 import java.io.IOException;
@@ -90,6 +91,20 @@ public final class GroupStateEditor {
             heartbeats.announce(next.metadata);
           }
         });
+  }
+
+  /** Whether this new shard has yet to claim the slots that {@code cluster-nodes} gives it. */
+  public boolean awaitsInitialShare() {
+    return copy.get().group.epoch() == 0 && !layout.otherShards().isEmpty();
+  }
+
+  /** Refuses a change of the epoch, after which the shard would never claim its slots. */
+  public void requireInitialShare() {
+    if (awaitsInitialShare()) {
+      throw CommandError.of(
+          "TRYAGAIN This shard has not claimed its first slots yet. It waits for the other shards"
+              + " of cluster-nodes");
+    }
   }
 
   /** Gives a new group its users and settings. */

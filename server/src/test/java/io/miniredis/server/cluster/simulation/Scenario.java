@@ -17,6 +17,16 @@ final class Scenario {
 
   /** Runs a script with a few seeds. It begins when all members are ready. */
   static void play(Shape shape, Consumer<Simulation> script) {
+    playFromStart(
+        shape,
+        simulation -> {
+          simulation.awaitReady();
+          script.accept(simulation);
+        });
+  }
+
+  /** As {@link #play}, for a script that begins before the first election. */
+  static void playFromStart(Shape shape, Consumer<Simulation> script) {
     long first = Long.getLong("seed", 1);
     for (long seed = first; seed < first + SEEDS; seed++) {
       long current = seed;
@@ -32,7 +42,6 @@ final class Scenario {
   private static void play(
       long seed, Shape shape, Consumer<Simulation> script, @Nullable Consumer<String> reader) {
     try (Simulation simulation = new Simulation(seed, shape, reader)) {
-      simulation.awaitReady();
       script.accept(simulation);
       simulation.throwFailure();
     }

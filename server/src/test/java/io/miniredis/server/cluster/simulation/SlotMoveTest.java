@@ -1,0 +1,57 @@
+package io.miniredis.server.cluster.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miniredis.server.cluster.simulation.Simulation.Shape;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The moments of a slot's move to another shard. */
+class SlotMoveTest {
+  private static final int SLOT = DataWorkload.slot("b"); // of the first shard
+
+  @Test
+  void aConsistencyCheckPassesAtEveryMomentOfAMove() {
+    Scenario.play(
+        Shape.cluster(2, 3),
+        simulation -> {
+          SimulatedNode source = simulation.leader();
+          SimulatedNode target = simulation.leader(simulation.groups.getLast());
+          assertThat(source.call("MSET {b}1 1 {b}2 2 {b}3 3")).isEqualTo("+OK");
+          List<List<String>> checks = new ArrayList<>();
+
+          target.connect().begin("CLUSTER MIGRATION IMPORT " + SLOT + " " + SLOT);
+          do {
+            checks.add(source.connect().begin("CLUSTER VERIFY"));
+            checks.add(target.connect().begin("CLUSTER VERIFY"));
+            simulation.runFor(10);
+          } while (!target.serves(SLOT) && checks.size() < 200);
+          simulation.runUntil("all have ended", () -> checks.stream().noneMatch(List::isEmpty));
+
+          assertThat(checks).hasSizeGreaterThan(4).containsOnly(List.of("+OK"));
+          assertThat(target.call("MGET {b}1 {b}2 {b}3")).isEqualTo("[1 2 3]");
+        });
+  }
+
+  @Test
+  void anImportDoesNotKeepANewShardFromClaimingItsOwnSlots() {
+    Scenario.playFromStart(
+        Shape.cluster(2, 3),
+        simulation -> {
+          SimulatedGroup first = simulation.groups.getFirst();
+          SimulatedGroup second = simulation.groups.getLast();
+          Runnable heal = simulation.network.cut(first.members(), second.members());
+          simulation.runFor(4000);
+          SimulatedNode target = simulation.leader(second);
+          heal.run();
+          simulation.runUntil(
+              "it hears of the other shard",
+              () -> target.server().cluster().topology().assigned().contains(SLOT));
+
+          target.call("CLUSTER MIGRATION IMPORT " + SLOT + " " + SLOT);
+
+          simulation.awaitReady();
+        });
+  }
+}
