@@ -8,6 +8,7 @@ import io.miniredis.server.cluster.config.ConfigDrift;
 import io.miniredis.server.cluster.config.ConfigEditor;
 import io.miniredis.server.cluster.config.ConfigFiles;
 import io.miniredis.server.cluster.config.ConfigLines;
+import io.miniredis.server.cluster.config.ConfigMaintenance;
 import io.miniredis.server.cluster.config.EnforcedConfig;
 import io.miniredis.server.cluster.config.MetadataFile;
 import io.miniredis.server.cluster.control.ControlLoop;
@@ -22,7 +23,6 @@ import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.GossipState;
 import io.miniredis.server.cluster.gossip.GroupStateCopy;
 import io.miniredis.server.cluster.gossip.Heartbeats;
-import io.miniredis.server.cluster.gossip.MemberReport;
 import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.Alarms;
 import io.miniredis.server.cluster.group.ConsistencyCheck;
@@ -142,6 +142,7 @@ public final class ClusterNode {
   private final ConfigEditor configEditor;
   private final ConfigCommands configCommands;
   private final ConfigDrift drift;
+  private final ConfigMaintenance configMaintenance;
   private final MetadataFile metadataFile;
 
   // the ways to the leader of a group without slots
@@ -153,7 +154,9 @@ public final class ClusterNode {
   private final SlotUsage usage = new SlotUsage();
   private final Migrations migrations;
   private final SlotRouter router;
+  private final SlotTrimmer trimmer;
   private final SlotImporter importer;
+  private final SlotExporter exporter;
   private final SlotAssignment slots;
 
   // commands on all groups
@@ -164,11 +167,8 @@ public final class ClusterNode {
   // triggers of operations
   private final Runnable updateClients;
   private final Runnable saveMetadata;
-  private final Runnable maintainConfig;
   private final Runnable maintain;
   private final Runnable raiseFeatureVersion;
-  private final Runnable settle;
-  private final Runnable trim;
   private final Runnable checkBus;
   private final Runnable react;
 
@@ -314,6 +314,9 @@ public final class ClusterNode {
     metadataFile = new MetadataFile(gossip, enforced, services.log(), loop);
     drift = new ConfigDrift(view, syntax, files, enforced, users, config, loop);
 
+    configMaintenance =
+        new ConfigMaintenance(
+            enforced, users, configEditor, drift, readIndex, loop, services.log().isOnDisk());
     longRequests = new LongRequests(self, rpc, loop, memory);
     consistency =
         new ConsistencyCheck(
@@ -326,7 +329,7 @@ public final class ClusterNode {
             loop,
             config,
             clock,
-            this::reportsDivergence);
+            node -> heartbeats.hasAlarm(node, Alarm.DIVERGED));
     definitions =
         new SharedDefinitions(view, member, longRequests, loop, keyspace, engine.extensions());
     RequestRunner runner =
@@ -386,7 +389,7 @@ public final class ClusterNode {
             services.log(),
             router::requireCurrent);
     role = new MemberRole(view, member, readIndex, heartbeats, router, users);
-    SlotTrimmer trimmer = new SlotTrimmer(member, editor, migrations, keys, keyspace);
+    trimmer = new SlotTrimmer(member, editor, migrations, keys, keyspace, loop);
     importer =
         new SlotImporter(
             view,
@@ -403,7 +406,7 @@ public final class ClusterNode {
             clock,
             this::changed,
             this::beforeTakeover);
-    SlotExporter exporter =
+    exporter =
         new SlotExporter(
             view,
             member,
@@ -427,13 +430,8 @@ public final class ClusterNode {
     updateClients = loop.coalescing(() -> loop.exclusively(this::updateClients));
     saveMetadata = loop.coalescing(metadataFile::save);
     maintain = loop.coalescing(member::maintain);
-    maintainConfig = loop.coalescing(this::maintainConfig);
     raiseFeatureVersion =
-        loop.coalescing(
-            () ->
-                features.raiseIfReported(() -> !hasLogOnDisk() || configEditor.hasCountedFiles()));
-    settle = loop.coalescing(exporter::settle);
-    trim = loop.coalescing(trimmer::trim);
+        loop.coalescing(() -> features.raiseIfReported(configMaintenance::hasCountedFiles));
     checkBus = loop.coalescing(() -> busGuard.checkReplicatedUsers(loop));
     react = loop.coalescing(() -> Futures.done().thenRun(this::react));
   }
@@ -645,9 +643,7 @@ public final class ClusterNode {
     fields.put("cluster_stats_messages_sent", rpc.sent());
     fields.put("cluster_stats_messages_received", rpc.received());
     fields.put("total_cluster_links_buffer_limit_exceeded", pubsub.dropped());
-    fields.put("cluster_slot_migration_active_tasks", migrations.isActive() ? 1L : 0L);
-    fields.put(
-        "cluster_slot_migration_active_trim_running", migrations.garbage().isEmpty() ? 0L : 1L);
+    migrations.addStatistics(fields);
     features.addStatistics(fields);
     fields.put("cluster_config_drift", (long) drift.count());
     fields.put("cluster_reloads", member.reloads());
@@ -683,7 +679,7 @@ public final class ClusterNode {
         .sync()
         .thenCompose(
             done -> hasLeader() ? Futures.withoutResult(readIndex.whenCurrent()) : Futures.done())
-        .thenCompose(current -> catchUpUsers());
+        .thenCompose(current -> configMaintenance.catchUp());
   }
 
   // ---- operations that block the caller
@@ -696,13 +692,16 @@ public final class ClusterNode {
   /** Exchanges heartbeats with all nodes, and waits until the Sentinel port reports the result. */
   public void refresh() {
     loop.await(
-        () -> heartbeats.refresh().thenCompose(done -> catchUpUsers()).thenRun(this::reportLeader));
+        () ->
+            heartbeats
+                .refresh()
+                .thenCompose(done -> configMaintenance.catchUp())
+                .thenRun(this::reportLeader));
   }
 
   /** Waits until the keys of slots that have moved away are deleted; false after a minute. */
   public boolean awaitTrimmed() {
-    return loop.await(
-        () -> loop.when(() -> !migrations.isExporting() && hiddenSlots().isEmpty(), TRIM_MILLIS));
+    return loop.await(() -> loop.when(migrations::areSettled, TRIM_MILLIS));
   }
 
   /**
@@ -791,15 +790,8 @@ public final class ClusterNode {
     readIndex.tick();
     updateClients.run();
     saveMetadata.run();
-    maintainConfig.run();
-    if (!hiddenSlots().isEmpty()) {
-      trim.run();
-    }
-  }
-
-  private boolean reportsDivergence(NodeAddress node) {
-    MemberReport report = heartbeats.report(node);
-    return report != null && report.alarms().contains(Alarm.DIVERGED.toString());
+    configMaintenance.schedule();
+    trimmer.schedule();
   }
 
   private void reportLeader() {
@@ -810,10 +802,7 @@ public final class ClusterNode {
 
   private CompletableFuture<Void> beforeTakeover(SlotSet taken) {
     return taken.contains(SharedDefinitions.HOME_SLOT)
-        ? definitions
-            .catchUp()
-            .thenCompose(done -> users.catchUpWithHome())
-            .thenCompose(done -> configEditor.commitUsers())
+        ? definitions.catchUp().thenCompose(done -> configMaintenance.catchUpWithHome())
         : Futures.done();
   }
 
@@ -834,22 +823,7 @@ public final class ClusterNode {
 
   private void readIndexPassed() {
     pausedCommands.release();
-    if (enforced.isOutOfDate() || enforced.wasBehind()) {
-      maintainConfig.run();
-    }
-  }
-
-  private CompletableFuture<Void> catchUpUsers() {
-    return users.catchUp().thenCompose(done -> configEditor.commitUsers());
-  }
-
-  private CompletableFuture<Void> maintainConfig() {
-    if (!hasLogOnDisk()) { // the nodes of a test have no files
-      return catchUpUsers();
-    }
-    return catchUpUsers()
-        .thenCompose(done -> configEditor.commitFiles())
-        .thenCompose(done -> readIndex.isCaughtUp() ? drift.update() : Futures.done());
+    configMaintenance.readIndexPassed();
   }
 
   private void tick() {
@@ -873,13 +847,9 @@ public final class ClusterNode {
     definitions.tick();
     consistency.tick();
     maintain.run();
-    maintainConfig.run();
-    if (migrations.isExporting()) {
-      settle.run();
-    }
-    if (!hiddenSlots().isEmpty()) {
-      trim.run();
-    }
+    configMaintenance.schedule();
+    exporter.tick();
+    trimmer.schedule();
   }
 
   private void close() {

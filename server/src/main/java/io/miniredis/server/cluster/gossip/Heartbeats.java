@@ -184,6 +184,12 @@ public final class Heartbeats {
     return report != null && !report.alarms().isEmpty();
   }
 
+  /** Whether the last report of a node names this alarm. */
+  public boolean hasAlarm(NodeAddress node, Alarm alarm) {
+    MemberReport report = report(node);
+    return report != null && report.alarms().contains(alarm.toString());
+  }
+
   /** Whether a node may become the master automatically, which is assumed until it has answered. */
   public boolean isPromotable(NodeAddress node) {
     Announcement announced = announcement(node);

@@ -8,6 +8,7 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.bytes.HashSlot;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +82,21 @@ public final class Migrations {
   /** Whether an export runs, or the outcome of its handoff is open. */
   public boolean isExporting() {
     return outgoing != null || view.state().handoff != null;
+  }
+
+  boolean hasHiddenSlots() {
+    return !view.state().garbage.isEmpty();
+  }
+
+  /** Whether all slots that were to leave have left, with their keys. */
+  public boolean areSettled() {
+    return !isExporting() && !hasHiddenSlots();
+  }
+
+  /** Adds the fields of CLUSTER INFO. */
+  public void addStatistics(Map<String, Long> fields) {
+    fields.put("cluster_slot_migration_active_tasks", isActive() ? 1L : 0L);
+    fields.put("cluster_slot_migration_active_trim_running", garbage().isEmpty() ? 0L : 1L);
   }
 
   /** Needs only the lock of the key's shard. */

@@ -60,6 +60,7 @@ public final class SlotExporter {
   private final ReplicatedKeyspace keyspace;
   private final MemoryBudget memory;
   private final Clock clock;
+  private final Runnable settle;
   private volatile @Nullable Export current; // replaced under the locks of all shards
 
   public SlotExporter(
@@ -87,6 +88,7 @@ public final class SlotExporter {
     this.keyspace = keyspace;
     this.memory = memory;
     this.clock = clock;
+    settle = loop.coalescing(this::settle);
     rpc.handleAsync(ClusterRpc.Request.EXPORT_BEGIN, (in, out) -> member.commit(() -> begin(in)));
     rpc.handleAsync(ClusterRpc.Request.EXPORT_NEXT, this::next);
     rpc.handleAsync(ClusterRpc.Request.EXPORT_END, (in, out) -> settle());
@@ -138,8 +140,14 @@ public final class SlotExporter {
                     .number(view.topology().epoch()));
   }
 
+  public void tick() {
+    if (migrations.isExporting()) {
+      settle.run();
+    }
+  }
+
   /** Asks the target for the outcome of the open export or handoff, and ends it if there is one. */
-  public CompletableFuture<Void> settle() {
+  private CompletableFuture<Void> settle() {
     Export export = current;
 
     return (export != null && export.isAbandoned()

@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.slots;
 
+import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.Leadership;
@@ -20,22 +21,31 @@ public final class SlotTrimmer {
   private final Migrations migrations;
   private final SlotKeys keys;
   private final ReplicatedKeyspace keyspace;
+  private final Runnable trigger;
 
   public SlotTrimmer(
       GroupMember member,
       GroupStateEditor editor,
       Migrations migrations,
       SlotKeys keys,
-      ReplicatedKeyspace keyspace) {
+      ReplicatedKeyspace keyspace,
+      ControlLoop loop) {
     this.member = member;
     this.editor = editor;
     this.migrations = migrations;
     this.keys = keys;
     this.keyspace = keyspace;
+    trigger = loop.coalescing(this::trim);
   }
 
-  /** Deletes all garbage, if this node leads. */
-  public CompletableFuture<Void> trim() {
+  /** Schedules the deletion of all garbage, if there is any. */
+  public void schedule() {
+    if (migrations.hasHiddenSlots()) {
+      trigger.run();
+    }
+  }
+
+  private CompletableFuture<Void> trim() {
     Leadership leadership = member.serving();
     SlotSet slots = migrations.garbage();
     if (leadership == null || slots.isEmpty()) {
