@@ -139,7 +139,7 @@ public final class InitialData {
     return all;
   }
 
-  /** The backup that this member would found its group with, or null. */
+  /** The backup that this member would bootstrap its group with, or null. */
   public @Nullable PendingRestore restore() {
     return source == Source.RESTORE ? restore : null;
   }
@@ -151,7 +151,7 @@ public final class InitialData {
     return origin != null && origin.isShard() ? origin : null;
   }
 
-  /** The file that this member would found its group with, or null. */
+  /** The file that this member would bootstrap its group with, or null. */
   public @Nullable DataFile source() {
     return files.get(source);
   }

@@ -52,7 +52,7 @@ class DataDirectoryTest {
       delimiter = '|',
       textBlock =
           """
-          # on disk                   | appendonly no | appendonly yes | founder, no   | founder, yes
+          # on disk                   | appendonly no | appendonly yes | bootstrap, no | bootstrap, yes
           nothing                     | -             | -              | -             | -
           empty files                 | -             | -              | -             | -
           snapshot                    | rdb           | rdb            | rdb           | rdb
@@ -429,7 +429,7 @@ class DataDirectoryTest {
     return files;
   }
 
-  /** The value that a member would found its group with. */
+  /** The value that a member would bootstrap its group with. */
   private String found(String setting) throws IOException {
     LocalEngine local = engine("dir " + directory, setting);
     local.persistenceOn(Disk.real()).initialData().load();

@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * SOFAJRaft's own lease relies on followers that refuse to vote for an election timeout, which a
  * restart, a hand-over and {@link FastFailover} all break.
  *
- * <p>A planned handover needs no wait: the leader gives up the leases of its term before it asks
+ * <p>A planned handover needs no wait: the leader surrenders the leases of its term before it asks
  * its successor to campaign.
  */
 final class LeaderLease {

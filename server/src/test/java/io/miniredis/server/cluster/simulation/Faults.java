@@ -1,14 +1,12 @@
 package io.miniredis.server.cluster.simulation;
 
-import io.miniredis.server.engine.clock.SimulatedScheduler;
 import io.miniredis.server.cluster.spi.NodeAddress;
-import io.miniredis.server.cluster.topology.SlotSet;
+import io.miniredis.server.engine.clock.SimulatedScheduler;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 
 /** Injects faults, each of which ends after a random time. They may overlap. */
 final class Faults {
@@ -91,7 +89,8 @@ final class Faults {
       }
       case ISOLATE -> isolate(node);
       case LOST_QUORUM -> cutOffFromGroup(node);
-      case ISOLATE_SHARD -> simulation.shape.hasSlots() ? simulation.isolate(node.group) : isolate(node);
+      case ISOLATE_SHARD ->
+          simulation.shape.hasSlots() ? simulation.isolate(node.group) : isolate(node);
       case PARTITION -> partition(node);
       case ONE_WAY ->
           simulation.oneIn(2)
@@ -102,7 +101,8 @@ final class Faults {
         yield () -> network.degrade(0, 0);
       }
       case SLOW_LINK ->
-          network.delay(node.address, !simulation.oneIn(3), simulation.anyOf(List.of(30, 100, 400)));
+          network.delay(
+              node.address, !simulation.oneIn(3), simulation.anyOf(List.of(30, 100, 400)));
       case OVERLOAD -> overload(node);
       case ELECTION -> {
         forceElection(node.group);

@@ -1,8 +1,8 @@
 package io.miniredis.server.cluster.simulation;
 
-import java.util.Collections;
-import java.util.ArrayList;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -25,7 +25,8 @@ final class Operator {
   Operator(Simulation simulation, DataWorkload data) {
     this.simulation = simulation;
     this.data = data;
-    commands.addAll(List.of(this::failOver, this::verify, this::changeMembers, this::changeMembers));
+    commands.addAll(
+        List.of(this::failOver, this::verify, this::changeMembers, this::changeMembers));
     if (simulation.shape.hasSlots()) {
       commands.addAll(List.of(this::moveKeys, this::moveKeys, this::moveHome));
     }
@@ -62,7 +63,8 @@ final class Operator {
   private void move(int slot, SimulatedGroup wanted) {
     SimulatedGroup target =
         wanted.lastElected() != null && simulation.leader(wanted).serves(slot)
-            ? simulation.groups.get((simulation.groups.indexOf(wanted) + 1) % simulation.groups.size())
+            ? simulation.groups.get(
+                (simulation.groups.indexOf(wanted) + 1) % simulation.groups.size())
             : wanted;
     if (target.lastElected() != null) {
       send(simulation.leader(target), "CLUSTER MIGRATION IMPORT " + slot + " " + slot, ok -> {});

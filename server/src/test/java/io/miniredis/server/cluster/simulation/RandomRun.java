@@ -1,10 +1,10 @@
 package io.miniredis.server.cluster.simulation;
 
-import io.miniredis.server.cluster.group.EntryKinds;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.Alarms;
+import io.miniredis.server.cluster.group.EntryKinds;
 import io.miniredis.server.cluster.simulation.Simulation.Shape;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -107,7 +107,9 @@ final class RandomRun {
     }
   }
 
-  /** A leader acts on an entry before its commit, so a decision is often followed by a partition. */
+  /**
+   * A leader acts on an entry before its commit, so a decision is often followed by a partition.
+   */
   private void beforeProposal(SimulatedNode leader, byte[] entry) {
     if (EntryKinds.isEffects(entry) || simulation.now() >= FAULTS_MILLIS) {
       return;

@@ -1,8 +1,8 @@
 package io.miniredis.server.cluster.simulation;
 
-import io.miniredis.server.cluster.group.EntryKinds;
 import static java.util.Objects.requireNonNull;
 
+import io.miniredis.server.cluster.group.EntryKinds;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -58,8 +58,8 @@ final class SimulatedGroup {
   private boolean isBootstrapped;
   private @Nullable NodeAddress lastElected;
 
-  SimulatedGroup(List<NodeAddress> founders) {
-    committed.add(new Entry(null, 0, founders, null));
+  SimulatedGroup(List<NodeAddress> firstMembers) {
+    committed.add(new Entry(null, 0, firstMembers, null));
   }
 
   Entry entry(int index) {

@@ -1,12 +1,10 @@
 package io.miniredis.server.cluster.simulation;
 
-import io.miniredis.server.cluster.slots.MigrationTask;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import java.nio.ByteBuffer;
-import io.miniredis.server.persistence.Persistence;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.slots.MigrationTask;
 import io.miniredis.server.cluster.spi.ClusterProvider;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterLayout;
@@ -23,7 +21,9 @@ import io.miniredis.server.engine.clock.SimulatedScheduler;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.net.SimulatedTransport;
 import io.miniredis.server.persistence.CrashingDisk;
+import io.miniredis.server.persistence.Persistence;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

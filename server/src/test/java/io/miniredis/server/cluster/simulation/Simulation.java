@@ -1,10 +1,9 @@
 package io.miniredis.server.cluster.simulation;
 
-import io.miniredis.server.cluster.topology.SlotSet;
-import java.util.function.BiConsumer;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.engine.clock.SimulatedScheduler;
 import io.miniredis.server.testing.TestLogs;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
@@ -215,7 +215,7 @@ final class Simulation implements AutoCloseable {
     return nodes.stream().map(node -> node.address).filter(it -> !some.contains(it)).toList();
   }
 
-  /** The value of {@code cluster-nodes}. A spare node names itself beside the founders. */
+  /** The value of {@code cluster-nodes}. A spare node names itself beside the first members. */
   String clusterNodes(SimulatedNode self) {
     return groups.stream()
         .map(
@@ -262,7 +262,9 @@ final class Simulation implements AutoCloseable {
     onCriticalMoment = listener;
   }
 
-  /** Reports an entry that a leader is about to send, so that a fault can keep it from the others. */
+  /**
+   * Reports an entry that a leader is about to send, so that a fault can keep it from the others.
+   */
   void beforeProposal(NodeAddress leader, byte[] entry) {
     onProposal.accept(node(leader), entry);
   }
