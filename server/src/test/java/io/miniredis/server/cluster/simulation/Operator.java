@@ -74,10 +74,15 @@ final class Operator {
   /** Adds a node that is no member, or removes any member, the leader included. */
   private void changeMembers(SimulatedGroup group) {
     List<SimulatedNode> members = simulation.members(group);
-    List<SimulatedNode> outside =
-        simulation.nodes(group).stream().filter(node -> !members.contains(node)).toList();
+    List<SimulatedNode> outside = outside(group);
     boolean adds = !outside.isEmpty() && (members.size() <= MIN_MEMBERS || simulation.oneIn(2));
     change(simulation.anyOf(adds ? outside : members), adds, simulation.anyOf(members));
+  }
+
+  private List<SimulatedNode> outside(SimulatedGroup group) {
+    return simulation.nodes(group).stream()
+        .filter(node -> !group.members().contains(node.address))
+        .toList();
   }
 
   /**
@@ -111,8 +116,11 @@ final class Operator {
                   || IntStream.rangeClosed(first, group.commitIndex())
                       .anyMatch(index -> group.entry(index).members.contains(address) == adds),
               () -> command + " has answered OK, but the members are " + group.members());
-          if (ok && !isDone && simulation.oneIn(3)) {
-            change(subject, !adds, simulation.anyOf(simulation.nodes(group)));
+          if (ok && !isDone && simulation.oneIn(2)) {
+            List<SimulatedNode> outside = outside(group);
+            boolean isOutsider = !outside.isEmpty() && simulation.oneIn(2);
+            change(
+                subject, !adds, simulation.anyOf(isOutsider ? outside : simulation.members(group)));
           }
         });
   }
