@@ -15,6 +15,7 @@ public final class QueueInfo {
   private final long delayed;
   private final long leased;
   private final long dead;
+  private final long deadLetters;
   private final long unfinished;
   private final boolean paused;
   private final Optional<Duration> resumesIn;
@@ -49,6 +50,7 @@ public final class QueueInfo {
     delayed = facts.number("delayed");
     leased = facts.number("leased");
     dead = facts.number("dead");
+    deadLetters = facts.optional("dead-letters").map(Long::valueOf).orElse(0L);
     unfinished = facts.number("unfinished");
     paused = facts.number("paused") != 0;
     resumesIn = facts.optional("resumes-in").map(Long::valueOf).map(Duration::ofMillis);
@@ -100,6 +102,11 @@ public final class QueueInfo {
   /** The number of dead jobs. */
   public long dead() {
     return dead;
+  }
+
+  /** The number of this queue's jobs that are in its dead-letter queue, in any state. */
+  public long deadLetters() {
+    return deadLetters;
   }
 
   /** The number of jobs that {@link Queue#join} waits for: ready, delayed or leased. */
@@ -258,6 +265,8 @@ public final class QueueInfo {
         leased,
         "dead",
         dead,
+        "deadLetters",
+        deadLetters,
         "unfinished",
         unfinished,
         "paused",

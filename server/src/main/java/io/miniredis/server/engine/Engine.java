@@ -683,7 +683,7 @@ public final class Engine {
 
   private LoadHistory.Sample sampleLoad(long time) {
     return new EngineSampler(commands(), stats, memory, sessionRegistry(), databases)
-        .sample(statsParts(), time);
+        .sample(statsParts(), conditions.has(ServerConditions.REPLICA), time);
   }
 
   public LoadHistory loadHistory() {

@@ -19,7 +19,7 @@ record EngineSampler(
     SessionRegistry sessions,
     Databases databases) {
 
-  LoadHistory.Sample sample(List<CommandStats> parts, long time) {
+  LoadHistory.Sample sample(List<CommandStats> parts, boolean isReplica, long time) {
     long calls = 0;
     long micros = 0;
     for (CommandTable.Row row : commands.builtRows()) {
@@ -42,7 +42,8 @@ record EngineSampler(
             .filter(session -> session.type() != ClientType.REPLICA)
             .filter(session -> !isConsoleView(session.clientConnection().remoteAddress()))
             .count(),
-        databases.counts().stream().mapToLong(DatabaseStats::keys).sum());
+        databases.counts().stream().mapToLong(DatabaseStats::keys).sum(),
+        isReplica);
   }
 
   /** Each request of a view is a short connection from an IP address with the port 0. */

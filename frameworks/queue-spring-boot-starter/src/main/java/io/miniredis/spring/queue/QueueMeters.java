@@ -51,7 +51,7 @@ final class QueueMeters {
     backlog(queue, "delayed", QueueInfo::delayed);
     backlog(queue, "leased", QueueInfo::leased);
     Gauge.builder("miniredis.queue.dead", this, meters -> meters.dead(queue))
-        .description("The dead jobs of the queue, and the jobs in its dead-letter queue")
+        .description("The dead jobs of the queue, including those in its dead-letter queue")
         .tag("queue", queue)
         .register(registry);
   }
@@ -69,13 +69,7 @@ final class QueueMeters {
   }
 
   private double dead(String queue) {
-    return read(
-        queue,
-        info -> {
-          String letters = info.options().deadLetter();
-          return info.dead()
-              + (letters == null ? 0 : read(letters, other -> other.unfinished() + other.dead()));
-        });
+    return read(queue, info -> (double) info.dead() + info.deadLetters());
   }
 
   private double read(String queue, ToDoubleFunction<QueueInfo> figure) {

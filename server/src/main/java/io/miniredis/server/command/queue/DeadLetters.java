@@ -77,18 +77,27 @@ final class DeadLetters {
     }
   }
 
-  /** The dead letter of the job that had an id in a queue; null if there is none with that id. */
-  static @Nullable QueueJob find(Call call, QueueValue queue, Slice id) {
+  /** The number of the jobs of a queue that are in its dead-letter queue. */
+  static int count(Call call, QueueValue queue) {
+    QueueValue letters = existingTarget(call, queue);
+    return letters == null ? 0 : letters.lettersFrom(call.arg(1));
+  }
+
+  private static @Nullable QueueValue existingTarget(Call call, QueueValue queue) {
     byte[] key = queue.deadLetterKey();
     if (key.length == 0 || !call.hasLocked(key)) {
       return null;
     }
-    QueueValue letters;
     try {
-      letters = call.linked(key).find(1, QueueValue.TYPE);
+      return call.linked(key).find(1, QueueValue.TYPE);
     } catch (CommandError otherType) {
       return null;
     }
+  }
+
+  /** The dead letter of the job that had an id in a queue; null if there is none with that id. */
+  static @Nullable QueueJob find(Call call, QueueValue queue, Slice id) {
+    QueueValue letters = existingTarget(call, queue);
     QueueJob letter = letters == null ? null : letters.find(id);
     JobOrigin origin = letter == null ? null : letter.origin();
     return origin != null

@@ -36,6 +36,7 @@ final class QInfo implements Command {
   static final CommandSpec Q_INFO =
       CommandSpec.queue("Q.INFO", -2, "key [GROUP name]")
           .reads(1)
+          .followsLinks()
           .fast()
           .docs("1.0.0", "O(1)", "Returns the options and statistics of a queue.");
 
@@ -54,7 +55,7 @@ final class QInfo implements Command {
     reply.put("waiting-gets", call.block().waiting(1, QueueValue.TYPE, QueueValue.GET));
     reply.put("waiting-puts", call.block().waiting(1, QueueValue.TYPE, QueueValue.PUT));
     reply.put("waiting-joins", call.block().waiting(1, QueueValue.TYPE, QueueValue.JOIN));
-    reply.put("finished", queue.countFinished(call.monotonicMillis().now()));
+    QueueInfoReply.ends(reply, call, queue);
     reply.put("throttled", queue.isThrottled() ? 1 : 0);
     if (queue.pauseEnd() != 0) {
       reply.put("resumes-in", Math.max(0, queue.pauseEnd() - call.monotonicMillis().now()));

@@ -9,6 +9,7 @@ import io.miniredis.server.value.bytes.GlobPattern;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.queue.FinishedJob;
 import io.miniredis.server.value.queue.JobGroup;
+import io.miniredis.server.value.queue.JobOrigin;
 import io.miniredis.server.value.queue.JobState;
 import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueOrder;
@@ -23,8 +24,9 @@ import org.jspecify.annotations.Nullable;
  * reply, maybe in two.
  *
  * <p>Without STATE, a scan covers all jobs but the finished ones. GROUP restricts it to the jobs of
- * one group. MATCH is a glob pattern for the id, the payload, the last error or the group. COUNT
- * (100) bounds the work of a step, in which a KiB of searched text counts as one more job.
+ * one group. MATCH is a glob pattern for the id, the payload, the last error or the group. ORIGIN
+ * keeps only the dead letters of that queue. COUNT (100) bounds the work of a step, in which a KiB
+ * of searched text counts as one more job.
  *
  * <p>WITHDETAILS replies for each job with an array: the id, the priority, a rank, and the first
  * line of the last error (256 bytes at most) or nil. Ranks order the jobs of one state by the time
@@ -43,7 +45,7 @@ final class QScan implements Command {
       CommandSpec.queue(
               "Q.SCAN",
               -3,
-              "key cursor [STATE <READY | DELAYED | LEASED | DEAD | FINISHED>] [GROUP name] [MATCH pattern] [COUNT count] [WITHDETAILS]")
+              "key cursor [STATE <READY | DELAYED | LEASED | DEAD | FINISHED>] [GROUP name] [ORIGIN queue] [MATCH pattern] [COUNT count] [WITHDETAILS]")
           .reads(1)
           .docs(
               "1.0.0",
@@ -101,6 +103,7 @@ final class QScan implements Command {
     private boolean isLifo;
     private @Nullable Slice pattern;
     private @Nullable Slice group;
+    private @Nullable String origin;
     private long workLeft = COUNT;
 
     Step(Call call) {
@@ -114,6 +117,8 @@ final class QScan implements Command {
           group = Slice.of(QueueArguments.id(call, options.value()).toBytes());
         } else if (options.option("MATCH")) {
           pattern = Slice.of(call.arg(options.value()).toBytes());
+        } else if (options.option("ORIGIN")) {
+          origin = call.arg(options.value()).toString();
         } else if (options.option("COUNT")) {
           workLeft = QueueArguments.within(call, options.value(), 1, Integer.MAX_VALUE);
         } else if (options.accept("WITHDETAILS")) {
@@ -157,6 +162,7 @@ final class QScan implements Command {
       byte[] error = job.error();
       if ((state == null || job.state() == state)
           && isInGroup(job.group(text))
+          && hasOrigin(job.origin())
           && (matches(job.id(text))
               || matches(job.payload(text))
               || matches(job.group(text))
@@ -170,7 +176,8 @@ final class QScan implements Command {
 
     private void visitFinished(FinishedJob job) {
       workLeft--;
-      if (isInGroup(job.group())
+      if (hasOrigin(null)
+          && isInGroup(job.group())
           && (matches(job.id()) || matches(job.error()) || matches(job.group()))) {
         found.add(new Found(job.id(), job.priority(), job.finishedAt(), job.error()));
       }
@@ -178,6 +185,10 @@ final class QScan implements Command {
 
     private boolean isInGroup(@Nullable Slice name) {
       return group == null || (name != null && name.contentEquals(group));
+    }
+
+    private boolean hasOrigin(@Nullable JobOrigin ofJob) {
+      return origin == null || (ofJob != null && origin.equals(ofJob.queue()));
     }
 
     private boolean matches(@Nullable Slice field) {

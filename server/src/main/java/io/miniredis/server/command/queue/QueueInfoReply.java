@@ -1,7 +1,9 @@
 package io.miniredis.server.command.queue;
 
 import io.miniredis.server.command.shared.ReplyMap;
+import io.miniredis.server.engine.Call;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.queue.JobOutcome;
 import io.miniredis.server.value.queue.JobState;
 import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueOption;
@@ -9,6 +11,7 @@ import io.miniredis.server.value.queue.QueueOptions;
 import io.miniredis.server.value.queue.QueueStats;
 import io.miniredis.server.value.queue.QueueValue;
 import io.miniredis.server.value.queue.WaitReason;
+import java.util.Arrays;
 import java.util.Locale;
 
 /** The map that Q.INFO replies with. */
@@ -62,6 +65,29 @@ final class QueueInfoReply {
     QueueJob first = queue.firstReady();
     if (reason == WaitReason.GROUP && first != null) {
       map.put("next-group", first.group(new Slice()));
+    }
+  }
+
+  /**
+   * Writes how jobs have ended: finished, and unless they are 0: finished-OUTCOME for those that
+   * were not done, dead-letters for the jobs of this queue in its dead-letter queue, and letters
+   * for the dead letters of other queues in this one.
+   */
+  static void ends(ReplyMap map, Call call, QueueValue queue) {
+    int[] outcomes = queue.countOutcomes(call.monotonicMillis().now());
+    map.put("finished", Arrays.stream(outcomes).sum());
+    for (JobOutcome outcome : JobOutcome.values()) {
+      if (outcome != JobOutcome.DONE) {
+        putUnlessZero(map, "finished-" + outcome.label(), outcomes[outcome.ordinal()]);
+      }
+    }
+    putUnlessZero(map, "dead-letters", DeadLetters.count(call, queue));
+    putUnlessZero(map, "letters", queue.letters());
+  }
+
+  private static void putUnlessZero(ReplyMap map, String name, int count) {
+    if (count != 0) {
+      map.put(name, count);
     }
   }
 

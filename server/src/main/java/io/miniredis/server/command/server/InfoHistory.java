@@ -21,7 +21,8 @@ final class InfoHistory {
               + (",hits=" + sample.hits() + ",misses=" + sample.misses())
               + (",evicted=" + sample.evicted() + ",memory=" + sample.memory())
               + (",clients=" + sample.clients())
-              + (withData ? ",keys=" + sample.keys() : ""));
+              + (withData ? ",keys=" + sample.keys() : "")
+              + (",replica=" + (sample.replica() ? 1 : 0)));
     }
     for (LatencyMonitor.History stalls : engine.slowCommandRecorder().stalls().all()) {
       text.put(

@@ -22,6 +22,7 @@ public final class LoadHistory {
    * @param time milliseconds since the epoch
    * @param micros the total duration of the calls
    * @param memory bytes
+   * @param replica whether the server was a replica, which explains a change of its load
    */
   public record Sample(
       long time,
@@ -32,7 +33,8 @@ public final class LoadHistory {
       long evicted,
       long memory,
       long clients,
-      long keys) {}
+      long keys,
+      boolean replica) {}
 
   private final Clock clock;
   private final LongFunction<Sample> sampler;

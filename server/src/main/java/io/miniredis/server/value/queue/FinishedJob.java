@@ -99,6 +99,11 @@ public record FinishedJob(
     return ByteBuffer.wrap(record).getLong(PackedRecord.valueOffset(record));
   }
 
+  /** The ordinal of a record's outcome. */
+  static int outcomeOrdinal(byte[] record) {
+    return record[PackedRecord.valueOffset(record) + Long.BYTES];
+  }
+
   /**
    * Unpacks the value of a record.
    *

@@ -162,7 +162,7 @@ public final class JobHistory {
 
   private RecentIds finished() {
     if (finished == null) {
-      finished = new RecentIds();
+      finished = new RecentIds(JobOutcome.values().length, FinishedJob::outcomeOrdinal);
     }
     return finished;
   }
@@ -180,13 +180,16 @@ public final class JobHistory {
   }
 
   /** A replica has no timer that drops the expired ones, which are the oldest. */
-  int countFinished(long now) {
-    int count = size(finished);
-    QueueNode end = finished == null ? QueueNode.end() : finished.inOrder();
-    for (QueueNode entry = end.after; entry != end && entry.due <= now; entry = entry.after) {
-      count--;
+  int[] countOutcomes(long now) {
+    if (finished == null) {
+      return new int[JobOutcome.values().length];
     }
-    return count;
+    int[] counts = finished.countsByKind();
+    QueueNode end = finished.inOrder();
+    for (QueueNode entry = end.after; entry != end && entry.due <= now; entry = entry.after) {
+      counts[FinishedJob.outcomeOrdinal(entry.record)]--;
+    }
+    return counts;
   }
 
   /** The id of the oldest finished job, or null. */

@@ -5,9 +5,7 @@ import io.miniredis.server.value.table.TableSnapshotIterator;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +34,7 @@ final class QueueJobs {
   private @Nullable SuspectJobs suspects; // created with the first
   private QueueOptions options;
   private boolean restoring;
-  private boolean hadLetters;
+  private @Nullable LetterCounts letters; // null without dead letters
   private long bytes;
   private long lastReady = Long.MAX_VALUE; // the tick; the wall clock of a put may be far ahead
   private final Slice text = new Slice();
@@ -90,6 +88,7 @@ final class QueueJobs {
         + (h == null ? 0 : h.bytes())
         + (w == null ? 0 : w.bytes())
         + (suspects == null ? 0 : suspects.bytes())
+        + (letters == null ? 0 : letters.bytes())
         + (consumers == null ? 0 : consumers.bytes())
         + (g == null ? 0 : g.bytes());
   }
@@ -180,21 +179,18 @@ final class QueueJobs {
     return byId.scan(cursor, visitor);
   }
 
-  /** The keys of the queues that dead letters come from. */
-  Set<String> origins() {
-    Set<String> keys = new HashSet<>();
-    if (hadLetters) {
-      byId.forEach(
-          first -> {
-            for (QueueJob job = first; job != null; job = job.successor()) {
-              JobOrigin origin = job.origin();
-              if (origin != null) {
-                keys.add(origin.queue());
-              }
-            }
-          });
+  /** The counts of the dead letters; null if there are none. */
+  @Nullable LetterCounts letters() {
+    return letters;
+  }
+
+  private void countLetter(QueueJob job, int change) {
+    JobOrigin origin = job.origin();
+    if (origin != null) {
+      LetterCounts counted = letters == null ? new LetterCounts() : letters;
+      counted.count(origin, change);
+      letters = counted.total() == 0 ? null : counted;
     }
-    return keys;
   }
 
   /** Starts to visit all jobs in steps, in no order. */
@@ -309,6 +305,7 @@ final class QueueJobs {
     scheduled(job, false);
     bytes -= job.bytes();
     job.ended = true;
+    countLetter(job, -1);
     stopExpiry(job);
     leaveGroup(job);
   }
@@ -398,6 +395,7 @@ final class QueueJobs {
     QueueJob next = job.successor();
     if (next != null) {
       next.ended = true;
+      countLetter(next, -1);
       stopExpiry(next);
       leaveGroup(next);
       details(job, details -> details.successor = null);
@@ -593,8 +591,9 @@ final class QueueJobs {
       case RESET -> reset(job);
       case ORIGIN -> {
         JobOrigin origin = JobOrigin.parse(value);
+        countLetter(job, -1);
         details(job, details -> details.origin = origin);
-        hadLetters = true;
+        countLetter(job, 1);
       }
     }
   }

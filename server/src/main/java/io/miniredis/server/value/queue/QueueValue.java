@@ -445,8 +445,24 @@ public final class QueueValue extends Value {
     if (deadLetterKey.length > 0) {
       visitor.link(Slice.of(deadLetterKey), false);
     }
-    jobs.origins()
-        .forEach(key -> visitor.link(Slice.of(key.getBytes(StandardCharsets.ISO_8859_1)), false));
+    LetterCounts letters = jobs.letters();
+    if (letters != null) {
+      for (String key : letters.origins()) {
+        visitor.link(Slice.of(key.getBytes(StandardCharsets.ISO_8859_1)), false);
+      }
+    }
+  }
+
+  /** The number of jobs, in any state, that are dead letters of other queues. */
+  public int letters() {
+    LetterCounts letters = jobs.letters();
+    return letters == null ? 0 : letters.total();
+  }
+
+  /** The number of the {@link #letters} that come from a key. */
+  public int lettersFrom(Slice origin) {
+    LetterCounts letters = jobs.letters();
+    return letters == null ? 0 : letters.from(origin.toString());
   }
 
   /**
@@ -755,8 +771,9 @@ public final class QueueValue extends Value {
     return history.finished(id, now);
   }
 
-  public int countFinished(long now) {
-    return history.countFinished(now);
+  /** The numbers of finished jobs, by the ordinal of their {@link JobOutcome}. */
+  public int[] countOutcomes(long now) {
+    return history.countOutcomes(now);
   }
 
   /** Visits finished jobs, the newest first, after skipping {@code start} of them. */

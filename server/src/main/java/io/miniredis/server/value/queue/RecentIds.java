@@ -6,6 +6,7 @@ import io.miniredis.server.value.table.PackedRecord;
 import io.miniredis.server.value.table.RecordTable;
 import io.miniredis.server.value.table.TableSnapshotIterator;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Recent ids of a queue with an optional value, in order of expiry. */
@@ -23,13 +24,30 @@ final class RecentIds {
     }
   }
 
-  private static final long BYTES = 88 + QueueNode.END_BYTES;
+  private static final long BYTES = 128 + QueueNode.END_BYTES;
   private static final long COARSE = 1024; // expiry may be a second late
 
   private final RecordTable byId = new RecordTable();
   private final QueueNode inOrder = QueueNode.end();
   private final Slice text = new Slice();
+  private final ToIntFunction<byte[]> kindOf;
+  private final int[] byKind;
   private long bytes = BYTES;
+
+  RecentIds() {
+    this(1, record -> 0);
+  }
+
+  /** Creates a table that counts its entries by a number below {@code kinds} in their records. */
+  RecentIds(int kinds, ToIntFunction<byte[]> kindOf) {
+    this.kindOf = kindOf;
+    this.byKind = new int[kinds];
+  }
+
+  /** Returns a copy of the counts. */
+  int[] countsByKind() {
+    return byKind.clone();
+  }
 
   long bytes() {
     return bytes + byId.heapBytes();
@@ -52,6 +70,7 @@ final class RecentIds {
     byId.insert(entry, hash);
     inOrder.precededBy(entry);
     bytes += entry.bytes();
+    byKind[kindOf.applyAsInt(record)]++;
   }
 
   int size() {
@@ -85,6 +104,7 @@ final class RecentIds {
       Remembered gone = (Remembered) byId.removeAt(token);
       gone.leave();
       bytes -= gone.bytes();
+      byKind[kindOf.applyAsInt(gone.record)]--;
     }
   }
 

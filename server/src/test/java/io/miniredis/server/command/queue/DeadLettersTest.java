@@ -27,6 +27,35 @@ class DeadLettersTest extends QueueTestBase {
   }
 
   @Test
+  void lettersAreCountedAndScannedByTheQueueThatTheyComeFrom() {
+    send("Q.CREATE p MAXDELIVERIES 1 DEADLETTER letters");
+    send("Q.MPUT p IDPREFIX p VALUES 4 a b c d");
+    send("Q.GET p COUNT 3");
+    send("Q.FAIL p p0");
+    send("Q.FAIL p p1");
+    send("Q.DONE p p2");
+    send("Q.CANCEL p p3");
+    send("Q.PUT letters own");
+    reload();
+    assertThat(send("Q.INFO q")).contains("finished :1 finished-moved :1 dead-letters :1 ");
+    assertThat(send("Q.INFO p"))
+        .contains("finished :4 finished-cancelled :1 finished-moved :2 dead-letters :2 ");
+    assertThat(send("Q.INFO letters")).contains(" letters :3 ").doesNotContain("dead-letters");
+    assertThat(send("Q.SCAN letters 0 ORIGIN q")).isEqualTo("[0 [job]]");
+
+    send("Q.RETRY letters p0");
+    send("Q.GET letters LEASE 0");
+    assertThat(send("Q.INFO q")).doesNotContain("dead-letters");
+    assertThat(send("Q.INFO p")).contains("dead-letters :1 ");
+    send("Q.PURGE letters");
+    pass(3_600_000);
+    assertThat(send("Q.INFO p"))
+        .contains("finished :0")
+        .doesNotContain("finished-", "dead-letters");
+    assertThat(send("Q.INFO letters")).doesNotContain(" letters :");
+  }
+
+  @Test
   void aLetterGoesBackWhereItCameFrom() {
     assertThat(send("Q.RETRY letters job")).isEqualTo(":1");
     assertThat(send("Q.LEN letters")).isEqualTo(":0");

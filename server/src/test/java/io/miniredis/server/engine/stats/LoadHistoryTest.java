@@ -13,7 +13,7 @@ class LoadHistoryTest {
   private final LoadHistory history =
       new LoadHistory(
           clock,
-          time -> new Sample(time, 0, 0, 0, 0, 0, 0, 0, 0),
+          time -> new Sample(time, 0, 0, 0, 0, 0, 0, 0, 0, false),
           new SlowCommandRecorder(new Config(), clock));
 
   @Test
