@@ -34,6 +34,7 @@ interface Streams {
   keys: { parameters: KeyQuery; event: TreeLevel };
   'delete-keys': { parameters: KeyFilter & Confirmed; event: BulkProgress };
   jobs: { parameters: JobFilter & JobPage; event: FoundJobs };
+  groups: { parameters: { key: Bytes; pattern: Bytes }; event: FoundGroups };
   download: {
     parameters: { command: Command };
     event: Walk & { rest?: Bytes; next?: (Bytes | null)[] };
@@ -105,9 +106,19 @@ type KeyQuery = KeyFilter & {
 };
 
 type JobAction = 'retry' | 'start' | 'cancel';
-type JobFilter = { key: Bytes; state: JobState; pattern: Bytes; error?: Bytes; action?: JobAction };
+type JobFilter = {
+  key: Bytes;
+  state: JobState;
+  pattern: Bytes;
+  error?: Bytes;
+  group?: Bytes;
+  origin?: Bytes;
+  action?: JobAction;
+};
 type JobPage = { skip?: number; size?: number; fromEnd?: boolean };
-type ErrorGroup = { error: Bytes; count: number };
+type ErrorLine = { error: Bytes; count: number };
+type ErrorGroup = ErrorLine & { lines: ErrorLine[] };
+type FoundGroups = Walk & { count: number; groups: JobGroupInfo[] };
 
 /** `errors` has the largest groups, and `failed` counts the jobs of all groups. */
 type FoundJobs = Walk & { count: number; ids: Bytes[]; errors: ErrorGroup[]; failed: number };

@@ -15,11 +15,13 @@ type ErrorReply = { $error: Bytes };
 type Command = readonly [name: string, ...args: (Bytes | number)[]];
 
 /** The reply to a command: by its first two words, else by its name, else unknown. */
-type ReplyTo<C extends Command> = `${C[0]} ${C[1]}` extends infer Words extends keyof Replies
-  ? Replies[Words]
-  : C[0] extends keyof Replies
-    ? Replies[C[0]]
-    : unknown;
+type ReplyTo<C extends Command> = C extends readonly ['Q.INFO', unknown, 'GROUP', unknown]
+  ? JobGroupInfo
+  : `${C[0]} ${C[1]}` extends infer Words extends keyof Replies
+    ? Replies[Words]
+    : C[0] extends keyof Replies
+      ? Replies[C[0]]
+      : unknown;
 
 /** The replies to a list of commands. Each may also be an `Other`. */
 type RepliesTo<L extends readonly Command[], Other = never> = {
@@ -96,9 +98,27 @@ interface SeriesInfo {
 /** The states by which a queue counts and lists its jobs. */
 type JobState = 'ready' | 'delayed' | 'leased' | 'dead' | 'finished';
 type JobOutcome = 'done' | 'cancelled' | 'stale' | 'moved' | 'discarded';
-type JobTotal = 'put' | 'done' | 'failed';
+type JobTotal = 'put' | 'delivered' | 'done' | 'failed' | 'expired';
 
-interface QueueInfo extends Record<JobState | `total-${JobTotal}`, number> {
+interface QueueInfo
+  extends
+    Record<JobState | `total-${JobTotal}`, number>,
+    Partial<Record<`finished-${Exclude<JobOutcome, 'done'>}`, number>> {
+  'dead-letters'?: number;
+  letters?: number;
+  'waits-for'?: 'pause' | 'rate' | 'lease' | 'isolation' | 'group';
+  'next-group'?: Stored;
+  groups: number;
+  'groups-paused': number;
+  'groups-held': number;
+  groupleased: number;
+  groupdead: 'skip' | 'hold';
+  grouprate: number;
+  groupwindow: number;
+  maxleased: number;
+  maxsize: number;
+  timelimit: number;
+  'waiting-puts': number;
   paused: number;
   'resumes-in'?: number;
   shutdown: number;
@@ -113,7 +133,20 @@ interface QueueInfo extends Record<JobState | `total-${JobTotal}`, number> {
   'crash-loses': string;
 }
 
-interface QueueJob {
+interface GroupWait {
+  'waits-for'?: 'pause' | 'dead' | 'lease' | 'retry' | 'rate';
+  'blocked-by'?: Stored;
+  'resumes-in'?: number;
+}
+
+interface JobGroupInfo extends GroupWait, Record<Exclude<JobState, 'finished'>, number> {
+  name: Stored;
+  paused: number;
+  'next-age': number;
+}
+
+interface QueueJob extends GroupWait {
+  'holds-group'?: number;
   id: Stored;
   state: Exclude<JobState, 'finished'> | JobOutcome;
   payload: Stored | null;
@@ -129,6 +162,7 @@ interface QueueJob {
   consumer?: Stored;
   headers?: Bytes[];
   origin?: Stored;
+  'origin-deliveries'?: number;
   progress?: number;
   'progress-message'?: Bytes;
   attempts?: JobAttempt[];

@@ -50,6 +50,7 @@ public final class Api {
             route("databases", Databases::reply),
             route("download", Download::reply),
             route("jobs", JobScan::find),
+            route("groups", GroupScan::find),
             route("change-jobs", JobScan::change),
             route("monitor", LiveLists::monitor),
             route("subscribe", LiveLists::subscribe),

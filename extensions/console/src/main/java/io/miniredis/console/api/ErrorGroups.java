@@ -3,62 +3,118 @@ package io.miniredis.console.api;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * Counts failed jobs by the first line of their error. Lines that differ only in ids are one group.
- * Short numbers are not IDs, since they distinguish status 404 from 500.
- *
- * <p>The memory is bounded. When there are too many groups, those of a single job are forgotten, so
- * a frequent error is found also among many unique ones, and its count may then be slightly low.
+ * Counts failed jobs by the class of their exception, and within that by the first line of their
+ * error. An error that names no class is a group of its own. Lines that differ only in ids or mail
+ * addresses count as one. Short numbers are not IDs, since they distinguish status 404 from 500.
  */
 final class ErrorGroups {
-  private static final int MAX_GROUPS = 2000;
   private static final int MAX_LISTED = 20;
-  private static final int BYTES_PER_GROUP = 384;
+  private static final int MAX_LINES_LISTED = 5;
+  private static final int BYTES_PER_NAME = 384;
   private static final Pattern ID =
       Pattern.compile(
-          "\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}|\\b(?=[a-f]*\\d)[\\da-f]{8,}\\b|\\d{4,}");
+          "(?<![\\w.+-])[\\w.+-]++@[\\w-]++\\.[\\w.-]*\\w"
+              + "|\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}"
+              + "|\\b(?=[a-f]*\\d)[\\da-f]{8,}\\b|\\d{4,}");
 
-  private final Map<String, Long> counts = new HashMap<>();
-  private long total;
-  private long totalAtPruning;
+  /** A qualified class name, or a simple one as Python and JavaScript print them. */
+  private static final Pattern EXCEPTION_CLASS =
+      Pattern.compile("(?:(?:\\w+\\.)+[A-Z][\\w$]*|[\\w$]+(?:Exception|Error))(?=[:;]|$)");
 
-  /** The group of an error's line; empty for a job without an error. */
+  private final Counts classes = new Counts();
+  private final Counts lines = new Counts();
+
+  /** An error's line without its ids; empty for a job without an error. */
   static String nameOf(String line) {
     return line.isEmpty() ? line : ID.matcher(line).replaceAll("#");
   }
 
+  /** Whether an error with this {@linkplain #nameOf name} belongs to a group, or to one line. */
+  static boolean isIn(String group, String name) {
+    return name.startsWith(group) && (name.equals(group) || classOf(name).equals(group));
+  }
+
+  private static String classOf(String name) {
+    Matcher type = EXCEPTION_CLASS.matcher(name);
+    return type.lookingAt() ? type.group() : name;
+  }
+
   void add(String name) {
-    if (name.isEmpty()) {
-      return;
-    }
-    total++;
-    if (counts.size() >= MAX_GROUPS && total - totalAtPruning >= MAX_GROUPS) {
-      counts.values().removeIf(count -> count == 1);
-      totalAtPruning = total;
-    }
-    if (counts.size() < MAX_GROUPS || counts.containsKey(name)) {
-      counts.merge(name, 1L, Long::sum);
+    if (!name.isEmpty()) {
+      String type = classOf(name);
+      classes.add(type);
+      if (!type.equals(name)) {
+        lines.add(name);
+      }
     }
   }
 
   /** The number of jobs with an error. */
   long total() {
-    return total;
+    return classes.total;
   }
 
   long heapBytes() {
-    return (long) counts.size() * BYTES_PER_GROUP;
+    return (long) (classes.byName.size() + lines.byName.size()) * BYTES_PER_NAME;
   }
 
-  /** The largest groups, each with its {@code error} and {@code count}. */
+  /**
+   * The largest groups, each with its {@code error}, its {@code count}, and its most frequent
+   * {@code lines} in the same form.
+   */
   List<Map<String, Object>> largest() {
-    return counts.entrySet().stream()
+    return largest(classes.byName.entrySet().stream(), MAX_LISTED)
+        .map(
+            group ->
+                Map.of(
+                    "error", group.getKey(),
+                    "count", group.getValue(),
+                    "lines", linesOf(group.getKey())))
+        .toList();
+  }
+
+  private List<Map<String, Object>> linesOf(String group) {
+    return largest(
+            lines.byName.entrySet().stream().filter(line -> isIn(group, line.getKey())),
+            MAX_LINES_LISTED)
+        .map(line -> Map.<String, Object>of("error", line.getKey(), "count", line.getValue()))
+        .toList();
+  }
+
+  private static Stream<Map.Entry<String, Long>> largest(
+      Stream<Map.Entry<String, Long>> counts, int limit) {
+    return counts
         .sorted(
             Map.Entry.<String, Long>comparingByValue().reversed().thenComparing(Map.Entry::getKey))
-        .limit(MAX_LISTED)
-        .map(group -> Map.<String, Object>of("error", group.getKey(), "count", group.getValue()))
-        .toList();
+        .limit(limit);
+  }
+
+  /**
+   * Counts names in bounded memory. When there are too many, those that occurred once are
+   * forgotten, so a frequent one is found also among many unique ones, and its count may then be
+   * slightly low.
+   */
+  private static final class Counts {
+    private static final int MAX_NAMES = 2000;
+
+    private final Map<String, Long> byName = new HashMap<>();
+    private long total;
+    private long totalAtPruning;
+
+    void add(String name) {
+      total++;
+      if (byName.size() >= MAX_NAMES && total - totalAtPruning >= MAX_NAMES) {
+        byName.values().removeIf(count -> count == 1);
+        totalAtPruning = total;
+      }
+      if (byName.size() < MAX_NAMES || byName.containsKey(name)) {
+        byName.merge(name, 1L, Long::sum);
+      }
+    }
   }
 }

@@ -14,7 +14,8 @@ import java.util.function.Function;
 
 /**
  * Scans the jobs of the queue {@code key} that have the {@code state}, match {@code pattern}, and
- * belong to the {@linkplain ErrorGroups group} {@code error}.
+ * belong to the {@linkplain ErrorGroups group} {@code error}. {@code group} and {@code origin}
+ * select a job group, and the dead letters of one queue.
  *
  * <p>A scan has no order, and sorting a large queue would stall the server. So the order is made
  * here: of all jobs, only those up to the end of the requested page are kept.
@@ -97,6 +98,11 @@ final class JobScan implements CursorWalk.Visitor {
       if (!parameters.text("pattern").isEmpty()) {
         command.addAll(List.of("MATCH", parameters.text("pattern")));
       }
+      for (String filter : List.of("group", "origin")) {
+        if (parameters.has(filter)) {
+          command.addAll(List.of(filter, parameters.text(filter)));
+        }
+      }
       return command;
     };
   }
@@ -106,7 +112,7 @@ final class JobScan implements CursorWalk.Visitor {
   }
 
   private static boolean isInGroup(Parameters parameters, String error) {
-    return !parameters.has("error") || parameters.text("error").equals(error);
+    return !parameters.has("error") || ErrorGroups.isIn(parameters.text("error"), error);
   }
 
   @Override

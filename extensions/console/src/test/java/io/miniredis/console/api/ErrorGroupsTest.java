@@ -2,6 +2,8 @@ package io.miniredis.console.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,10 +16,41 @@ class ErrorGroupsTest {
     "order 70012 is locked, order # is locked",
     "no user 3f2b8c1e-aaaa-4bcd-9e0f-0123456789ab, no user #",
     "blob 9fceb02d0ae5 is gone, blob # is gone",
+    "mailbox user7@example.org is full., mailbox # is full.",
     "HTTP 503 from Base64Decoder, HTTP 503 from Base64Decoder"
   })
   void idsAreMaskedAndStatusCodesAreNot(String line, String group) {
     assertThat(ErrorGroups.nameOf(line)).isEqualTo(group);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "java.io.IOException: reset, java.io.IOException",
+    "java.lang.NullPointerException, java.lang.NullPointerException",
+    "shop.Mailer$Bounce; caused by java.io.IOException: reset, shop.Mailer$Bounce",
+    "ValueError: no number, ValueError",
+    "smtp.example.org: refused, smtp.example.org: refused",
+    "Error: timeout, Error: timeout",
+    "lease expired, lease expired"
+  })
+  void theGroupIsTheClassOfTheExceptionIfThereIsOne(String line, String group) {
+    ErrorGroups groups = new ErrorGroups();
+    groups.add(line);
+
+    assertThat(groups.largest().get(0)).containsEntry("error", group);
+    assertThat(ErrorGroups.isIn(group, line)).isTrue();
+    assertThat(ErrorGroups.isIn(group.substring(0, 5), line)).isFalse();
+  }
+
+  @Test
+  void aClassWithManyMessagesComesBeforeARarerOneWithOneMessage() {
+    ErrorGroups groups = new ErrorGroups();
+    IntStream.range(0, 26).forEach(i -> groups.add("BounceException: user " + i));
+    IntStream.range(0, 20).forEach(i -> groups.add("IOException: reset"));
+
+    assertThat(groups.largest()).map(group -> group.get("count")).containsExactly(26L, 20L);
+    assertThat(groups.largest().get(1))
+        .containsEntry("lines", List.of(Map.of("error", "IOException: reset", "count", 20L)));
   }
 
   @Test

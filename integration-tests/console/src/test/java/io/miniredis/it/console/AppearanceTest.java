@@ -39,6 +39,7 @@ class AppearanceTest extends BrowserTestBase {
           new View("series", "keys?key=metrics:revenue", "Retention"),
           new View("queues", "queues", "thumbnails"),
           new View("queue", "queues?queue=emails&state=dead", "mailbox is full"),
+          new View("groups", "queues?queue=thumbnails&tab=groups", "waits for a retry"),
           new View("job", "queues?queue=emails&state=dead&job=1", "Attempts"),
           new View("search", "search?index=products&q=coffee", "Coffee grinder"),
           new View("terminal", "terminal", "Type a command"),

@@ -7,6 +7,9 @@ import org.openqa.selenium.Keys;
 
 /** Finding and steering jobs. */
 class ConsoleQueuesTest extends BrowserTestBase {
+  private static final String GREEN =
+      "return document.querySelector('main .good, main .jobs-finished')?.outerHTML";
+
   @Test
   void theDeadJobsThatASearchFindsAreRetriedAfterTheirCountWasShown() {
     given(
@@ -108,6 +111,97 @@ class ConsoleQueuesTest extends BrowserTestBase {
     browser.click("Retry 1 job");
 
     browser.sees("0 of 1 done");
+  }
+
+  @Test
+  void deadLettersCountAsDeadForTheirQueueAndNothingThatFailedIsGreen() {
+    given(
+        "Q.CREATE mail DEADLETTER letters",
+        "Q.CREATE sms DEADLETTER letters",
+        "Q.MPUT mail VALUES 3 anna ben chloe",
+        "Q.GET mail COUNT 3",
+        "Q.PUT sms david ID d",
+        "Q.GET sms",
+        "Q.FAIL sms d DEAD");
+    fail("1", "shop.BounceException: no user anna");
+    fail("2", "shop.BounceException: no user ben");
+    fail("3", "lease expired");
+    open("queues");
+    browser.sees("letters 4 dead letters 4 0 0 0 0", "mail 0 0 0 3 0", "sms 0 0 0 1 0");
+    assertThat(browser.script(GREEN)).isNull();
+
+    open("queues?queue=mail&state=finished");
+    browser.sees("Dead 3 Finished 3", "3 dead-lettered", "no user ben");
+    assertThat(browser.script(GREEN)).isNull();
+    browser.click("Dead");
+    browser.sees("3 dead jobs are in the dead-letter queue letters");
+    browser.click("letters");
+    browser.sees("shop.BounceException 2 lease expired 1 3 jobs");
+    browser.click("shop.BounceException");
+    browser.sees("All errors");
+    browser.click("Retry all");
+    browser.confirm("Retry 2 jobs");
+
+    open("queues?queue=mail");
+    browser.sees("Ready 2", "Dead 1", "no consumer is taking them");
+  }
+
+  @Test
+  void aQueueSaysWhyItsJobsWait() {
+    given(
+        "Q.CREATE rated RATE 1 RATEWINDOW 3600000",
+        "Q.CREATE narrow MAXLEASED 1",
+        "Q.MPUT rated VALUES 2 a b",
+        "Q.MPUT narrow VALUES 2 a b",
+        "Q.MPUT ordered GROUP acme VALUES 2 a b",
+        "Q.PUT resting a",
+        "Q.GET rated LEASE 3600000",
+        "Q.GET narrow LEASE 3600000",
+        "Q.GET ordered",
+        "Q.FAIL ordered 1 DELAY 5400000 ERROR refused",
+        "Q.PAUSE resting FOR 5400000");
+    open("queues");
+    browser.sees(
+        "narrow at its concurrency limit",
+        "ordered waits for job groups",
+        "rated rate limited",
+        "resting paused for 1 h");
+
+    browser.click("ordered");
+    browser.sees("the oldest for acme", "next attempt of job 1 in 1 h", "Its error: refused");
+    browser.click("job 1");
+    browser.click("Start now");
+    browser.sees("State ready");
+  }
+
+  @Test
+  void jobGroupsAreListedPausedResumedAndPurged() {
+    given(
+        "Q.CREATE mail GROUPDEAD HOLD",
+        "Q.MPUT mail GROUP small VALUES 2 first second",
+        "Q.GET mail",
+        "Q.FAIL mail 1 DEAD",
+        "Q.MPUT mail GROUP acme VALUES 3 anna ben chloe",
+        "Q.PUT mail acme GROUP acme-2");
+    open("queues?queue=mail");
+    browser.sees("Dead jobs hold 1 job group");
+    browser.click("Groups");
+    browser.sees("3 job groups", "small held by a dead job job 1 1 0 0 1", "acme 3 0 0 0");
+    assertThat(browser.text()).containsSubsequence("small", "acme 3", "acme-2");
+
+    browser.click("acme");
+    browser.sees("Job group acme", "Ready 3", "3 jobs", "chloe");
+    browser.click("Pause group for…");
+    browser.type("Minutes", "90");
+    browser.confirm("Pause");
+    browser.sees("The job group is paused for another 1 h", "1 job group is paused");
+    browser.click("Resume group");
+    browser.seesNo("paused");
+    browser.click("Purge group");
+    browser.confirm("Purge");
+
+    browser.sees("No ready jobs");
+    assertThat(server.execute("Q.LEN", "mail").number()).isEqualTo(2);
   }
 
   private void fail(String id, String error) {

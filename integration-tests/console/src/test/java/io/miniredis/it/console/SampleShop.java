@@ -104,7 +104,12 @@ final class SampleShop {
               Locale.ROOT, "{\"to\":\"%s@example.org\",\"order\":%d}", NAMES.get(i % 7), 7001 + i),
           "DELAY",
           i < 130 ? 0 : 3_600_000);
-      run("Q.PUT", i % 4 == 0 ? "invoices" : "thumbnails", "order:" + (7001 + i));
+      run(
+          "Q.PUT",
+          i % 4 == 0 ? "invoices" : "thumbnails",
+          "order:" + (7001 + i),
+          "GROUP",
+          NAMES.get(i % 7));
     }
     for (int id = 1; id <= 33; id++) {
       run("Q.GET", "emails", "LEASE", 600_000, "CONSUMER", "mailer-" + (1 + id % 2), "NOWAIT");
@@ -126,6 +131,9 @@ final class SampleShop {
     }
     run("Q.REPEAT", "emails", "digest", "CRON", "0 0 7 * * MON", "weekly");
     run("Q.PAUSE", "invoices");
+    run("Q.GET", "thumbnails", "COUNT", 2, "LEASE", 600_000, "CONSUMER", "resizer-1", "NOWAIT");
+    run("Q.FAIL", "thumbnails", 1, "DELAY", 3_600_000, "ERROR", "IOException: truncated image");
+    run("Q.PAUSE", "thumbnails", "GROUP", NAMES.get(4), "FOR", 1_800_000);
   }
 
   /** Sends about a tenth of a second's traffic. */

@@ -37,6 +37,7 @@ class WholeDeploymentTest extends BrowserTestBase {
       browser.confirm("Save");
       assertThat(group.execute("GET", "k").text()).isEqualTo("new");
       open(follower, "queues?queue=mails");
+      browser.sees("Pause for…", "Add job"); // the buttons no longer move
       browser.click("Pause");
       browser.sees("Resume");
       open(follower, "terminal");
@@ -47,6 +48,9 @@ class WholeDeploymentTest extends BrowserTestBase {
       browser.sees("(integer) 41");
 
       open(follower, "overview");
+      browser.until(
+          "the next leader has a sample from before the failover",
+          () -> third.execute("INFO", "history").text().split("replica=1").length > 2);
       group.failover(third);
       leader.takeDown();
       browser.seesOnReturn(
@@ -54,7 +58,8 @@ class WholeDeploymentTest extends BrowserTestBase {
           "One more failure stops the replication group",
           address(leader) + " – down",
           address(follower) + " follower online",
-          address(third) + " leader online");
+          address(third) + " leader online",
+          "This node became the master at");
       browser.photograph("lost-member");
 
       third.takeDown();

@@ -1,20 +1,20 @@
 // The server at a glance.
 import { call } from '../core/api.js';
 import { h, tags } from '../core/dom.js';
-import { compact, count, duration, micros, percent, plural, size } from '../core/format.js';
+import { clock, compact, count, duration, micros, percent, plural, size } from '../core/format.js';
 import { health } from '../core/health.js';
 import { useLoad } from '../core/hooks.js';
 import { go, hrefInDatabase } from '../core/router.js';
 import { useStore } from '../core/store.js';
 import { Chart } from '../ui/chart.js';
-import { Card, Empty, Loaded, PageHead, Tabs } from '../ui/parts.js';
+import { Card, Empty, Loaded, Notice, PageHead, Tabs } from '../ui/parts.js';
 import { Clients } from './clients.js';
 import { Nodes } from './nodes.js';
 import { BusiestCommands, Persistence, Stalls } from './panels.js';
-import { keyCount, samplesOf } from './samples.js';
+import { keyCount, roleChanges, samplesOf } from './samples.js';
 import { SlowCommands, SlowLog } from './slow-log.js';
 
-/** @import { Metric } from './samples.js' */
+/** @import { Metric, Sample } from './samples.js' */
 
 const { a, div, label, meter, option, select } = tags;
 
@@ -98,6 +98,8 @@ const summary = (node, info) =>
 function Charts({ info, countsKeys }) {
   const samples = samplesOf(info);
   const times = samples.map((sample) => sample.time);
+  const changes = roleChanges(samples);
+  const marks = changes.map((sample) => sample.time);
 
   /**
    * @param {string} title
@@ -112,6 +114,7 @@ function Charts({ info, countsKeys }) {
       format,
       note,
       times,
+      marks,
       series: [{ values: samples.map((sample) => sample[field]) }],
       ...more,
     });
@@ -120,7 +123,7 @@ function Charts({ info, countsKeys }) {
     meter({ value: info.used_memory, max: limit, 'aria-label': 'Memory usage and limit' }),
     `of ${size(limit)}`,
   ];
-  return div(
+  const charts = div(
     { class: 'charts' },
     chart(
       'Operations per second',
@@ -143,4 +146,15 @@ function Charts({ info, countsKeys }) {
     countsKeys &&
       chart('Keys', 'keys', compact, `${count(keyCount(info, 'expires'))} with an expiry`),
   );
+  return [h(RoleChange, { change: changes.at(-1) }), charts];
 }
+
+/** @param {{ change?: Sample }} props */
+const RoleChange = ({ change }) =>
+  change &&
+  h(
+    Notice,
+    null,
+    `This node became ${change.replica ? 'a replica' : 'the master'} at ${clock(change.time)}, at the last dashed line. `,
+    `The charts show only its own load, which was that of ${change.replica ? 'the master' : 'a replica'} before.`,
+  );

@@ -2,7 +2,7 @@
 
 /**
  * @typedef {'operations' | 'latency' | 'hitRate' | 'evictions' | 'memory' | 'clients' | 'keys'} Metric
- * @typedef {Record<Metric, number | null> & { time: number }} Sample
+ * @typedef {Record<Metric, number | null> & { time: number, calls: number, replica: boolean }} Sample
  */
 
 /**
@@ -59,6 +59,8 @@ export const samplesOf = (info) =>
     const seconds = (Number(sample.name) - Number(last.name)) / 1000;
     return {
       time: Number(sample.name),
+      calls: Number(sample.calls),
+      replica: sample.replica === '1',
       operations:
         all.length === 1 ? Number(info.instantaneous_ops_per_sec) : ratio(growth('calls'), seconds),
       latency: ratio(growth('usec'), growth('calls')),
@@ -69,3 +71,15 @@ export const samplesOf = (info) =>
       keys: Number(sample.keys),
     };
   });
+
+/**
+ * The first samples after each change of the role. A replica starts as a master that serves nobody,
+ * which is no such change.
+ *
+ * @param {Sample[]} samples
+ */
+export const roleChanges = (samples) =>
+  samples.filter(
+    ({ replica }, i) =>
+      i > 0 && replica !== samples[i - 1].replica && (!replica || samples[i - 1].calls > 0),
+  );

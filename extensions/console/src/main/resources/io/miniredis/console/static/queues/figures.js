@@ -1,14 +1,23 @@
 // The figures of Q.INFO, as both views of queues show them.
+import { startOf } from '../core/bytes.js';
 import { h } from '../core/dom.js';
-import { duration } from '../core/format.js';
+import { count, duration } from '../core/format.js';
 import { Badge } from '../ui/parts.js';
 
 /**
- * @typedef {'enqueued' | 'done' | 'failed'} JobRate
+ * @typedef {'enqueued' | 'delivered' | 'done' | 'failed'} JobRate
  * @typedef {QueueInfo & { time: number, rates?: Record<JobRate, number> }} QueueSample
  */
 
 export const POLL_MILLIS = 1000;
+
+/**
+ * The scan of a large queue is repeated less often.
+ *
+ * @param {number} tookMillis
+ */
+export const pauseAfter = (tookMillis) =>
+  Math.min(Math.max(POLL_MILLIS, 4 * tookMillis), 10 * POLL_MILLIS);
 
 /** @type {{ state: JobState, title: string }[]} */
 export const STATES = [
@@ -19,22 +28,75 @@ export const STATES = [
   { state: 'finished', title: 'Finished' },
 ];
 
-/** @type {Partial<Record<QueueJob['state'], string>>} */
-const TONES = { ready: 'info', delayed: 'warn', leased: 'violet', dead: 'bad', done: 'good' };
+/** @type {Record<QueueJob['state'], { tone: string, label?: string, meaning?: string }>} */
+export const LOOKS = {
+  ready: { tone: 'info' },
+  delayed: { tone: 'warn' },
+  leased: { tone: 'violet' },
+  dead: { tone: 'bad' },
+  done: { tone: 'good' },
+  cancelled: { tone: '' },
+  stale: { tone: 'bad', label: 'expired', meaning: 'It was not delivered within its TTL.' },
+  moved: {
+    tone: 'bad',
+    label: 'dead-lettered',
+    meaning: 'It died, and was moved to the dead-letter queue.',
+  },
+  discarded: {
+    tone: 'bad',
+    meaning: 'It died, and was deleted later because of DEADAGE or MAXDEAD.',
+  },
+};
 
-/** @param {QueueJob['state']} state */
-export const stateBadge = (state) => h(Badge, { tone: TONES[state] }, state);
+/** @type {(state: QueueJob['state'], jobs?: number) => Child} */
+export const stateBadge = (state, jobs) =>
+  h(
+    Badge,
+    { tone: LOOKS[state].tone },
+    jobs !== undefined && `${count(jobs)} `,
+    LOOKS[state].label ?? state,
+  );
 
-/** @param {number | undefined} left */
-const pause = (left) => (left === undefined ? 'paused' : `paused for ${duration(left)}`);
+/**
+ * The finished jobs by their outcome.
+ *
+ * @type {(info: QueueInfo) => Record<JobOutcome, number>}
+ */
+export function outcomes(info) {
+  const {
+    'finished-cancelled': cancelled = 0,
+    'finished-stale': stale = 0,
+    'finished-moved': moved = 0,
+    'finished-discarded': discarded = 0,
+  } = info;
+  const done = info.finished - cancelled - stale - moved - discarded;
+  return { done, cancelled, stale, moved, discarded };
+}
 
-/** @param {QueueInfo} info */
-export const statusBadge = (info) =>
-  info.shutdown
-    ? h(Badge, { tone: 'bad' }, 'shut down')
-    : info.paused > 0 && h(Badge, { tone: 'warn' }, pause(info['resumes-in']));
+/**
+ * The count of a state, and its colour. Dead letters count as dead for the queue that they come
+ * from, and are red where they are. Finished jobs are green only if all were done.
+ *
+ * @type {(info: QueueInfo, state: JobState) => { jobs: number, look: string }}
+ */
+export function figureOf(info, state) {
+  const jobs = info[state] + (state === 'dead' ? (info['dead-letters'] ?? 0) : 0);
+  if (jobs === 0) return { jobs, look: 'muted' };
+  if (state === 'finished' && outcomes(info).done < jobs) return { jobs, look: 'jobs-mixed' };
+  return { jobs, look: state === 'ready' && info.letters ? 'jobs-dead' : `jobs-${state}` };
+}
 
-/** @param {QueueInfo} info */
+/** @type {(jobs: number, millis: number) => string} */
+export const rateLimit = (jobs, millis) => `${count(jobs)} in ${duration(millis)}`;
+
+/**
+ * An error without its stack trace.
+ *
+ * @param {Stored} error
+ */
+export const firstLine = (error) => startOf(error).split(/[\r\n]/, 1)[0];
+
+/** @param {QueueInfo | JobGroupInfo} info */
 export const oldest = (info) => (info['next-age'] < 0 ? '–' : duration(info['next-age']));
 
 /**
@@ -53,6 +115,11 @@ export function withRates(info, earlier) {
   return {
     ...info,
     time,
-    rates: { enqueued: rate('put'), done: rate('done'), failed: rate('failed') },
+    rates: {
+      enqueued: rate('put'),
+      delivered: rate('delivered'),
+      done: rate('done'),
+      failed: rate('failed') + rate('expired'),
+    },
   };
 }

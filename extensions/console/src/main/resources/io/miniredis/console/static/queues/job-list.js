@@ -87,13 +87,13 @@ const canPeek = (state, info, index) =>
  * @returns {Promise<JobList>}
  */
 export async function loadJobs({ filter, start: wanted, withErrors }, signal, update) {
-  const { key, state, pattern } = filter;
+  const { key, state, pattern, group, origin } = filter;
   const info = await run('Q.INFO', key);
   const total = info[state];
   if (total === 0) return { jobs: [], total, start: 0, complete: true };
   const start = within(wanted, total);
   const index = indexOf(start, total);
-  if (pattern || withErrors || !canPeek(state, info, index))
+  if (pattern || (group ?? origin) !== undefined || withErrors || !canPeek(state, info, index))
     return scan(filter, start, signal, update);
   return {
     jobs: await run('Q.PEEK', key, 'STATE', state, index, PAGE),

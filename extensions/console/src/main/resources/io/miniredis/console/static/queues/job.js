@@ -5,12 +5,17 @@ import { h, tags } from '../core/dom.js';
 import { runWhole, saveFile } from '../core/download.js';
 import { dateTime, duration, moment } from '../core/format.js';
 import { useAction, useLoad, usePermissions } from '../core/hooks.js';
+import { go } from '../core/router.js';
 import { BytesField, readBytes } from '../keys/edit.js';
 import { Dialog, FormDialog, useDialog } from '../ui/dialog.js';
 import { Empty, Facts, Loaded, mono, Problem } from '../ui/parts.js';
 import { column, minor, numberColumn, Table } from '../ui/table.js';
 import { Value } from '../ui/value.js';
-import { POLL_MILLIS, stateBadge } from './figures.js';
+import { firstLine, LOOKS, POLL_MILLIS, stateBadge } from './figures.js';
+import { groupLink, groupReason, queueLink, queueReason, reasonNotice } from './waiting.js';
+
+/** @import { QueueSample } from './figures.js' */
+/** @import { Reason } from './waiting.js' */
 
 const { button, details, div, h3, p, pre, progress, span, summary } = tags;
 
@@ -57,11 +62,14 @@ export const ACTIONS = [
 export const actionsFor = (job) => ACTIONS.filter(({ fits }) => fits(job));
 
 /**
- * An error without its stack trace.
+ * For each action, whether the user may run it.
  *
- * @param {Stored} error
+ * @type {(name: Bytes) => Record<string, boolean>}
  */
-export const firstLine = (error) => startOf(error).split(/[\r\n]/, 1)[0];
+export const useJobPermissions = (name) =>
+  usePermissions(
+    Object.fromEntries(ACTIONS.map(({ action, command }) => [action, command(name, '1')])),
+  );
 
 /**
  * An error with all its lines. The server may have cut it in the middle of a character.
@@ -95,8 +103,32 @@ const ATTEMPT_COLUMNS = [
   column('Error', ({ error }) => (error ? attemptError(error) : '–'), 'wide'),
 ];
 
-/** @param {QueueJob} job */
-const facts = (job) => ({
+/**
+ * How a job has ended, or why it waits, unless its state says it all.
+ *
+ * @type {(name: Bytes, info: QueueSample, job: QueueJob) => Reason | null}
+ */
+function explain(name, info, job) {
+  /** @type {(tone: Reason['tone'], ...text: Child[]) => Reason} */
+  const reason = (tone, ...text) => ({ tone, label: job.state, text });
+  const { meaning } = LOOKS[job.state];
+  if (meaning) {
+    const letters = job.state === 'moved' && info.deadletter;
+    const link = letters && queueLink(letters, { origin: name }, 'Show the dead letters');
+    return reason('bad', meaning, ' ', link);
+  }
+  if (job['holds-group'])
+    return reason('bad', 'It holds its job group until it is retried or cancelled.');
+  if (job.origin !== undefined)
+    return reason('bad', 'It died in ', mono(job.origin), '. A retry sends it back.');
+  if (job.state === 'delayed' && job.error)
+    return reason('warn', 'It has failed, and waits for its next attempt.');
+  if (job.state !== 'ready') return null;
+  return groupReason(name, info, job) ?? queueReason(name, info);
+}
+
+/** @type {(name: Bytes, job: QueueJob) => Record<string, Child>} */
+const facts = (name, job) => ({
   State: stateBadge(job.state),
   Enqueued: dateTime(job.put),
   Finished: job.finished && dateTime(job.finished),
@@ -105,7 +137,7 @@ const facts = (job) => ({
   Deliveries: job.maxdeliveries ? `${job.deliveries} of ${job.maxdeliveries}` : job.deliveries,
   'Time limit': job.timelimit && duration(job.timelimit),
   Priority: job.priority || null,
-  Group: job.group && mono(job.group),
+  Group: job.group && groupLink(name, job.group),
   Consumer: job.consumer && mono(job.consumer),
   Headers: job.headers?.map((text, i, all) =>
     i % 2 ? div(mono(all[i - 1]), ': ', mono(text)) : null,
@@ -121,12 +153,13 @@ const facts = (job) => ({
  * @param {{
  *   name: Bytes,
  *   id: Bytes,
- *   may: Record<JobAction, boolean>,
+ *   info: QueueSample,
  *   onChange: () => void,
- *   onClose: () => void,
  * }} props
  */
-export function Job({ name, id, may, onChange, onClose }) {
+export function Job({ name, id, info, onChange }) {
+  const may = useJobPermissions(name);
+  const onClose = () => go({ job: null });
   const job = useLoad(() => run('Q.JOB', name, id), [name, id], POLL_MILLIS);
   const mayEdit = usePermissions({ update: ['Q.UPDATE', name, id, 'PAYLOAD', ''] }).update;
   const [dialog, open] = useDialog();
@@ -179,7 +212,8 @@ export function Job({ name, id, may, onChange, onClose }) {
           .map(actionButton),
       ),
       h(Problem, { error: act.error ?? save.error }),
-      h(Details, { job: data }),
+      reasonNotice(explain(name, info, data)),
+      h(Details, { name, job: data }),
     ];
   }
 
@@ -239,9 +273,9 @@ const Missing = () =>
     'The queue keeps finished jobs only for the time of its option RESULTS.',
   );
 
-/** @param {{ job: QueueJob }} props */
-const Details = ({ job }) => [
-  h(Facts, { facts: facts(job) }),
+/** @param {{ name: Bytes, job: QueueJob }} props */
+const Details = ({ name, job }) => [
+  h(Facts, { facts: facts(name, job) }),
   job.error && [h3('Error'), stackTrace(job.error)],
   job.payload !== null && [h3('Payload'), h(Value, { bytes: job.payload, label: 'Payload' })],
   job.attempts && [

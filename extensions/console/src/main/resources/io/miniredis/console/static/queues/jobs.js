@@ -4,29 +4,23 @@ import { run, stream } from '../core/api.js';
 import { isCut, show, startOf, toPattern } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { count, duration, moment, plural } from '../core/format.js';
-import { useLoad, usePermissions } from '../core/hooks.js';
+import { useLoad } from '../core/hooks.js';
 import { go, hrefWith } from '../core/router.js';
 import { BulkDialog, Names } from '../ui/bulk-dialog.js';
 import { FormDialog, useDialog } from '../ui/dialog.js';
 import { Card, Empty, Loaded, mono, smallButton } from '../ui/parts.js';
 import { column, minor, numberColumn, Table } from '../ui/table.js';
 import { searchAdvice, searchFacts, TextSearchBox } from '../ui/text-search.js';
-import { POLL_MILLIS, stateBadge } from './figures.js';
+import { firstLine, outcomes, pauseAfter, POLL_MILLIS, stateBadge } from './figures.js';
 import { indexOf, loadJobs, PAGE } from './job-list.js';
-import { ACTIONS, actionsFor, firstLine, Job } from './job.js';
+import { actionsFor, Job, useJobPermissions } from './job.js';
+import { groupLink, groupReason, queueLink, reasonBadge } from './waiting.js';
 
+/** @import { QueueSample } from './figures.js' */
 /** @import { JobList } from './job-list.js' */
 /** @import { Action } from './job.js' */
 
 const { a, button, div, input, li, p, progress, span, ul } = tags;
-
-/**
- * The scan of a large queue is repeated less often.
- *
- * @param {number} tookMillis
- */
-const pauseAfter = (tookMillis) =>
-  Math.min(Math.max(POLL_MILLIS, 4 * tookMillis), 10 * POLL_MILLIS);
 
 /** @param {QueueJob} job */
 const jobLink = ({ id }) =>
@@ -51,13 +45,22 @@ function failedAt({ attempts }) {
   return last ? moment(last.started + last.duration) : '–';
 }
 
-/** @type {(state: JobState) => TableProps<QueueJob>['columns']} */
-function columns(state) {
+/** @type {(name: Bytes, info: QueueInfo, state: JobState, jobs: QueueJob[]) => TableProps<QueueJob>['columns']} */
+function columns(name, info, state, jobs) {
+  /** @param {QueueJob} job */
+  const groupCell = (job) =>
+    job.group !== undefined && [
+      groupLink(name, job.group),
+      reasonBadge(groupReason(name, info, job)),
+    ];
   return [
     column('Id', jobLink, 'unbroken'),
     column(state === 'finished' ? 'Outcome' : 'Payload', contentCell, 'wide'),
+    jobs.some((job) => job.group !== undefined) && minor(column('Group', groupCell, 'unbroken')),
+    jobs.some((job) => job.origin !== undefined) &&
+      minor(column('Died in', (job) => mono(job.origin ?? '', 40), 'unbroken')),
     state === 'leased' && minor(column('Consumer', (job) => mono(job.consumer ?? ''), 'unbroken')),
-    minor(numberColumn('Deliveries', (job) => job.deliveries)),
+    minor(numberColumn('Deliveries', (job) => job['origin-deliveries'] ?? job.deliveries)),
     state === 'delayed' &&
       numberColumn('Ready in', (job) => (job['due-in'] < 0 ? '–' : duration(job['due-in']))),
     state === 'ready' && minor(numberColumn('Enqueued', (job) => moment(job.put))),
@@ -92,11 +95,11 @@ function selectionColumn(jobs, selection, select) {
   };
 }
 
-/** @param {{ name: Bytes, state: JobState, params: Params, onChange: () => void }} props */
-export function Jobs({ name, state, params, onChange }) {
-  const { q, glob, error, job: opened } = params;
+/** @param {{ name: Bytes, info: QueueSample, state: JobState, params: Params, onChange: () => void }} props */
+export function Jobs({ name, info, state, params, onChange }) {
+  const { q, glob, error, group, origin: source, job: opened } = params;
   const search = { q, glob };
-  const filter = { key: name, state, pattern: toPattern(search), error };
+  const filter = { key: name, state, pattern: toPattern(search), error, group, origin: source };
   const withErrors = state === 'dead' || Boolean(params.errors) || error !== undefined;
   const query = { filter, start: Math.trunc(Number(params.start)) || 0, withErrors };
   const isListed = useRef(false); // then a scan's progress would only make the rows flicker
@@ -108,9 +111,7 @@ export function Jobs({ name, state, params, onChange }) {
   );
   isListed.current = Boolean(list.data?.complete);
   const withId = useLoad(() => (q ? run('Q.JOB', name, q) : null), [q], POLL_MILLIS).data;
-  const may = usePermissions(
-    Object.fromEntries(ACTIONS.map(({ action, command }) => [action, command(name, '1')])),
-  );
+  const may = useJobPermissions(name);
   const [dialog, open] = useDialog();
   const [selection, select] = useState(/** @type {Bytes[]} */ ([]));
 
@@ -130,7 +131,13 @@ export function Jobs({ name, state, params, onChange }) {
       filter: { ...filter, pattern: toPattern(search, { strict: true }), action },
       onDone: refresh,
       description: `This applies to the ${state} jobs below.`,
-      facts: { Queue: mono(name), ...searchFacts(search), Error: error && mono(error) },
+      facts: {
+        Queue: mono(name),
+        'Job group': group && mono(group),
+        'Died in': source && mono(source),
+        ...searchFacts(search),
+        Error: error && mono(error),
+      },
     });
   /** @param {Action} action */
   const confirmSelected = (action) =>
@@ -154,9 +161,11 @@ export function Jobs({ name, state, params, onChange }) {
       : smallButton(each.allVerb, () => confirmAll(each), look);
   }
 
+  const letters = state === 'dead' ? (info['dead-letters'] ?? 0) : 0;
+
   /** @param {JobList} data */
   const content = (data) => [
-    h(ErrorGroups, { ...data, current: error }),
+    h(ErrorGroups, { ...data, current: error, isWanted: withErrors }),
     (data.total > 0 || !data.complete || selection.length > 0) &&
       div(
         { class: 'toolbar' },
@@ -171,10 +180,10 @@ export function Jobs({ name, state, params, onChange }) {
         keyOf: (job) => startOf(job.id),
         columns: [
           actions.length > 0 && selectionColumn(data.jobs, selection, select),
-          ...columns(state),
+          ...columns(name, info, state, data.jobs),
         ],
       }),
-    data.total === 0 && data.complete && h(NoJobs, { state, search, error }),
+    data.total === 0 && data.complete && letters === 0 && h(NoJobs, { state, search, error }),
     data.complete && h(Pager, data),
   ];
   const onGroup = () => go({ errors: withErrors ? null : 1, error: null, start: null });
@@ -193,6 +202,16 @@ export function Jobs({ name, state, params, onChange }) {
       state !== 'dead' &&
         button({ 'aria-pressed': withErrors, onClick: onGroup }, 'Group by error'),
     ),
+    letters > 0 && h(DeadLetters, { name, group, letters, queue: info.deadletter }),
+    source !== undefined &&
+      p(
+        { class: 'notice' },
+        'Only the dead letters of ',
+        queueLink(source, { state: 'dead' }, mono(source)),
+        ' are listed. ',
+        a({ href: hrefWith({ origin: null, start: null }) }, 'Show all'),
+      ),
+    state === 'finished' && group === undefined && h(Outcomes, { info }),
     withId &&
       p(
         { class: 'notice' },
@@ -202,18 +221,31 @@ export function Jobs({ name, state, params, onChange }) {
         jobLink(withId),
       ),
     h(Loaded, { from: list }, content),
-    opened !== undefined &&
-      h(Job, {
-        key: opened,
-        name,
-        id: opened,
-        may,
-        onChange: refresh,
-        onClose: () => go({ job: null }),
-      }),
+    opened !== undefined && h(Job, { key: opened, name, info, id: opened, onChange: refresh }),
     dialog,
   );
 }
+
+/** @param {{ name: Bytes, group?: Bytes, letters: number, queue?: Bytes | null }} props */
+const DeadLetters = ({ name, group, letters, queue }) =>
+  p(
+    { class: 'notice bad' },
+    group === undefined
+      ? `${plural(letters, 'dead job')} ${letters === 1 ? 'is' : 'are'} in the dead-letter queue`
+      : 'This group may have dead jobs in the dead-letter queue',
+    queue && [' ', queueLink(queue, { origin: name, group, errors: 1 }, mono(queue))],
+    '.',
+  );
+
+/** @param {{ info: QueueInfo }} props */
+const Outcomes = ({ info }) =>
+  info.finished > 0 &&
+  div(
+    { class: 'actions' },
+    Object.entries(outcomes(info)).map(
+      ([outcome, jobs]) => jobs > 0 && stateBadge(/** @type {JobOutcome} */ (outcome), jobs),
+    ),
+  );
 
 /**
  * @param {{
@@ -256,14 +288,16 @@ function SelectedDialog({ name, state, action: { action, verb, danger }, ids, on
   );
 }
 
-/** @param {JobList & { current?: Bytes }} props */
-function ErrorGroups({ errors, failed = 0, total, current }) {
+/** @param {JobList & { current?: Bytes, isWanted: boolean }} props */
+function ErrorGroups({ errors, failed = 0, total, current, isWanted }) {
   if (!errors || (failed === 0 && current === undefined))
-    return errors && total > 0 && p({ class: 'muted' }, 'None of these jobs has an error.');
-  /** @type {(title: Child, error: Bytes | undefined, jobs?: number) => Child} */
-  const row = (title, error, jobs) =>
+    return (
+      isWanted && errors && total > 0 && p({ class: 'muted' }, 'None of these jobs has an error.')
+    );
+  /** @type {(title: Child, error: Bytes | undefined, jobs?: number, look?: string) => Child} */
+  const row = (title, error, jobs, look) =>
     li(
-      { key: error },
+      { key: error, class: look },
       a(
         {
           href: hrefWith({ error, start: null }),
@@ -273,11 +307,26 @@ function ErrorGroups({ errors, failed = 0, total, current }) {
         jobs !== undefined && span({ class: 'badge bad' }, count(jobs)),
       ),
     );
+  /** @param {ErrorGroup} group */
+  function rows({ error, count: jobs, lines }) {
+    if (lines[0]?.count === jobs) return row(show(lines[0].error), lines[0].error, jobs);
+    const details = lines
+      .filter((line) => line.count > 1)
+      .map((line) =>
+        row(
+          show(line.error.slice(error.length + 1).trimStart()),
+          line.error,
+          line.count,
+          'message',
+        ),
+      );
+    return [row(show(error), error, jobs), ...details];
+  }
   const others = failed - errors.reduce((sum, group) => sum + group.count, 0);
   return ul(
     { class: 'error-groups', 'aria-label': 'Errors' },
     current !== undefined && row('← All errors', undefined),
-    errors.map((group) => row(show(group.error), group.error, group.count)),
+    errors.flatMap(rows),
     others > 0 && li({ class: 'muted' }, `${plural(others, 'job')} with other errors`),
   );
 }

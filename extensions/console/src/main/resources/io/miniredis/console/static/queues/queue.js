@@ -10,18 +10,30 @@ import { Chart } from '../ui/chart.js';
 import { Card, Empty, Facts, Loaded, mono, PageHead, Problem, Tabs } from '../ui/parts.js';
 import { column, numberColumn, Table } from '../ui/table.js';
 import { AddJobButton } from './add-job.js';
-import { oldest, POLL_MILLIS, STATES, statusBadge, withRates } from './figures.js';
+import { figureOf, oldest, POLL_MILLIS, rateLimit, STATES, withRates } from './figures.js';
+import { Groups } from './groups.js';
+import { Job } from './job.js';
 import { Jobs } from './jobs.js';
+import { Steering } from './steering.js';
+import {
+  conditions,
+  groupReason,
+  queueLink,
+  reasonBadge,
+  reasonNotice,
+  Status,
+} from './waiting.js';
 
 /** @import { JobRate, QueueSample } from './figures.js' */
 
-const { a, button, div, span } = tags;
+const { a, button, div, h2, p, span } = tags;
 
 const MAX_SAMPLES = 300;
 
 /** @param {{ name: Bytes, params: Params }} props */
 export function Queue({ name, params }) {
   const samples = useRef(/** @type {QueueSample[]} */ ([]));
+  const { group } = params;
   async function load() {
     const [reply, consumers, repeats] = await tryAll(
       ['Q.INFO', name],
@@ -31,26 +43,28 @@ export function Queue({ name, params }) {
     if (isError(reply) && reply.$error.startsWith('NOQUEUE')) return null;
     const info = withRates(orThrow(reply), samples.current.at(-1));
     samples.current = [...samples.current.slice(1 - MAX_SAMPLES), info];
-    return { info, consumers, repeats };
+    const ofGroup = group === undefined ? undefined : await run('Q.INFO', name, 'GROUP', group);
+    return { info, ofGroup, consumers, repeats };
   }
-  const queue = useLoad(load, [name], POLL_MILLIS);
+  const queue = useLoad(load, [name, group], POLL_MILLIS);
 
   const info = queue.data?.info;
-  const may = usePermissions({ 'Q.PAUSE': ['Q.PAUSE', name], 'Q.RESUME': ['Q.RESUME', name] });
-  const command = info?.paused ? 'Q.RESUME' : 'Q.PAUSE';
-  const toggle = useAction(() => run(command, name).then(queue.reload));
 
   return [
     a({ class: 'back always', href: hrefInDatabase('queues') }, '← Queues'),
     h(
       PageHead,
-      { title: [mono(name), ' ', info && statusBadge(info)] },
-      info && may[command] && button({ onClick: toggle.run }, info.paused ? 'Resume' : 'Pause'),
+      { title: mono(name) },
+      info && h(Steering, { name, counts: info, onDone: queue.reload }),
       queue.data !== undefined &&
         !info?.shutdown &&
-        h(AddJobButton, { name, hasPriorities: info?.order === 'priority', onDone: queue.reload }),
+        h(AddJobButton, {
+          name,
+          group,
+          hasPriorities: info?.order === 'priority',
+          onDone: queue.reload,
+        }),
     ),
-    h(Problem, { error: toggle.error }),
     h(Loaded, { from: queue }, (data) =>
       data
         ? h(Content, { ...data, name, params, samples: samples.current, onChange: queue.reload })
@@ -66,14 +80,15 @@ const Missing = () =>
  * @param {{
  *   name: Bytes,
  *   params: Params,
- *   info: QueueInfo,
+ *   info: QueueSample,
+ *   ofGroup?: JobGroupInfo,
  *   consumers: QueueConsumer[] | ErrorReply,
  *   repeats: RepeatingJob[] | ErrorReply,
  *   samples: QueueSample[],
  *   onChange: () => void,
  * }} props
  */
-function Content({ name, params, info, consumers, repeats, samples, onChange }) {
+function Content({ name, params, info, ofGroup, consumers, repeats, samples, onChange }) {
   const { state } = STATES.find((each) => each.state === params.state) ?? STATES[0];
   const aside = div(
     { class: 'stack' },
@@ -82,22 +97,75 @@ function Content({ name, params, info, consumers, repeats, samples, onChange }) 
     !isError(repeats) && h(Repeats, { name, repeats, onChange }),
     h(Rules, { info }),
   );
+  const showsGroups = params.tab === 'groups';
+  const main = showsGroups
+    ? h(Groups, { name, info, params })
+    : h(Jobs, {
+        key: `${state} ${params.group} ${params.origin}`,
+        name,
+        info,
+        state,
+        params,
+        onChange,
+      });
   return [
-    h(StateTabs, { info, current: state }),
-    div({ class: 'with-aside' }, h(Jobs, { key: state, name, state, params, onChange }), aside),
+    h(Status, { queue: name, info }),
+    conditions(name, info).map(reasonNotice),
+    ofGroup && h(GroupHead, { name, info, group: ofGroup, onChange }),
+    h(StateTabs, { info, ofGroup, current: showsGroups ? null : state }),
+    div({ class: 'with-aside' }, main, aside),
+    showsGroups &&
+      params.job !== undefined &&
+      h(Job, { key: params.job, name, info, id: params.job, onChange }),
   ];
 }
 
-/** @param {{ info: QueueInfo, current: JobState }} props */
-function StateTabs({ info, current }) {
+/** @param {{ name: Bytes, info: QueueInfo, group: JobGroupInfo, onChange: () => void }} props */
+function GroupHead({ name, info, group, onChange }) {
+  const reason = groupReason(name, info, group);
+  return h(
+    Card,
+    { 'aria-label': 'Job group' },
+    div(
+      { class: 'card-head' },
+      h2('Job group ', mono(group.name, 80), reasonBadge(reason)),
+      div(
+        { class: 'actions' },
+        queueLink(name, {}, 'All jobs'),
+        h(Steering, { name, group: startOf(group.name), counts: group, onDone: onChange }),
+      ),
+    ),
+    p(reason?.text ?? 'Nothing holds up this job group.'),
+  );
+}
+
+/** @param {{ info: QueueInfo, ofGroup?: JobGroupInfo, current: JobState | null }} props */
+function StateTabs({ info, ofGroup, current }) {
+  const reset = { job: null, start: null, error: null, errors: null, origin: null, tab: null };
+  /** @param {JobState} state */
+  function detail(state) {
+    if (!ofGroup) return figure(figureOf(info, state));
+    if (state === 'finished') return span({ class: 'figure muted' }, '–');
+    return figure({ jobs: ofGroup[state], look: ofGroup[state] ? `jobs-${state}` : 'muted' });
+  }
   const tabs = STATES.map(({ state, title }) => ({
     title,
-    href: hrefWith({ state, job: null, start: null, error: null, errors: null }),
+    href: hrefWith({ ...reset, state, ...(current === null && { q: null }) }),
     current: state === current,
-    detail: span({ class: `figure ${info[state] ? `jobs-${state}` : ''}` }, count(info[state])),
+    detail: detail(state),
   }));
+  if (info.groups > 0 || current === null)
+    tabs.push({
+      title: 'Groups',
+      href: hrefWith({ ...reset, tab: 'groups', state: null, group: null, q: null }),
+      current: current === null,
+      detail: figure({ jobs: info.groups, look: 'jobs-mixed' }),
+    });
   return h(Tabs, { label: 'States', class: 'state-tabs', tabs });
 }
+
+/** @param {{ jobs: number, look: string }} counted */
+const figure = ({ jobs, look }) => span({ class: `figure ${look}` }, count(jobs));
 
 /** @param {{ samples: QueueSample[] }} props */
 function Rates({ samples }) {
@@ -191,10 +259,14 @@ function Rules({ info }) {
     Order: info.order,
     Lease: info.lease ? duration(info.lease) : 'none',
     'Maximum deliveries': info.maxdeliveries || 'no limit',
-    'Rate limit': info.rate > 0 && `${count(info.rate)} in ${duration(info.ratewindow)}`,
-    'Dead letters':
-      info.deadletter &&
-      a({ href: hrefInDatabase('queues', { queue: info.deadletter }) }, mono(info.deadletter)),
+    'Time limit': info.timelimit > 0 && duration(info.timelimit),
+    'Rate limit': info.rate > 0 && rateLimit(info.rate, info.ratewindow),
+    'Concurrency limit': info.maxleased > 0 && count(info.maxleased),
+    'Concurrency per group':
+      info.groups > 0 && (info.groupleased === 1 ? '1, in order' : info.groupleased || 'no limit'),
+    'Rate limit per group': info.grouprate > 0 && rateLimit(info.grouprate, info.groupwindow),
+    'A dead job': info.groupdead === 'hold' && 'holds its group',
+    'Dead letters': info.deadletter && queueLink(info.deadletter, {}, mono(info.deadletter)),
     'Lost in a crash': info['crash-loses'],
   };
   return h(Card, { title: 'Details' }, h(Facts, { facts }));

@@ -4,7 +4,7 @@ import { call } from '../core/api.js';
 import { h, tags } from '../core/dom.js';
 import { compact, count, plural } from '../core/format.js';
 import { useLoad } from '../core/hooks.js';
-import { go, hrefInDatabase } from '../core/router.js';
+import { go } from '../core/router.js';
 import {
   Card,
   Empty,
@@ -18,12 +18,13 @@ import {
 import { DatabasePicker } from '../ui/database-picker.js';
 import { column, minor, numberColumn, Table } from '../ui/table.js';
 import { AddJobButton } from './add-job.js';
-import { oldest, POLL_MILLIS, STATES, statusBadge, withRates } from './figures.js';
+import { figureOf, oldest, outcomes, POLL_MILLIS, STATES, withRates } from './figures.js';
 import { Queue } from './queue.js';
+import { conditions, queueLink, queueReason, reasonBadge } from './waiting.js';
 
 /** @import { JobRate, QueueSample } from './figures.js' */
 
-const { a, span } = tags;
+const { span } = tags;
 
 /** @param {{ params: Params }} props */
 export const Queues = ({ params }) =>
@@ -31,17 +32,20 @@ export const Queues = ({ params }) =>
     ? h(QueueList, { params })
     : h(Queue, { key: params.queue, name: params.queue, params });
 
-/** @type {(name: Bytes, params: LinkParams, content: Child) => Child} */
-const link = (name, params, content) =>
-  a({ href: hrefInDatabase('queues', { queue: name, ...params }) }, content);
+/** @type {(name: Bytes, state: JobState, figure: { jobs: number, look: string }) => Child} */
+const figureCell = (name, state, { jobs, look }) =>
+  jobs === 0
+    ? span({ class: 'muted' }, '0')
+    : queueLink(name, { state }, span({ class: look }, count(jobs)));
 
 /** @type {(each: { state: JobState, title: string }) => Column<Named<QueueSample>>} */
 const stateColumn = ({ state, title }) =>
-  numberColumn(title, ({ name, info }) =>
-    info[state] === 0
-      ? span({ class: 'muted' }, '0')
-      : link(name, { state }, span({ class: `jobs-${state}` }, count(info[state]))),
-  );
+  numberColumn(title, ({ name, info }) => figureCell(name, state, figureOf(info, state)));
+
+/** @type {Column<Named<QueueSample>>} */
+const DONE_COLUMN = numberColumn('Done', ({ name, info }) =>
+  figureCell(name, 'finished', { jobs: outcomes(info).done, look: 'jobs-finished' }),
+);
 
 /** @type {(title: string, total: JobRate) => Column<Named<QueueSample>>} */
 const rateColumn = (title, total) =>
@@ -49,12 +53,18 @@ const rateColumn = (title, total) =>
 
 /** @type {Column<Named<QueueSample>>[]} */
 const COLUMNS = [
-  column('Queue', ({ name, info }) => [link(name, {}, mono(name)), ' ', statusBadge(info)], 'name'),
-  ...STATES.map((each) =>
-    each.state === 'finished' ? minor(stateColumn(each)) : stateColumn(each),
+  column(
+    'Queue',
+    ({ name, info }) => [
+      queueLink(name, {}, mono(name)),
+      [queueReason(name, info), ...conditions(name, info)].map(reasonBadge),
+    ],
+    'name',
   ),
+  ...STATES.map((each) => (each.state === 'finished' ? minor(DONE_COLUMN) : stateColumn(each))),
   minor(rateColumn('Enqueued/s', 'enqueued')),
   minor(rateColumn('Done/s', 'done')),
+  minor(rateColumn('Failed/s', 'failed')),
   minor(numberColumn('Oldest', ({ info }) => oldest(info))),
   minor(numberColumn('Idle consumers', ({ info }) => count(info['waiting-gets']))),
 ];

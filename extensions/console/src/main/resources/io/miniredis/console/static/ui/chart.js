@@ -21,6 +21,7 @@ const SECONDS_PER_DAY = 86400;
  * @property {string} title
  * @property {Child} [note]
  * @property {number[]} times milliseconds since the epoch
+ * @property {number[]} [marks] the times of events, which are drawn as dashed lines
  * @property {Series[]} series the first one is the headline
  * @property {(value: number) => string} format
  * @property {number} [height]
@@ -45,19 +46,40 @@ const line = (colour) => ({
   points: { show: (plot) => plot.data[0].length < 3 },
 });
 
+/** @type {(plot: uPlot, marks: number[]) => void} */
+function drawMarks(plot, marks) {
+  const { ctx, bbox } = plot;
+  ctx.save();
+  ctx.strokeStyle = AXIS.stroke;
+  ctx.lineWidth = 1.5 * devicePixelRatio;
+  ctx.setLineDash([4 * devicePixelRatio]);
+  ctx.beginPath();
+  for (const time of marks) {
+    const x = plot.valToPos(time / 1000, 'x', true);
+    ctx.moveTo(x, bbox.top);
+    ctx.lineTo(x, bbox.top + bbox.height);
+  }
+  ctx.stroke();
+  ctx.restore();
+}
+
 /**
  * @param {Pick<ChartProps, 'series' | 'format' | 'fromZero' | 'max'> & { height: number }} props
  * @param {(index: number | null) => void} onHover
+ * @param {{ current: number[] }} marks
  * @returns {uPlot.Options}
  */
-function options({ series, format, height, fromZero, max }, onHover) {
+function options({ series, format, height, fromZero, max }, onHover, marks) {
   return {
     width: 0,
     height,
     padding: [8, 20, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { x: false } },
-    hooks: { setCursor: [(plot) => onHover(plot.cursor.idx ?? null)] },
+    hooks: {
+      setCursor: [(plot) => onHover(plot.cursor.idx ?? null)],
+      draw: [(plot) => drawMarks(plot, marks.current)],
+    },
     scales: { y: fromZero ? { range: (_, __, highest) => [0, max ?? (highest * 1.15 || 1)] } : {} },
     axes: [
       { ...AXIS, size: 26, space: 110, grid: { show: false }, values: timeLabels },
@@ -78,16 +100,28 @@ function options({ series, format, height, fromZero, max }, onHover) {
  *
  * @param {ChartProps} props
  */
-export function Chart({ title, note, times, series, format, height = 130, fromZero = true, max }) {
+export function Chart({
+  title,
+  note,
+  times,
+  marks = [],
+  series,
+  format,
+  height = 130,
+  fromZero = true,
+  max,
+}) {
   /** @type {preact.RefObject<HTMLDivElement>} */
   const element = useRef(null);
   /** @type {preact.RefObject<uPlot>} */
   const plot = useRef(null);
   const [hovered, setHovered] = useState(/** @type {number | null} */ (null));
+  const latestMarks = useRef(marks);
+  latestMarks.current = marks;
 
   useLayoutEffect(() => {
     if (!element.current) return;
-    const settings = options({ series, format, height, fromZero, max }, setHovered);
+    const settings = options({ series, format, height, fromZero, max }, setHovered, latestMarks);
     const created = new uPlot(settings, [[], ...series.map(() => [])], element.current);
     plot.current = created;
     const resizing = new ResizeObserver(([{ contentRect }]) =>

@@ -1,0 +1,94 @@
+// The job groups of a queue: those that are held up come first, then the largest.
+import { stream } from '../core/api.js';
+import { isCut, startOf, toPattern } from '../core/bytes.js';
+import { h, tags } from '../core/dom.js';
+import { count, plural } from '../core/format.js';
+import { useLoad } from '../core/hooks.js';
+import { go } from '../core/router.js';
+import { Card, Empty, Loaded, mono } from '../ui/parts.js';
+import { column, minor, numberColumn, Table } from '../ui/table.js';
+import { TextSearchBox } from '../ui/text-search.js';
+import { oldest, pauseAfter, STATES } from './figures.js';
+import { groupLink, groupReason, queueLink, reasonBadge } from './waiting.js';
+
+const { div, p, span } = tags;
+
+/** @type {(queue: Bytes, info: QueueInfo) => TableProps<JobGroupInfo>['columns']} */
+const columns = (queue, info) => [
+  column(
+    'Job group',
+    (group) => [
+      groupLink(queue, group.name),
+      reasonBadge(groupReason(queue, info, group)),
+      group['blocked-by'] &&
+        group['waits-for'] !== 'lease' && [
+          ' ',
+          queueLink(queue, { tab: 'groups', job: startOf(group['blocked-by']) }, [
+            'job ',
+            mono(group['blocked-by'], 40),
+          ]),
+        ],
+    ],
+    'wide',
+  ),
+  ...STATES.map(
+    ({ state, title }) =>
+      state !== 'finished' &&
+      numberColumn(title, (/** @type {JobGroupInfo} */ group) => {
+        const look = group[state] ? `jobs-${state}` : 'muted';
+        const figure = span({ class: look }, count(group[state]));
+        return group[state] && !isCut(group.name)
+          ? queueLink(queue, { group: group.name, state }, figure)
+          : figure;
+      }),
+  ),
+  minor(numberColumn('Oldest', oldest)),
+];
+
+/** @param {{ name: Bytes, info: QueueInfo, params: Params }} props */
+export function Groups({ name, info, params: { q, glob } }) {
+  const filter = { key: name, pattern: toPattern({ q, glob }) };
+  const list = useLoad(
+    (signal) => stream('groups', filter, signal, () => {}),
+    [filter],
+    pauseAfter,
+  );
+
+  /** @param {FoundGroups} found */
+  const content = ({ count: total, groups }) =>
+    total === 0
+      ? h(
+          Empty,
+          { title: q ? 'No job group matches' : 'No job groups' },
+          'A group is listed while it has jobs or a pause. ',
+          q && !glob && ['You can still open ', groupLink(name, q), '.'],
+        )
+      : [
+          p(
+            { class: 'muted' },
+            total > groups.length && `The first ${groups.length} of `,
+            plural(total, 'job group'),
+            total > groups.length && ': those that are held up, then the largest',
+          ),
+          h(Table, {
+            label: 'Job groups',
+            rows: groups,
+            keyOf: (group) => startOf(group.name),
+            columns: columns(name, info),
+          }),
+        ];
+  return h(
+    Card,
+    { 'aria-label': 'Job groups' },
+    div(
+      { class: 'toolbar' },
+      h(TextSearchBox, {
+        label: 'Search job groups',
+        placeholder: 'Name of a group',
+        search: { q, glob },
+        onSearch: go,
+      }),
+    ),
+    h(Loaded, { from: list }, content),
+  );
+}

@@ -1,0 +1,215 @@
+// Why the jobs of a queue or a job group wait, in a badge and in a sentence.
+import { run } from '../core/api.js';
+import { isCut, startOf } from '../core/bytes.js';
+import { h, tags } from '../core/dom.js';
+import { count, duration, plural } from '../core/format.js';
+import { useLoad } from '../core/hooks.js';
+import { hrefInDatabase } from '../core/router.js';
+import { Badge, mono } from '../ui/parts.js';
+import { firstLine, POLL_MILLIS, rateLimit } from './figures.js';
+
+/** @import { QueueSample } from './figures.js' */
+
+/** @typedef {{ tone: '' | 'warn' | 'bad', label: string, text: Child }} Reason */
+
+const { a, p } = tags;
+
+/** @type {(queue: Bytes, params: LinkParams, content: Child) => Child} */
+export const queueLink = (queue, params, content) =>
+  a({ href: hrefInDatabase('queues', { queue, ...params }) }, content);
+
+/** @type {(queue: Bytes, group: Stored) => Child} */
+export const groupLink = (queue, group) =>
+  isCut(group) ? mono(group, 40) : queueLink(queue, { group }, mono(group, 40));
+
+/** @type {(subject: string, left?: number) => Reason} */
+const pause = (subject, left) => ({
+  tone: 'warn',
+  label: left === undefined ? 'paused' : `paused for ${duration(left)}`,
+  text: `The ${subject} is paused ${left === undefined ? 'until someone resumes it' : `for another ${duration(left)}`}.`,
+});
+
+/**
+ * Why a group delivers nothing; null if it does.
+ *
+ * @param {Bytes} queue
+ * @param {QueueInfo} info
+ * @param {GroupWait} wait
+ * @returns {Reason | null}
+ */
+export function groupReason(queue, info, wait) {
+  const job = wait['blocked-by'] && h(Blocker, { queue, id: startOf(wait['blocked-by']) });
+  switch (wait['waits-for']) {
+    case 'pause':
+      return pause('job group', wait['resumes-in']);
+    case 'dead':
+      return {
+        tone: 'bad',
+        label: 'held by a dead job',
+        text: ['The job group is held until its dead job is retried or cancelled: ', job],
+      };
+    case 'retry':
+      return {
+        tone: 'warn',
+        label: 'waits for a retry',
+        text: ['The job group runs in order, and waits for the next attempt of ', job],
+      };
+    case 'lease':
+      return {
+        tone: '',
+        label: 'at its concurrency limit',
+        text: [`The job group runs ${plural(info.groupleased, 'job')} at a time, now `, job],
+      };
+    case 'rate':
+      return {
+        tone: '',
+        label: 'rate limited',
+        text: `The job group has reached its rate limit of ${rateLimit(info.grouprate, info.groupwindow)}.`,
+      };
+    default:
+      return null;
+  }
+}
+
+/**
+ * The job that holds up a group, with its error and the time of its next attempt.
+ *
+ * @param {{ queue: Bytes, id: Bytes }} props
+ */
+function Blocker({ queue, id }) {
+  const job = useLoad(() => run('Q.JOB', queue, id), [queue, id], POLL_MILLIS).data;
+  return [
+    queueLink(queue, { job: id }, ['job ', mono(id, 40)]),
+    job?.state === 'delayed' && job['due-in'] >= 0 && ` in ${duration(job['due-in'])}`,
+    '.',
+    job?.error && job.state !== 'leased' && [' Its error: ', mono(firstLine(job.error), 110)],
+  ];
+}
+
+/**
+ * Why the ready jobs of a queue are not delivered; null if they are, or if it has none.
+ *
+ * @param {Bytes} queue
+ * @param {QueueSample} info
+ * @returns {Reason | null}
+ */
+export function queueReason(queue, info) {
+  if (info.paused) return pause('queue', info['resumes-in']);
+  switch (info['waits-for']) {
+    case 'rate':
+      return {
+        tone: '',
+        label: 'rate limited',
+        text: `The queue has reached its rate limit of ${rateLimit(info.rate, info.ratewindow)}.`,
+      };
+    case 'lease':
+      return {
+        tone: '',
+        label: 'at its concurrency limit',
+        text: `The queue has reached its limit of ${plural(info.maxleased, 'leased job')} (MAXLEASED).`,
+      };
+    case 'isolation':
+      return {
+        tone: 'warn',
+        label: 'isolating jobs',
+        text: 'The ready jobs have lost a lease. One may have crashed its worker, so they are delivered one by one.',
+      };
+    case 'group':
+      return {
+        tone: info.leased > 0 ? '' : 'warn',
+        label: 'waits for job groups',
+        text: h(NextGroup, { queue, info }),
+      };
+  }
+  // Dead letters wait for a person. Consumers that poll show only in the deliveries.
+  const isUnserved =
+    info.ready > (info.letters ?? 0) &&
+    info.leased + info['waiting-gets'] === 0 &&
+    info.rates?.delivered === 0;
+  return isUnserved
+    ? {
+        tone: 'warn',
+        label: 'no consumers',
+        text: 'Jobs are ready, but no consumer is taking them. Check that a worker is running.',
+      }
+    : null;
+}
+
+/** @param {{ queue: Bytes, info: QueueInfo }} props */
+function NextGroup({ queue, info }) {
+  const name = startOf(info['next-group'] ?? '');
+  const group = useLoad(() => run('Q.INFO', queue, 'GROUP', name), [queue, name], POLL_MILLIS).data;
+  return [
+    'All ready jobs wait for their job groups, the oldest for ',
+    groupLink(queue, name),
+    '. ',
+    group && groupReason(queue, info, group)?.text,
+  ];
+}
+
+/**
+ * The lasting conditions of a queue that an operator should know.
+ *
+ * @type {(queue: Bytes, info: QueueSample) => Reason[]}
+ */
+export function conditions(queue, info) {
+  const { letters = 0, 'groups-held': held, 'groups-paused': paused } = info;
+  const groups = queueLink(queue, { tab: 'groups' }, 'Show the job groups');
+  /** @type {(Reason | null | false)[]} */
+  const all = [
+    info.shutdown > 0 && {
+      tone: 'bad',
+      label: 'shut down',
+      text: 'The queue is shut down, and accepts no new jobs.',
+    },
+    held > 0 && {
+      tone: 'bad',
+      label: `${plural(held, 'group')} held`,
+      text: [`Dead jobs hold ${plural(held, 'job group')}. `, groups],
+    },
+    paused > 0 && {
+      tone: 'warn',
+      label: `${plural(paused, 'group')} paused`,
+      text: [`${plural(paused, 'job group')} ${paused === 1 ? 'is' : 'are'} paused. `, groups],
+    },
+    letters > 0 && {
+      tone: 'bad',
+      label: plural(letters, 'dead letter'),
+      text: `This queue holds ${plural(letters, 'job')} that died in other queues. A retry sends them back.`,
+    },
+  ];
+  return all.filter((reason) => !!reason);
+}
+
+/**
+ * The state of the deliveries in one line. It is always shown, so that the page does not move when
+ * a limit comes and goes.
+ *
+ * @param {{ queue: Bytes, info: QueueSample }} props
+ */
+export function Status({ queue, info }) {
+  const { tone = '', text = withoutObstacle(info) } = queueReason(queue, info) ?? {};
+  const blocked = info['waiting-puts'];
+  return p(
+    { class: `notice ${tone}` },
+    text,
+    blocked > 0 &&
+      ` The queue is full at ${count(info.maxsize)} jobs, and blocks ${plural(blocked, 'producer')}.`,
+  );
+}
+
+/** @param {QueueInfo} info */
+function withoutObstacle({ ready, leased, 'waiting-gets': idle }) {
+  if (ready === 0) return 'No job is waiting for a consumer.';
+  return leased > 0 && idle === 0
+    ? 'Ready jobs wait for a free consumer.'
+    : 'Ready jobs can be taken now.';
+}
+
+/** @param {Reason | null} reason */
+export const reasonBadge = (reason) =>
+  reason && [' ', h(Badge, { tone: reason.tone }, reason.label)];
+
+/** @param {Reason | null} reason */
+export const reasonNotice = (reason) =>
+  reason && p({ key: reason.label, class: `notice ${reason.tone}` }, reason.text);
