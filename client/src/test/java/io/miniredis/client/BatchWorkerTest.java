@@ -322,6 +322,21 @@ class BatchWorkerTest {
   }
 
   @Test
+  void oneJobOfABatchPausesOnlyItsOwnGroup() throws Exception {
+    queue.put("a", PutOptions.defaults().group("limited"));
+    queue.put("b", PutOptions.defaults().group("other"));
+    BatchHandler<String> handler =
+        batch -> batch.fail(batch.jobs().get(0), new PauseGroupException(HOUR));
+    try (Worker worker = worker(2, UNTIL_FULL, handler).start()) {
+      Await.until("the call", () -> !calls.isEmpty());
+    }
+    assertThat(info().done()).isOne();
+    assertThat(server.call("Q.INFO", "q", "GROUP", "limited").toString()).contains("resumes-in");
+    assertThat(server.call("Q.INFO", "q", "GROUP", "other").toString())
+        .doesNotContain("resumes-in");
+  }
+
+  @Test
   void anInterceptorSaysWhichJobsShareACall() throws Exception {
     Map<String, String> tenants = Map.of("a", "1", "b", "2", "c", "1");
     for (String letter : List.of("a", "b", "X", "c")) {
