@@ -32,6 +32,9 @@ final class Seeds {
         failures++;
         System.out.println(describe(seed, e));
       }
+      if ((seed - first + 1) % 500 == 0) {
+        System.out.println("Up to seed " + seed + ": " + seeds);
+      }
     }
     seeds.counts.forEach((name, times) -> System.out.println(times + "\t" + name));
     System.out.println(seeds + "; " + failures + " seeds have failed");
