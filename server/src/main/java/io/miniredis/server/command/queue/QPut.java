@@ -5,9 +5,12 @@ import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.queue.JobAttribute;
+import io.miniredis.server.value.queue.JobState;
 import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueValue;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Puts a job into a queue, created with default options if absent, and replies with the job's id:
@@ -96,10 +99,26 @@ final class QPut implements Command {
     }
     QueueValue target = queue == null ? QCreate.implicitly(call, warning) : queue;
     long due = replaced == null ? options.due(call) : options.due(call, replaced);
+    Slice keptGroup = replaced == null || options.group > 0 ? null : groupOfSuccessor(replaced);
     QueueJob job = target.put(id, call.arg(2), options.priority, due, now, call.time());
     options.finish(call, target, job, due);
+    if (keptGroup != null) {
+      QPutOptions.setAttribute(call, target, job, JobAttribute.GROUP, keptGroup);
+    }
     options.token.keep(call, target, now);
     call.reply(job.id(call.scratch()));
     call.changed(1, QueueEvents.PUT);
+  }
+
+  /**
+   * The group that the successor of a leased job inherits: the last one that a put has named. Null
+   * for other jobs, which are changed in place and so keep theirs.
+   */
+  private static @Nullable Slice groupOfSuccessor(QueueJob replaced) {
+    if (replaced.state() != JobState.LEASED) {
+      return null;
+    }
+    QueueJob former = replaced.successor();
+    return (former == null ? replaced : former).group(new Slice());
   }
 }

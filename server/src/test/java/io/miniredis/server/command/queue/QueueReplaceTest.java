@@ -104,6 +104,28 @@ class QueueReplaceTest extends QueueTestBase {
     assertThat(send("Q.GET q COUNT 2")).contains(" j new ").doesNotContain("next");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "PUT; Q.DONE q j, g",
+    "PUT; PUT; Q.DONE q j, g",
+    "PUT; Q.FAIL q j DEAD, g",
+    "PUT; Q.PURGE q STATE LEASED, g",
+    "PUT RESET; Q.FAIL q j, g",
+    "PUT GROUP h; PUT; Q.DONE q j, h",
+    "PUT GROUP h; PUT; Q.FAIL q j RELEASE, h",
+  })
+  void theJobThatFollowsALeasedOneStaysInTheGroupThatWasNamedLast(String steps, String group) {
+    sendAll("Q.PUT q old ID j GROUP g; Q.GET q; Q.PAUSE q GROUP " + group);
+    for (String step : steps.split("; ", -1)) {
+      sendAll(step.replace("PUT", "Q.PUT q new ID j REPLACE"));
+      reload();
+    }
+
+    assertThat(send("Q.GET q NOWAIT")).isEqualTo("nil");
+    sendAll("Q.RESUME q GROUP " + group);
+    assertThat(send("Q.GET q WITHGROUP NOWAIT")).contains(" j new ").endsWith(" " + group + "]]");
+  }
+
   @Test
   void aFailedJobThatMovesToAnotherGroupDoesNotTakeItsTurnInACopy() {
     sendAll("Q.PUT q old ID j; Q.GET q; Q.FAIL q j; Q.PUT q first ID f GROUP g; Q.GET q");
