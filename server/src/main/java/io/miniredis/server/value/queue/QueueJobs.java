@@ -516,6 +516,23 @@ final class QueueJobs {
     return found.size();
   }
 
+  /** Drops the successors in a state, of one group unless that is null. Returns their number. */
+  int purgeSuccessors(JobState state, @Nullable Slice group) {
+    List<QueueJob> succeeded = new ArrayList<>();
+    forEach(
+        JobState.LEASED,
+        0,
+        Long.MAX_VALUE,
+        job -> {
+          QueueJob next = job.successor();
+          if (next != null && next.state == state && (group == null || isInGroup(next, group))) {
+            succeeded.add(job);
+          }
+        });
+    succeeded.forEach(this::dropSuccessor);
+    return succeeded.size();
+  }
+
   private void removeAll(List<QueueJob> purged, Consumer<QueueJob> visitor) {
     List<QueueJob> succeeded = new ArrayList<>();
     for (QueueJob job : purged) {

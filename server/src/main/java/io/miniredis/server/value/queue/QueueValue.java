@@ -1025,7 +1025,7 @@ public final class QueueValue extends Value {
 
   /**
    * Removes all jobs in a state, frees their ids, and passes them to {@code visitor}. Returns their
-   * number.
+   * number, including the successors in that state, whose ids stay with their leased jobs.
    *
    * @param group the name of the group whose jobs are removed; null for all jobs
    */
@@ -1035,11 +1035,12 @@ public final class QueueValue extends Value {
           forgetId(job);
           visitor.accept(job);
         };
+    int successors = jobs.purgeSuccessors(state, group);
     if (group == null) {
-      return jobs.purge(state, removed);
+      return successors + jobs.purge(state, removed);
     }
     JobGroup found = group(group);
-    return found == null ? 0 : jobs.purge(state, found, removed);
+    return successors + (found == null ? 0 : jobs.purge(state, found, removed));
   }
 
   // ---- the whole queue

@@ -126,6 +126,25 @@ class QueueReplaceTest extends QueueTestBase {
     assertThat(send("Q.GET q WITHGROUP NOWAIT")).contains(" j new ").endsWith(" " + group + "]]");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "'', Q.PURGE q, 1",
+    "'', Q.PURGE q GROUP g, 1",
+    "'', Q.PURGE q GROUP h, 0",
+    "'', Q.PURGE q STATE DELAYED, 0",
+    "' DELAY 500', Q.PURGE q STATE DELAYED, 1",
+    "' GROUP h', Q.PURGE q GROUP g, 0",
+    "' GROUP h', Q.PURGE q GROUP h, 1",
+  })
+  void aPurgeRemovesAJobThatWaitsToFollowALeasedOne(String options, String purge, int purged) {
+    sendAll("Q.PUT q old ID j GROUP g; Q.GET q; Q.PUT q new ID j REPLACE" + options);
+    reload();
+
+    assertThat(send(purge)).isEqualTo(":" + purged);
+    sendAll("Q.DONE q j");
+    assertThat(send("Q.LEN q")).isEqualTo(":" + (1 - purged));
+  }
+
   @Test
   void aFailedJobThatMovesToAnotherGroupDoesNotTakeItsTurnInACopy() {
     sendAll("Q.PUT q old ID j; Q.GET q; Q.FAIL q j; Q.PUT q first ID f GROUP g; Q.GET q");
