@@ -541,7 +541,7 @@ public final class QueueValue extends Value {
   }
 
   /**
-   * Whether the queue is empty, without results and repeating jobs, and has not been used for as
+   * Whether the queue is empty, without results, pauses and repeating jobs, and has not been used for as
    * long as IDLE says. To be called at {@link #nextDue}: it compares the use since the last check.
    */
   public boolean isIdle(long now) {
@@ -552,6 +552,8 @@ public final class QueueValue extends Value {
     activity = totals.activity();
     idleCheck = now + options.value(QueueOption.IDLE);
     return unused
+        && !paused
+        && countPausedGroups() == 0
         && unfinished() == 0
         && count(JobState.DEAD) == 0
         && !history.isNeeded()

@@ -84,6 +84,21 @@ class QueueOptionsTest extends QueueTestBase {
   }
 
   @ParameterizedTest
+  @CsvSource({"Q.PAUSE tenant FOR 60000", "Q.PAUSE tenant GROUP g FOR 60000"})
+  void anIdleQueueIsKeptUntilItsPauseEnds(String pause) {
+    send("Q.CREATE tenant IDLE 1000");
+    send(pause);
+    for (int check = 0; check < 3; check++) {
+      pass(1000);
+    }
+    assertThat(send("EXISTS tenant")).isEqualTo(":1");
+    for (int check = 0; check < 3; check++) {
+      pass(60_000);
+    }
+    assertThat(send("EXISTS tenant")).isEqualTo(":0");
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "MAXSIZE -1, MAXSIZE must be a number from 0 to 2147483647",
     "LEASE x, LEASE must be from 0 to 3155760000000 milliseconds",
