@@ -94,7 +94,7 @@ class SecurityGuideTest {
   }
 
   @Test
-  void aWorkerRetriesAndCompletesAJobOfTheApplication() throws Exception {
+  void aWorkerPausesRetriesAndCompletesAJobOfTheApplication() throws Exception {
     server.execute("ACL", "LOG", "RESET");
     AtomicInteger attempts = new AtomicInteger();
     try (MiniRedisQueues app = connect("app");
@@ -105,7 +105,7 @@ class SecurityGuideTest {
                   workers.queue("jobs:emails", Codec.string()),
                   job -> {
                     if (attempts.incrementAndGet() == 1) {
-                      throw new RetryLaterException(Duration.ofMillis(1));
+                      throw new PauseQueueException(Duration.ofMillis(1));
                     }
                   })
               .start()) {
