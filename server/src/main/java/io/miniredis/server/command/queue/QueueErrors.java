@@ -28,7 +28,8 @@ final class QueueErrors {
   static final CommandError OWN_DEAD_LETTER = CommandError.of("ERR DEADLETTER must be another key");
   static final CommandError NO_PRIORITIES =
       CommandError.of("ERR PRIORITY requires a queue with ORDER PRIORITY");
-  static final CommandError ID_LENGTH = CommandError.of("ERR an id must have from 1 to 512 bytes");
+  static final CommandError ID_LENGTH =
+      CommandError.of("ERR an id or a name must have from 1 to 512 bytes");
 
   static final CommandError KEYWORD_ID =
       CommandError.of("ERR ID must not be ALL, DELIVERY or RESULT, which are keywords");

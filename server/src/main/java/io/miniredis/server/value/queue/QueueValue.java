@@ -541,8 +541,9 @@ public final class QueueValue extends Value {
   }
 
   /**
-   * Whether the queue is empty, without results, pauses and repeating jobs, and has not been used for as
-   * long as IDLE says. To be called at {@link #nextDue}: it compares the use since the last check.
+   * Whether the queue is empty, without results, pauses and repeating jobs, and has not been used
+   * for as long as IDLE says. To be called at {@link #nextDue}: it compares the use since the last
+   * check.
    */
   public boolean isIdle(long now) {
     if (nextIdleCheck() > now) {
