@@ -33,7 +33,7 @@ final class LeasedJobs {
   private boolean beating; // only while there are jobs, so that an idle worker costs nothing
 
   /**
-   * @param overtime called with a job that has reached the time limit of its queue
+   * @param overtime called with a job that has reached its own time limit, or its queue's
    */
   LeasedJobs(ClientContext clientContext, WorkerOptions options, Consumer<LeasedJob> overtime) {
     this.context = clientContext;

@@ -18,7 +18,7 @@ public class PauseGroupException extends RetryLaterException {
   /**
    * Creates the exception.
    *
-   * @param duration the length of the pause, in whole milliseconds; not negative
+   * @param duration the length of the pause, in whole milliseconds; from 0 to 100 years
    */
   public PauseGroupException(Duration duration) {
     this(duration, "pause the job group for " + duration.toMillis() + " ms");

@@ -15,7 +15,7 @@ public class PauseQueueException extends RetryLaterException {
   /**
    * Creates the exception.
    *
-   * @param duration the length of the pause, in whole milliseconds; not negative
+   * @param duration the length of the pause, in whole milliseconds; from 0 to 100 years
    */
   public PauseQueueException(Duration duration) {
     this(duration, "pause the queue for " + duration.toMillis() + " ms");

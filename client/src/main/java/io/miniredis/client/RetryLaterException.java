@@ -12,6 +12,7 @@ import java.time.Duration;
  */
 public class RetryLaterException extends RuntimeException {
   private static final long serialVersionUID = 1;
+  private static final Duration MAX_DELAY = Duration.ofDays(36_525); // that the server accepts
 
   /** The time until the next delivery. */
   private final Duration delay;
@@ -19,7 +20,7 @@ public class RetryLaterException extends RuntimeException {
   /**
    * Creates the exception.
    *
-   * @param delay the time until the next delivery, in whole milliseconds; not negative
+   * @param delay the time until the next delivery, in whole milliseconds; from 0 to 100 years
    */
   public RetryLaterException(Duration delay) {
     this(delay, "retry in " + delay.toMillis() + " ms");
@@ -28,8 +29,8 @@ public class RetryLaterException extends RuntimeException {
   /** Like {@link #RetryLaterException(Duration)}, with the reason for the log. */
   public RetryLaterException(Duration delay, String message) {
     super(message);
-    if (delay.isNegative()) {
-      throw new IllegalArgumentException("a delay must not be negative, was " + delay);
+    if (delay.isNegative() || delay.compareTo(MAX_DELAY) > 0) {
+      throw new IllegalArgumentException("a delay must be from 0 to 100 years, was " + delay);
     }
     this.delay = delay;
   }

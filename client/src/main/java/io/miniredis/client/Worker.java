@@ -186,7 +186,7 @@ public final class Worker implements AutoCloseable {
   }
 
   private void overtime(LeasedJob job) {
-    runner.timeOut(job, "the time limit of its queue");
+    runner.timeOut(job, "the TIMELIMIT of its job or queue");
   }
 
   private void fetchMore() {

@@ -106,7 +106,7 @@ class JobLifeTest {
       assertThat(events.take()).isEqualTo("started");
       server.clock.advance(SECOND);
       assertThat(queue.follow(id, progress -> {}).error().orElseThrow())
-          .contains("time limit of its queue");
+          .contains("TIMELIMIT of its job or queue");
       assertThat(events.take()).isEqualTo("interrupted");
     }
   }

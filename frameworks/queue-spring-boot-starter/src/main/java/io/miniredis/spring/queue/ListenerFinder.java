@@ -6,6 +6,7 @@ import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Queue;
 import io.miniredis.client.WorkerBuilder;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -90,6 +91,10 @@ record ListenerFinder(
     Queue<byte[]> queue = queues.queue(settings.queue(), Codec.bytes());
     WorkerBuilder worker = properties.worker(call, queues, settings.queue());
     if (!attributes.onDead().isEmpty()) {
+      if (Duration.ZERO.equals(properties.lease())) {
+        throw new IllegalArgumentException(
+            "onDead needs a lease, since a job without one never dies");
+      }
       worker.onDead(Codec.bytes(), call.onDead(type, attributes.onDead()));
     }
     worker.virtualThreads(

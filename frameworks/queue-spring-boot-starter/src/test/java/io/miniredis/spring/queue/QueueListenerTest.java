@@ -841,4 +841,14 @@ class QueueListenerTest {
                     .getFailure()
                     .hasMessageContaining("onDead needs the method bounced(Email, Throwable)"));
   }
+
+  @Test
+  void aHookThatCouldNeverRunFailsTheStartup() {
+    application
+        .withBean(Bounces.class)
+        .withPropertyValues("mini-redis.queue.listeners.emails.lease=0")
+        .run(
+            context ->
+                assertThat(context).getFailure().hasMessageContaining("onDead needs a lease"));
+  }
 }
