@@ -36,7 +36,7 @@ final class Acknowledgements {
     return untilAnswered(QueueCommands.number(Keyword.DONE, arguments));
   }
 
-  private static <R> Request<R> untilAnswered(Request<R> request) {
+  static <R> Request<R> untilAnswered(Request<R> request) {
     return request.persistent().within(Request.FOREVER);
   }
 

@@ -10,6 +10,7 @@ public final class GroupInfo {
   private final long ready;
   private final long delayed;
   private final long leased;
+  private final long suspended;
   private final long dead;
   private final boolean paused;
   private final Optional<Duration> resumesIn;
@@ -23,6 +24,7 @@ public final class GroupInfo {
     ready = facts.number("ready");
     delayed = facts.number("delayed");
     leased = facts.number("leased");
+    suspended = facts.number("suspended");
     dead = facts.number("dead");
     paused = facts.number("paused") != 0;
     resumesIn = facts.optional("resumes-in").map(Long::valueOf).map(Duration::ofMillis);
@@ -51,6 +53,11 @@ public final class GroupInfo {
     return leased;
   }
 
+  /** The number of jobs that sleep, or wait for their children. */
+  public long suspended() {
+    return suspended;
+  }
+
   /** The number of dead jobs. */
   public long dead() {
     return dead;
@@ -76,7 +83,7 @@ public final class GroupInfo {
     return waitsFor;
   }
 
-  /** The ID of a dead, leased or delayed job that the group waits for. */
+  /** The ID of a dead, leased, suspended or delayed job that the group waits for. */
   public Optional<String> blockedBy() {
     return blockedBy;
   }
@@ -107,6 +114,8 @@ public final class GroupInfo {
         delayed,
         "leased",
         leased,
+        "suspended",
+        suspended,
         "dead",
         dead,
         "paused",

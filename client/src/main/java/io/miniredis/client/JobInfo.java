@@ -96,7 +96,9 @@ public final class JobInfo<T> {
     return put;
   }
 
-  /** The time until a delayed job is ready, or until the lease of a leased one expires. */
+  /**
+   * The time until a delayed or sleeping job is ready, or until the lease of a leased one expires.
+   */
   public Optional<Duration> dueIn() {
     return dueIn;
   }

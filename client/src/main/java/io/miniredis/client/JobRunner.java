@@ -182,7 +182,13 @@ final class JobRunner {
     }
   }
 
-  private void report(LeasedJob job, @Nullable Throwable failure, long start) {
+  private void report(LeasedJob job, @Nullable Throwable thrown, long start) {
+    Throwable failure = thrown;
+    JobSuspension suspension = job.suspension;
+    if (suspension != null) {
+      boolean arrived = thrown != null && ErrorText.chain(thrown).contains(suspension);
+      failure = arrived ? suspension : suspension.swallowed(thrown);
+    }
     notifyListener(job, failure, start);
     if (failure == null ? !succeed(job, job.result) : !fail(job, failure)) {
       LOG.debug("{} had ended before its handler", job);
@@ -210,14 +216,52 @@ final class JobRunner {
   /** Fails a job. Returns false if it has ended already. */
   private boolean fail(LeasedJob job, Throwable failure) {
     CompletableFuture<Optional<Throwable>> death = job.endWithFailure();
-    if (death != null) {
-      failed(job, failure)
-          .whenComplete(
-              (died, problem) ->
-                  death.complete(
-                      problem == null && died ? Optional.of(failure) : Optional.empty()));
+    if (death != null && failure instanceof JobSuspension suspension) {
+      suspend(job, suspension, death);
+    } else if (death != null) {
+      fail(job, failure, death);
     }
     return death != null;
+  }
+
+  private void fail(
+      LeasedJob job, Throwable failure, CompletableFuture<Optional<Throwable>> death) {
+    failed(job, failure)
+        .whenComplete(
+            (died, problem) ->
+                death.complete(problem == null && died ? Optional.of(failure) : Optional.empty()));
+  }
+
+  /**
+   * Suspends a job only now that its handler has ended, so that the next delivery cannot overlap
+   * with it. Fails the job if the server refuses.
+   */
+  private void suspend(
+      LeasedJob job, JobSuspension suspension, CompletableFuture<Optional<Throwable>> death) {
+    Request<String> request = suspension.request;
+    unacknowledged.add(request);
+    link.send(request)
+        .whenComplete(
+            (state, problem) -> {
+              QueueException error = problem == null ? null : Replies.asQueueException(problem);
+              if (error instanceof QueueCommandException
+                  || error instanceof QueueShutDownException) {
+                fail(
+                    job,
+                    Replies.hasCode(error, "OOM") ? error : Steps.refused(suspension.step, error),
+                    death);
+              } else {
+                if (error == null && state.equals("leased")) { // its children have ended meanwhile
+                  send(
+                      job,
+                      Acknowledgements.release(job.raw.key(), job.raw.id(), job.raw.delivery()));
+                } else if (error != null && !wasRepeated(error) && !job.lost) {
+                  lost(job, error);
+                }
+                death.complete(Optional.empty());
+              }
+              unacknowledged.remove(request);
+            });
   }
 
   private Runnable startTimeLimit(List<LeasedJob> jobs) {
@@ -242,7 +286,8 @@ final class JobRunner {
     long nanos = System.nanoTime() - start;
     if (failure == null) {
       options.listener().succeeded(job.queue, job.raw.id(), nanos);
-    } else if (postponement(failure) != null && !job.raw.isAtMostOnce()) {
+    } else if (failure instanceof JobSuspension
+        || (postponement(failure) != null && !job.raw.isAtMostOnce())) {
       options.listener().postponed(job.queue, job.raw.id(), nanos);
     } else {
       options.listener().failed(job.queue, job.raw.id(), nanos, failure);

@@ -2,10 +2,12 @@ package io.miniredis.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import java.io.IOException;
+import java.lang.reflect.Type;
 
 /**
  * Encodes payloads as JSON with Jackson. Needs {@code jackson-databind} 2, an optional dependency
@@ -45,6 +47,11 @@ public final class JsonCodec<T> implements Codec<T> {
   /** Like {@link #of(Class)}, for a generic type such as {@code List<String>}. */
   public static <T> JsonCodec<T> of(TypeReference<T> type) {
     return of(DEFAULT, type);
+  }
+
+  static Codec<Object> ofType(Type type) {
+    JavaType resolved = DEFAULT.constructType(type);
+    return new JsonCodec<>(DEFAULT.writerFor(resolved), DEFAULT.readerFor(resolved));
   }
 
   /** Returns a codec for a class or record, with the given mapper. */

@@ -35,6 +35,12 @@ final class LeasedJob {
   /** Why this job of a batch has failed, if it has. Only the handler's thread uses this. */
   @Nullable Throwable failure;
 
+  /** Created when the handler asks for them. Only its thread uses this. */
+  @Nullable Steps steps;
+
+  /** What its steps have thrown to end the handler, if they have. */
+  volatile @Nullable JobSuspension suspension;
+
   private final AtomicBoolean ended = new AtomicBoolean();
   private @Nullable CompletableFuture<Optional<Throwable>> death; // null unless it has failed
   private volatile boolean aborted;

@@ -50,6 +50,18 @@ final class LeasedJobs {
     return List.copyOf(jobs);
   }
 
+  /** Returns the job of a delivery, or null. */
+  synchronized @Nullable LeasedJob find(Job<?> job) {
+    for (LeasedJob each : jobs) {
+      if (each.raw.delivery() == job.delivery()
+          && each.raw.id().equals(job.id())
+          && each.queue.equals(job.queue())) {
+        return each;
+      }
+    }
+    return null;
+  }
+
   List<LeasedJob> add(List<RawJob> raw) {
     long now = System.nanoTime();
     List<LeasedJob> added = new ArrayList<>(raw.size());

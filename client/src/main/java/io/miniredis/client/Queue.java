@@ -296,6 +296,22 @@ public final class Queue<T> {
   }
 
   /**
+   * Returns the steps of a job, with the {@linkplain StepSupport#standard standard codecs}. Call it
+   * in the handler of a {@link Worker}. It sends no command.
+   *
+   * @throws IllegalStateException if this thread does not run the job's handler
+   * @throws DoNotRetryException if the handler takes batches, or the queue has no leases
+   */
+  public Steps steps(Job<?> job) {
+    return steps(job, StepSupport.standard());
+  }
+
+  /** Like {@link #steps(Job)}, with other codecs. The first call for a delivery chooses them. */
+  public Steps steps(Job<?> job, StepSupport support) {
+    return Worker.steps(job, support);
+  }
+
+  /**
    * Waits until a job is dead or finished, and passes its progress to a listener in the calling
    * thread. Of reports in quick succession the listener may get only the last.
    *
@@ -321,7 +337,7 @@ public final class Queue<T> {
 
   /**
    * Removes a job in any state. A {@link Worker} that runs it interrupts the handler within a
-   * second.
+   * second. Its unfinished {@linkplain Steps#gather children} are cancelled too.
    *
    * @return whether there was such a job
    */

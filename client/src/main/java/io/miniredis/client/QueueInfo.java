@@ -14,6 +14,7 @@ public final class QueueInfo {
   private final long ready;
   private final long delayed;
   private final long leased;
+  private final long suspended;
   private final long dead;
   private final long deadLetters;
   private final long unfinished;
@@ -49,6 +50,7 @@ public final class QueueInfo {
     ready = facts.number("ready");
     delayed = facts.number("delayed");
     leased = facts.number("leased");
+    suspended = facts.number("suspended");
     dead = facts.number("dead");
     deadLetters = facts.optional("dead-letters").map(Long::valueOf).orElse(0L);
     unfinished = facts.number("unfinished");
@@ -99,6 +101,11 @@ public final class QueueInfo {
     return leased;
   }
 
+  /** The number of jobs that sleep, or wait for their children. */
+  public long suspended() {
+    return suspended;
+  }
+
   /** The number of dead jobs. */
   public long dead() {
     return dead;
@@ -109,7 +116,7 @@ public final class QueueInfo {
     return deadLetters;
   }
 
-  /** The number of jobs that {@link Queue#join} waits for: ready, delayed or leased. */
+  /** The number of jobs that {@link Queue#join} waits for: ready, delayed, leased or suspended. */
   public long unfinished() {
     return unfinished;
   }
@@ -263,6 +270,8 @@ public final class QueueInfo {
         delayed,
         "leased",
         leased,
+        "suspended",
+        suspended,
         "dead",
         dead,
         "deadLetters",

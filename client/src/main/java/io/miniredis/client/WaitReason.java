@@ -13,6 +13,8 @@ public enum WaitReason {
   LEASE,
   /** The job whose turn it is in an ordered group has failed, or was postponed. */
   RETRY,
+  /** The job whose turn it is in an ordered group sleeps, or waits for its children. */
+  SUSPENSION,
   /** It has reached its rate limit. */
   RATE,
   /**

@@ -42,7 +42,7 @@ public final class Worker implements AutoCloseable {
   /** How long a worker that abandons its handlers waits for the server to take their jobs back. */
   private static final long RELEASE_SECONDS = 1;
 
-  private static final ThreadLocal<Boolean> IS_HANDLER = new ThreadLocal<>();
+  private static final ThreadLocal<Worker> OF_THREAD = new ThreadLocal<>();
 
   private final WorkerOptions options;
   private final DelayedExecutor timer;
@@ -182,7 +182,31 @@ public final class Worker implements AutoCloseable {
 
   /** Whether the calling thread runs the handlers of a worker. */
   static boolean isHandlerThread() {
-    return IS_HANDLER.get() != null;
+    return OF_THREAD.get() != null;
+  }
+
+  /** See {@link Queue#steps}. */
+  static Steps steps(Job<?> job, StepSupport support) {
+    Worker worker = OF_THREAD.get();
+    LeasedJob leased = worker == null ? null : worker.held.find(job);
+    if (worker == null || leased == null) {
+      throw new IllegalStateException(
+          "steps are for the thread in which a Worker runs the handler of job " + job.id());
+    }
+    if (worker.options.batchSize() > 1) {
+      throw new DoNotRetryException(
+          "a handler of batches cannot use steps, since a job that waits would end it for all");
+    }
+    if (leased.raw.isAtMostOnce()) {
+      throw new DoNotRetryException(
+          "steps need a lease, but queue "
+              + job.queue()
+              + " has none: its jobs are done when they are delivered");
+    }
+    if (leased.steps == null) {
+      leased.steps = new Steps(worker.client.context().link(), leased, support);
+    }
+    return leased.steps;
   }
 
   private void overtime(LeasedJob job) {
@@ -388,7 +412,7 @@ public final class Worker implements AutoCloseable {
   }
 
   private void runJobs() {
-    IS_HANDLER.set(true);
+    OF_THREAD.set(this);
     for (List<LeasedJob> batch = next(true); batch != null; batch = next(false)) {
       runner.run(batch);
     }

@@ -29,8 +29,8 @@ public interface WorkerListener {
   default void failed(String queue, String id, long nanos, Throwable failure) {}
 
   /**
-   * A handler ended with a {@link RetryLaterException}, or because the server was too full for its
-   * put. It is called instead of {@link #failed}.
+   * A handler ended with a {@link RetryLaterException} or a {@link JobSuspension}, or because the
+   * server was too full for its put. It is called instead of {@link #failed}.
    */
   default void postponed(String queue, String id, long nanos) {}
 

@@ -8,6 +8,7 @@ import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.FreePorts;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,23 @@ class ClusterTest {
       flow.continuesAfter(() -> cluster.moveSlots(SLOT, SLOT, otherMaster()));
       flow.continuesAfter(() -> cluster.masterOf(NAME).takeDown());
       flow.assertEachJobWasPutOnceAndDone();
+    }
+  }
+
+  @Test
+  void aParentAndItsChildrenMoveWithTheirSlotAndCannotLeaveIt() throws Exception {
+    Queue<String> parts = queues.queue(NAME + ":parts", Codec.string());
+    ResultHandler<String, String> handler =
+        job -> emails.steps(job).gather("x", job.payload(), List.of("a"), String.class).get(0);
+    try (Worker worker = Worker.builder(emails, handler, Codec.string()).start()) {
+      String id = emails.put(parts.name());
+      Job<String> child = parts.get();
+      cluster.moveSlots(SLOT, SLOT, otherMaster());
+      parts.taskDone(child, new byte[] {'A'});
+      assertThat(emails.result(id, Duration.ofMinutes(1))).contains(new byte[] {'A'});
+
+      assertThatThrownBy(() -> emails.result(emails.put("parts"), Duration.ofMinutes(1)))
+          .hasMessageContaining("give both queues the same hash tag");
     }
   }
 

@@ -120,6 +120,7 @@ final class InfoMetrics {
       gauge queue_jobs{state="waiting"} waiting Jobs of a queue, by state.
       gauge queue_jobs{state="delayed"} delayed
       gauge queue_jobs{state="leased"} leased
+      gauge queue_jobs{state="suspended"} suspended
       gauge queue_jobs{state="dead"} dead
       gauge queue_oldest_waiting_seconds oldest_waiting_ms Time since the oldest waiting job became ready.
       counter queue_jobs_total{event="put"} total_put Jobs of a queue, by event.

@@ -46,7 +46,7 @@ class InfoMetricsTest {
   @Test
   void theFiguresOfAQueueHaveItsDatabaseAndKeyAsLabels() {
     String figures =
-        "waiting=3,oldest_waiting_ms=1500,delayed=0,leased=1,dead=2,total_put=9,total_done=3,"
+        "waiting=3,oldest_waiting_ms=1500,delayed=0,leased=1,suspended=0,dead=2,total_put=9,total_done=3,"
             + "total_failed=4,total_expired=5,total_dead=2,total_stale=0";
     assertThat(
             InfoMetrics.of(

@@ -75,6 +75,7 @@ public final class Call extends Arguments {
   private @Nullable KeyEntry lastEntry;
   private int lastEntryArg;
   private int lastEntryDatabase;
+  private @Nullable Call linkedCall;
 
   Call(CallParts parts, EventLoopState loop, ReplyWriter reply, CallMode mode) {
     this.parts = parts;
@@ -402,6 +403,20 @@ public final class Call extends Arguments {
   public void forEachLinked(List<byte[]> linkedKeys, Consumer<Call> action) {
     Call call = new Call(parts, loop, new ReplyWriter(), CallMode.INTERNAL);
     linkedKeys.forEach(key -> action.accept(link(call, key)));
+  }
+
+  /** As {@link #linked}, for frequent use: the call is reused, and the action must not keep it. */
+  public void onLinked(byte[] key, Consumer<Call> action) {
+    if (linkedCall == null) {
+      linkedCall = new Call(parts, loop, new ReplyWriter(), CallMode.INTERNAL);
+    }
+    Call call = linkedCall;
+    try {
+      action.accept(link(call, key));
+    } finally {
+      call.end();
+      call.forget();
+    }
   }
 
   private Call link(Call call, byte[] key) {

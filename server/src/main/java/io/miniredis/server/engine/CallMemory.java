@@ -159,6 +159,11 @@ public final class CallMemory {
     return limiter.credit().isFull();
   }
 
+  /** Whether there is room for data that may use the reserve of a full server. */
+  public boolean hasReserveLeft() {
+    return !isFull() || limiter.budget().hasReserveLeft();
+  }
+
   /** Whether the server is about to refuse writes for lack of memory, or does so already. */
   public boolean isNearlyFull() {
     return limiter.credit().isNearlyFull();

@@ -9,6 +9,7 @@ import io.miniredis.client.Batch;
 import io.miniredis.client.Codec;
 import io.miniredis.client.DeadJobHandler;
 import io.miniredis.client.Job;
+import io.miniredis.client.JobSuspension;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.Queue;
 import io.miniredis.client.QueueCodecException;
@@ -39,6 +40,7 @@ final class ListenerMethod {
   private final ListenerSignature signature;
   private final @Nullable Codec<Object> payloadCodec;
   private final @Nullable Codec<Object> resultCodec;
+  private final @Nullable ListenerSteps steps; // null unless the method takes them
   private final ObservationRegistry observations;
 
   /**
@@ -60,6 +62,11 @@ final class ListenerMethod {
     invocable = invocable(bean, method);
     payloadCodec = signature.payload() == null ? null : payloads.codec(signature.payload());
     resultCodec = signature.result() == null ? null : payloads.codec(signature.result());
+    steps = ListenerSignature.takesSteps(method) ? new ListenerSteps(type, method, payloads) : null;
+  }
+
+  boolean takesSteps() {
+    return steps != null;
   }
 
   private static Method invocable(Object bean, Method method) {
@@ -78,8 +85,8 @@ final class ListenerMethod {
   WorkerBuilder worker(MiniRedisQueues queues, String queueName) {
     Queue<byte[]> queue = queues.queue(queueName, Codec.bytes());
     return resultCodec == null
-        ? Worker.builder(queue, this::handle)
-        : Worker.builder(queue, this::handle, Codec.bytes());
+        ? Worker.builder(queue, job -> handle(queue, job))
+        : Worker.builder(queue, job -> handle(queue, job), Codec.bytes());
   }
 
   WorkerBuilder batchWorker(MiniRedisQueues queues, String queueName, int size, Duration wait) {
@@ -121,12 +128,16 @@ final class ListenerMethod {
   }
 
   /** Returns the encoded result, which is empty for none. */
-  private byte[] handle(Job<byte[]> job) throws Exception {
+  private byte[] handle(Queue<byte[]> source, Job<byte[]> job) throws Exception {
     Observation observation = observe(job);
     try (Observation.Scope scope = observation.openScope();
         MDC.MDCCloseable queue = MDC.putCloseable("jobQueue", job.queue());
         MDC.MDCCloseable id = MDC.putCloseable("jobId", job.id())) {
-      Object result = invoke(invocable, arguments(job));
+      Object[] arguments = arguments(job);
+      if (steps != null) {
+        arguments = ObjectUtils.addObjectToArray(arguments, source.steps(job, steps));
+      }
+      Object result = invoke(invocable, arguments);
       return result == null || resultCodec == null ? new byte[0] : resultCodec.encode(result);
     } catch (Exception | Error e) {
       recordError(observation, e);
@@ -197,7 +208,8 @@ final class ListenerMethod {
   }
 
   private static void recordError(Observation observation, @Nullable Throwable failure) {
-    if (failure != null && !(failure instanceof RetryLaterException)) {
+    if (failure != null
+        && !(failure instanceof RetryLaterException || failure instanceof JobSuspension)) {
       observation.error(failure);
     }
   }

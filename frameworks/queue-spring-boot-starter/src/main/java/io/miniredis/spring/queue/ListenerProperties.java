@@ -59,6 +59,10 @@ public record ListenerProperties(
       if (batchWait != null) {
         throw new IllegalArgumentException("batch-wait needs a batch-size");
       }
+      if (method.takesSteps() && lease != null && lease.isZero()) {
+        throw new IllegalArgumentException(
+            "Steps need a lease: with a lease of 0, a job is done when it is delivered");
+      }
       return configure(method.worker(queues, queue));
     }
     Duration wait = batchWait == null ? DEFAULT_BATCH_WAIT : batchWait;

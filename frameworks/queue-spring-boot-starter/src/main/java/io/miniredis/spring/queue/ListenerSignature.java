@@ -2,6 +2,7 @@ package io.miniredis.spring.queue;
 
 import io.miniredis.client.Batch;
 import io.miniredis.client.Job;
+import io.miniredis.client.Steps;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.List;
@@ -32,21 +33,29 @@ record ListenerSignature(
    * @throws IllegalArgumentException if the signature is not that of a listener
    */
   static ListenerSignature of(Class<?> type, Method method, boolean batches) {
-    if (method.getParameterCount() > 1) {
+    int count = method.getParameterCount() - (takesSteps(method) ? 1 : 0);
+    if (count > 1) {
       throw new IllegalArgumentException(
-          "a listener has at most one parameter, the payload or a Job of it, was "
+          "a listener has at most one parameter, the payload or a Job of it, and then perhaps Steps; had "
               + method.getParameterCount());
+    }
+    if (batches && takesSteps(method)) {
+      throw new IllegalArgumentException(
+          "a listener with a batchSize cannot take Steps, since a job that waits would end the call for all");
     }
     refuseAsynchronous(type, method);
     ResolvableType parameter =
-        method.getParameterCount() == 0
-            ? ResolvableType.NONE
-            : resolve(method.getGenericParameterTypes()[0], type);
+        count == 0 ? ResolvableType.NONE : resolve(method.getGenericParameterTypes()[0], type);
     ResolvableType result =
         ClassUtils.isVoidType(method.getReturnType())
             ? null
             : resolve(method.getGenericReturnType(), type);
     return batches ? ofBatches(parameter, result) : ofSingleJobs(method, parameter, result);
+  }
+
+  static boolean takesSteps(Method method) {
+    int count = method.getParameterCount();
+    return count > 0 && method.getParameterTypes()[count - 1] == Steps.class;
   }
 
   boolean takesJob() {
@@ -60,7 +69,7 @@ record ListenerSignature(
       throw new IllegalArgumentException("a Batch or a List of Jobs needs a batchSize");
     }
     Type resultType = result == null ? null : result.getType();
-    return method.getParameterCount() == 0
+    return parameter == ResolvableType.NONE
         ? new ListenerSignature(false, null, null, resultType)
         : new ListenerSignature(
             false, method.getParameterTypes()[0], payloadOf(parameter), resultType);

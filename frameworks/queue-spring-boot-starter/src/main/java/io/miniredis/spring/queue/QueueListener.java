@@ -16,6 +16,9 @@ import java.lang.annotation.Target;
  * A {@code String} is read as UTF-8, a {@code byte[]} as it is, any other type as JSON. A returned
  * value is kept as the job's result. With {@link #batchSize}, the method gets several jobs at once.
  *
+ * <p>A further, last parameter may be the {@link io.miniredis.client.Steps} of the job. Such a
+ * method must not be {@code @Transactional}, and cannot take batches.
+ *
  * <p>All attributes may have placeholders such as <code>${mail.workers}</code>. The properties
  * {@code mini-redis.queue.listeners.QUEUE.*} override them. Times are written as for Spring Boot:
  * {@code 500ms}, {@code 10s}, {@code PT1M}. {@link #concurrency}, {@link #prefetch}, {@link

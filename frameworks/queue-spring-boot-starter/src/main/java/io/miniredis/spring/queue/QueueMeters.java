@@ -50,6 +50,7 @@ final class QueueMeters {
     backlog(queue, "ready", QueueInfo::ready);
     backlog(queue, "delayed", QueueInfo::delayed);
     backlog(queue, "leased", QueueInfo::leased);
+    backlog(queue, "suspended", QueueInfo::suspended);
     Gauge.builder("miniredis.queue.dead", this, meters -> meters.dead(queue))
         .description("The dead jobs of the queue, including those in its dead-letter queue")
         .tag("queue", queue)

@@ -23,7 +23,7 @@ class TutorialsTest {
   }
 
   @Test
-  void firstJob() throws IOException {
+  void firstJobAndFirstFlow() throws IOException {
     try (PageShell shell = shellWithMaven()) {
       new Tutorial("first-job.md", shell).follow();
 
@@ -31,6 +31,8 @@ class TutorialsTest {
           .as("what the console shows in the last step")
           .contains("carol", "not an email address");
       assertThat(shell.run("curl -sf http://localhost:8001")).contains("<title>");
+
+      new Tutorial("first-flow.md", shell).follow();
     }
   }
 

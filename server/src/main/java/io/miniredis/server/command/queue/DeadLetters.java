@@ -17,10 +17,10 @@ final class DeadLetters {
   /**
    * Moves a dead job to the dead letter queue of its queue, created if absent; its MAXSIZE does not
    * apply. The letter keeps the time of its first put, its error, its group, its headers, its
-   * limits and its {@link JobOrigin}. Without such a queue the job stays, in state dead. It also
-   * stays if it holds its group, if the other queue is shut down, if its key has another type, or
-   * if it is this queue itself after a RENAME. And it stays if the heap has no room for a copy of a
-   * large payload.
+   * limits, its steps, its parent and its {@link JobOrigin}. Without such a queue the job stays, in
+   * state dead. It also stays if it holds its group, if the other queue is shut down, if its key
+   * has another type, or if it is this queue itself after a RENAME. And it stays if the heap has no
+   * room for a copy of a large payload.
    *
    * @param leaseEnded whether the last delivery failed because its lease ended
    */
@@ -29,7 +29,7 @@ final class DeadLetters {
     byte[] key = queue.deadLetterKey();
     if (key.length > 0
         && !queue.holdsGroupIfDead(job)
-        && hasRoomForCopy(call, job.payload(new Slice()))) {
+        && hasRoomForCopy(call, job.payload(new Slice()).length() + job.flow().size())) {
       Call other = call.linked(key);
       QueueValue target = target(other);
       if (target != null && target != queue) {
@@ -75,6 +75,9 @@ final class DeadLetters {
     if (!letter.limits().isEmpty()) {
       QueueOperations.ATTRIBUTE.write(call, 1, letter, JobAttribute.LIMITS, letter.limits().text());
     }
+    letter
+        .flow()
+        .show((name, value) -> QueueOperations.ATTRIBUTE.write(call, 1, letter, name, value));
   }
 
   /** The number of the jobs of a queue that are in its dead-letter queue. */
@@ -108,9 +111,9 @@ final class DeadLetters {
   }
 
   /** Whether the heap has room for a payload in another job, and in the log. */
-  static boolean hasRoomForCopy(Call call, Slice payload) {
+  static boolean hasRoomForCopy(Call call, long bytes) {
     long copies = call.propagation().isPropagated() ? 2 : 1;
-    return call.memory().hasRoom(copies * payload.length());
+    return call.memory().hasRoom(copies * bytes);
   }
 
   /**
@@ -145,7 +148,12 @@ final class DeadLetters {
     if (target.find(id) != null) {
       QueueOperations.LASTID.write(other, target.lastId());
     }
-    copy(other, target, letter, id, payload, origin.priority());
+    QueueJob job = copy(other, target, letter, id, payload, origin.priority());
+    if (job.hasFlow()) {
+      target.flows().retry(job);
+      target.flows().report(job);
+      Flows.reportOnly(other, target);
+    }
     other.changed(1, QueueEvents.PUT);
     letters.sendBack(letter);
     JobReply.notifyResultWaiters(call, letter);
@@ -170,6 +178,7 @@ final class DeadLetters {
     if (!job.limits().isEmpty()) {
       target.attribute(copy, JobAttribute.LIMITS, job.limits().text());
     }
+    job.flow().show((name, value) -> target.attribute(copy, name, value));
     return copy;
   }
 

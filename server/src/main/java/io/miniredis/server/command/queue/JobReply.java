@@ -6,11 +6,14 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.queue.FinishedJob;
 import io.miniredis.server.value.queue.JobAttempt;
+import io.miniredis.server.value.queue.JobChildren;
 import io.miniredis.server.value.queue.JobGroup;
 import io.miniredis.server.value.queue.JobHeaders;
 import io.miniredis.server.value.queue.JobOrigin;
+import io.miniredis.server.value.queue.JobParent;
 import io.miniredis.server.value.queue.JobProgress;
 import io.miniredis.server.value.queue.JobState;
+import io.miniredis.server.value.queue.JobStep;
 import io.miniredis.server.value.queue.QueueConsumer;
 import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueValue;
@@ -57,7 +60,11 @@ final class JobReply {
     map.put("deliveries", job.deliveries());
     map.put("priority", job.priority());
     map.put("put", job.putAt());
-    map.put("due-in", job.isTimed() ? Math.max(0, job.due() - call.monotonicMillis().now()) : -1);
+    map.put(
+        "due-in",
+        job.isTimed() && !job.flow().awaitsChildren()
+            ? Math.max(0, job.due() - call.monotonicMillis().now())
+            : -1);
     map.put("error", job.error());
     JobGroup group = job.group();
     if (group != null) {
@@ -83,12 +90,36 @@ final class JobReply {
       map.put("origin-deliveries", origin.deliveries());
       map.put("origin-id", origin.idOf(job));
     }
+    flow(map, job);
     QueueConsumer consumer = job.consumer();
     if (consumer != null) {
       map.put("consumer", consumer.name());
     }
     history(call, map, job.putAt(), job.progress(), job.attempts());
     map.end();
+  }
+
+  /**
+   * Writes parent-queue and parent-id of a child. A job with steps has their number and the name of
+   * the last; if that is a gather, also children, children-unfinished and children-failed.
+   */
+  private static void flow(ReplyMap map, QueueJob job) {
+    JobParent parent = job.flow().parent();
+    if (parent != null) {
+      map.put("parent-queue", parent.queue());
+      map.put("parent-id", parent.id());
+    }
+    JobStep last = job.flow().last();
+    if (last != null) {
+      map.put("steps", job.flow().steps().size());
+      map.put("last-step", last.name());
+    }
+    JobChildren children = job.flow().open();
+    if (children != null) {
+      map.put("children", children.count());
+      map.put("children-unfinished", children.unfinished());
+      map.put("children-failed", children.failed());
+    }
   }
 
   /** Writes the job with an id, be it finished or not. Returns false if there is none. */

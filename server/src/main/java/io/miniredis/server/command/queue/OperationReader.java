@@ -35,6 +35,8 @@ final class OperationReader {
     /** Leased, or still held by a consumer after the end of its lease. */
     HELD("leased job"),
     DEAD("dead job"),
+    /** Suspended, and not for its children. */
+    SLEEPING("sleeping job"),
     /** The job that was put last with its id, which may be the successor of a leased one. */
     NEWEST("job");
 
@@ -52,6 +54,7 @@ final class OperationReader {
         case DELAYED -> job.state() == JobState.DELAYED;
         case LEASED -> job.state() == JobState.LEASED;
         case HELD -> job.isHeld();
+        case SLEEPING -> job.state() == JobState.SUSPENDED && !job.flow().awaitsChildren();
         case DEAD -> job.state() == JobState.DEAD;
       };
     }
@@ -83,6 +86,9 @@ final class OperationReader {
     next = FIRST;
     try {
       replayed.replay(this);
+      if (queue().hasFlowWork()) {
+        queue().flows().dropReports(); // what has come of them is logged too
+      }
     } finally {
       release();
     }

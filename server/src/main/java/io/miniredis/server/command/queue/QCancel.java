@@ -10,7 +10,7 @@ import io.miniredis.server.value.queue.QueueValue;
 /**
  * Removes jobs in any state, and replies with their number. Their ids are free again, also in a
  * queue with DEDUP. A consumer that has leased one of them gets NOTLEASED at its next Q.EXTEND,
- * Q.DONE or Q.FAIL.
+ * Q.DONE or Q.FAIL. Their unfinished children are cancelled too.
  *
  * <p>Checked: the key's type.
  */
@@ -19,6 +19,7 @@ final class QCancel implements Command {
       CommandSpec.queue("Q.CANCEL", -3, "key id [id ...]")
           .deletesFrom(1)
           .fast()
+          .followsLinks()
           .docs("1.0.0", "O(N) for N ids", "Removes jobs from a queue in any state.");
 
   @Override
@@ -28,16 +29,22 @@ final class QCancel implements Command {
     for (int i = 2; queue != null && i < call.argc(); i++) {
       QueueJob job = queue.find(call.arg(i));
       if (job != null) {
-        History.finish(call, 1, queue, job, JobOutcome.CANCELLED);
-        queue.cancel(job);
-        QueueOperations.CANCEL.write(call, 1, job);
-        JobReply.notifyResultWaiters(call, job);
+        cancel(call, queue, job);
         n++;
       }
     }
     call.reply().integer(n);
-    if (n > 0) {
+    if (queue != null && n > 0) {
+      Flows.settle(call, 1, queue);
       call.changed(1, QueueEvents.CANCEL);
     }
+  }
+
+  /** Cancels a job of the queue at argument 1. The caller announces the change. */
+  static void cancel(Call call, QueueValue queue, QueueJob job) {
+    History.finish(call, 1, queue, job, JobOutcome.CANCELLED);
+    queue.cancel(job);
+    QueueOperations.CANCEL.write(call, 1, job);
+    JobReply.notifyResultWaiters(call, job);
   }
 }

@@ -49,6 +49,7 @@ final class QDone implements Command {
               "Q.DONE", -3, "key id [id ...] [RESULT r] [DELIVERY n [n ...]] [REPEATABLE]")
           .deletesFrom(1)
           .fast()
+          .followsLinks()
           .docs("1.0.0", "O(N) for N ids", "Acknowledges leased jobs.");
 
   @Override
@@ -117,6 +118,7 @@ final class QDone implements Command {
       History.evictResults(call, queue, (long) jobs.size() * call.length(result));
     }
     jobs.clear();
+    Flows.settle(call, 1, queue);
     call.changed(1, QueueEvents.DONE);
   }
 

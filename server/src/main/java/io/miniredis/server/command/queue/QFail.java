@@ -41,15 +41,7 @@ final class QFail implements Command {
     checkLink(call, queue, options);
     QueueJob job = QueueArguments.held(call, queue, 2, options.delivery);
     if (options.release) {
-      queue.release(job);
-      QueueOperations.RELEASE.write(call, 1, job);
-      if (options.delay > 0 && !job.hasEnded()) {
-        long until = Math.max(call.monotonicMillis().after(options.delay), job.heldUntil());
-        queue.postpone(job, until, call.monotonicMillis().now());
-        QueueOperations.POSTPONE.write(call, 1, job, until);
-      }
-      reply(call, job);
-      call.changed(1, QueueEvents.RELEASE);
+      release(call, queue, job, options.delay);
       return;
     }
     Slice error =
@@ -62,6 +54,7 @@ final class QFail implements Command {
     if (options.dead || queue.isSpent(job)) {
       DeadLetters.deadLetter(call, queue, job, false);
       call.reply().simple("dead");
+      Flows.settle(call, 1, queue);
       call.changed(1, QueueEvents.FAIL);
       call.changed(1, QueueEvents.DEAD);
       return;
@@ -75,7 +68,22 @@ final class QFail implements Command {
     queue.requeue(job, delay == 0 ? now : call.monotonicMillis().after(delay), now);
     QueueOperations.FAIL.write(call, 1, job, delay > 0 ? job.due() : 0);
     reply(call, job);
+    Flows.settle(call, 1, queue);
     call.changed(1, QueueEvents.FAIL);
+  }
+
+  /** Undoes the delivery of a leased job, and replies with its state. */
+  static void release(Call call, QueueValue queue, QueueJob job, long delay) {
+    queue.release(job);
+    QueueOperations.RELEASE.write(call, 1, job);
+    if (delay > 0 && !job.hasEnded()) {
+      long until = Math.max(call.monotonicMillis().after(delay), job.heldUntil());
+      queue.postpone(job, until, call.monotonicMillis().now());
+      QueueOperations.POSTPONE.write(call, 1, job, until);
+    }
+    reply(call, job);
+    Flows.settle(call, 1, queue);
+    call.changed(1, QueueEvents.RELEASE);
   }
 
   /** Checks the permission for the dead-letter queue if the job is going to die. */

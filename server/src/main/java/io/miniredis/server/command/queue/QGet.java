@@ -78,6 +78,7 @@ final class QGet implements Command {
                   + " [WITHHEADERS] [WITHISOLATION] [WITHGROUP] [TIMEOUT ms | NOWAIT]")
           .keys(KeySpec.readWrite(1, ACCESS, DELETE, INCOMPLETE).upTo(QGetOptions.WORDS))
           .flags(CommandFlag.WRITE, CommandFlag.BLOCKING, CommandFlag.FAST)
+          .followsLinks()
           .docs(
               "1.0.0",
               "O(K+N) for K keys and N jobs, O(K+N log M) in queues of M priorities",
@@ -168,7 +169,8 @@ final class QGet implements Command {
               || (n < options.count && mayTakeMore(call, n) && hasJobs(call, key, queue)))) {
         n += take(call, options, key, queue, options.count - n, undo);
       }
-      if (n > before) {
+      if (queue != null && n > before) {
+        Flows.settle(call, key, queue);
         call.changed(key, QueueEvents.GET);
       }
     }

@@ -6,11 +6,11 @@ import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.queue.QueueValue;
 
 /**
- * Replies with a map that describes a job: id, state (ready, delayed, leased, dead), payload,
- * deliveries, priority, put (milliseconds since the epoch), due-in (in how many milliseconds it
- * becomes ready or its lease ends, else -1), error (of the last failure, or nil). {@link JobReply}
- * has the rarer fields. A finished job is described as long as the history has it. Nil if there is
- * no such job.
+ * Replies with a map that describes a job: id, state (ready, delayed, leased, suspended, dead),
+ * payload, deliveries, priority, put (milliseconds since the epoch), due-in (in how many
+ * milliseconds it becomes ready or its lease ends, else -1), error (of the last failure, or nil).
+ * {@link JobReply} has the rarer fields. A finished job is described as long as the history has it.
+ * Nil if there is no such job.
  *
  * <p>Checked: the key's type.
  */

@@ -22,7 +22,7 @@ final class QPeek implements Command {
       CommandSpec.queue(
               "Q.PEEK",
               -2,
-              "key [STATE <READY | DELAYED | LEASED | DEAD | FINISHED>] [start count]")
+              "key [STATE <READY | DELAYED | LEASED | SUSPENDED | DEAD | FINISHED>] [start count]")
           .reads(1)
           .docs(
               "1.0.0",

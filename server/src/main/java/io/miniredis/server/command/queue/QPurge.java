@@ -10,16 +10,20 @@ import io.miniredis.server.value.queue.JobState;
 import io.miniredis.server.value.queue.QueueValue;
 
 /**
- * Removes the jobs in a state; without one, all that are ready, delayed or dead. GROUP restricts
- * that to the jobs of one group. Replies with how many. A client that has leased one of them gets
- * NOTLEASED when it ends it. 0 if the key does not exist.
+ * Removes the jobs in a state; without one, all that are not leased. GROUP restricts that to the
+ * jobs of one group. Replies with how many. A client that has leased one of them gets NOTLEASED
+ * when it ends it. 0 if the key does not exist.
  *
  * <p>Checked in this order: the options, the key's type.
  */
 final class QPurge implements Command {
   static final CommandSpec Q_PURGE =
-      CommandSpec.queue("Q.PURGE", -2, "key [STATE <READY | DELAYED | LEASED | DEAD>] [GROUP name]")
+      CommandSpec.queue(
+              "Q.PURGE",
+              -2,
+              "key [STATE <READY | DELAYED | LEASED | SUSPENDED | DEAD>] [GROUP name]")
           .deletesFrom(1)
+          .followsLinks()
           .docs(
               "1.0.0",
               "O(N) for all N jobs of the queue, or of the group",
@@ -47,7 +51,8 @@ final class QPurge implements Command {
       }
     }
     call.reply().integer(n);
-    if (n > 0) {
+    if (queue != null && n > 0) {
+      Flows.settleAfterPurge(call, queue);
       call.changed(1, QueueEvents.PURGE);
     }
   }

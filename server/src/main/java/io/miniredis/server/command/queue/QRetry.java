@@ -17,10 +17,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a dead job ready again, with its deliveries counted anew, or a delayed one ready at once;
- * with ALL, all dead jobs. A dead letter that is not leased goes back to the queue that it comes
- * from. Replies with their number. With PAYLOAD, the job runs with that payload; a job that is not
- * retried keeps its own.
+ * Makes a dead job ready again, with its deliveries counted anew, or a delayed or sleeping one
+ * ready at once; with ALL, all dead jobs. A dead letter that is not leased goes back to the queue
+ * that it comes from. Replies with their number. With PAYLOAD, the job runs with that payload; a
+ * job that is not retried keeps its own.
  *
  * <p>Checked in this order: the option, that the queue exists (NOQUEUE) and is one, that it was not
  * shut down with IMMEDIATE (QUEUESHUTDOWN), since no client could take the jobs, that the user may
@@ -62,6 +62,7 @@ final class QRetry implements Command {
     }
     call.reply().integer(n);
     if (n > 0) {
+      Flows.settle(call, 1, queue);
       call.changed(1, QueueEvents.RETRY);
     }
   }
@@ -84,7 +85,7 @@ final class QRetry implements Command {
   }
 
   /** Propagates a retry by id. In a replay, ALL could take the jobs in another order. */
-  private static void propagate(Call call, QueueJob job, @Nullable Slice payload) {
+  static void propagate(Call call, QueueJob job, @Nullable Slice payload) {
     if (call.propagation().isPropagated()) {
       Effects effect =
           call.propagation()
@@ -122,7 +123,7 @@ final class QRetry implements Command {
 
   private static boolean retry(Call call, QueueValue queue, QueueJob job, @Nullable Slice payload) {
     JobOrigin origin = job.origin();
-    if (job.state() == JobState.LEASED) {
+    if (job.state() == JobState.LEASED || job.flow().awaitsChildren()) {
       return false;
     }
     if (origin != null) {

@@ -45,7 +45,7 @@ final class QScan implements Command {
       CommandSpec.queue(
               "Q.SCAN",
               -3,
-              "key cursor [STATE <READY | DELAYED | LEASED | DEAD | FINISHED>] [GROUP name] [ORIGIN queue] [MATCH pattern] [COUNT count] [WITHDETAILS]")
+              "key cursor [STATE <READY | DELAYED | LEASED | SUSPENDED | DEAD | FINISHED>] [GROUP name] [ORIGIN queue] [MATCH pattern] [COUNT count] [WITHDETAILS]")
           .reads(1)
           .docs(
               "1.0.0",

@@ -11,9 +11,9 @@ import io.miniredis.server.value.queue.QueueValue;
  * blocked ones too. Consumers get the remaining jobs, then the same error. Leased jobs can still be
  * acknowledged, and failed ones are delivered again.
  *
- * <p>IMMEDIATE also drops the ready and delayed jobs, which count as done, as in CPython's {@code
- * Queue.shutdown(immediate=True)}; failed jobs are dropped too. Leased jobs can still be
- * acknowledged: Q.JOIN waits for them.
+ * <p>IMMEDIATE also drops the ready, delayed and suspended jobs, which count as done, as in
+ * CPython's {@code Queue.shutdown(immediate=True)}; failed jobs are dropped too. Leased jobs can
+ * still be acknowledged: Q.JOIN waits for them.
  *
  * <p>Checked in this order: the option, that the queue exists (NOQUEUE) and is one.
  */
@@ -22,6 +22,7 @@ final class QShutdown implements Command {
       CommandSpec.queue("Q.SHUTDOWN", -2, "key [IMMEDIATE]")
           .frees()
           .updates(1)
+          .followsLinks()
           .docs("1.0.0", "O(1); O(N) for N jobs with IMMEDIATE", "Closes a queue to new jobs.");
 
   @Override
@@ -33,6 +34,7 @@ final class QShutdown implements Command {
     QueueValue queue = QueueArguments.existing(call);
     queue.shutDown(immediate, job -> JobReply.notifyResultWaiters(call, job));
     call.reply().simple("OK");
+    Flows.settleAfterPurge(call, queue);
     call.changed(1, QueueEvents.SHUTDOWN);
   }
 }

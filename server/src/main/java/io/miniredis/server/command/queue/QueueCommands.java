@@ -25,6 +25,7 @@ public final class QueueCommands {
         command(QExtend.Q_EXTEND, new QExtend()),
         command(QFail.Q_FAIL, new QFail()),
         command(QFollow.Q_FOLLOW, new QFollow()),
+        command(QGather.Q_GATHER, new QGather(warning)),
         command(QGet.Q_GET, new QGet(engine.clock(), engine.downtime())),
         command(QGroups.Q_GROUPS, new QGroups()),
         command(QInfo.Q_INFO, new QInfo(engine.config(), server.cluster(), server.persistence())),
@@ -44,6 +45,9 @@ public final class QueueCommands {
         command(QRetry.Q_RETRY, new QRetry()),
         command(QScan.Q_SCAN, new QScan()),
         command(QShutdown.Q_SHUTDOWN, new QShutdown()),
+        command(QSleep.Q_SLEEP, new QSleep()),
+        command(QStep.Q_STEP, new QStep()),
+        command(QSteps.Q_STEPS, new QSteps()),
         command(QueueRepeats.Q_TRIGGER, QueueRepeats::trigger),
         command(QueueRepeats.Q_UNREPEAT, QueueRepeats::end),
         command(QUpdate.Q_UPDATE, new QUpdate()));

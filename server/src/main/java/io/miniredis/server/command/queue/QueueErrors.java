@@ -36,7 +36,7 @@ final class QueueErrors {
   static final CommandError NUMERIC_ID =
       CommandError.of("ERR ID must not be a number, since generated ids are numbers: add a prefix");
   static final CommandError STATE =
-      CommandError.of("ERR STATE must be READY, DELAYED, LEASED or DEAD");
+      CommandError.of("ERR STATE must be READY, DELAYED, LEASED, SUSPENDED or DEAD");
   static final CommandError COUNT = CommandError.of("ERR COUNT must be a positive integer");
   static final CommandError REPLACE = CommandError.of("ERR REPLACE needs an ID");
   static final CommandError NEEDS_REPLACE = CommandError.of("ERR RESET and MAXDELAY need REPLACE");

@@ -18,7 +18,12 @@ final class QueueEvents {
   static final KeyspaceEvent THROTTLE = KeyspaceEvent.module("q.throttle");
   static final KeyspaceEvent DEAD = KeyspaceEvent.module("q.dead");
 
-  /** The delay of a job is over. */
+  /** A step of a job was stored, or has learned of a child. */
+  static final KeyspaceEvent STEP = KeyspaceEvent.module("q.step");
+
+  static final KeyspaceEvent SUSPEND = KeyspaceEvent.module("q.suspend");
+
+  /** The delay or the suspension of a job is over. */
   static final KeyspaceEvent READY = KeyspaceEvent.module("q.ready");
 
   /** The lease of a job has ended. */

@@ -161,6 +161,10 @@ final class QueueOperations {
           in.call().permissions().require(Slice.of(JobOrigin.parse(value).key()), false, true);
           in.call().permissions().require(in.call().arg(1), true, true);
         }
+        if ((name == JobAttribute.PARENT || name == JobAttribute.STEP)
+            && !in.call().permissions().mayAccessPrefix(new Slice(), true)) {
+          throw in.error("only a user who may write all keys can set " + name);
+        }
         in.queue().attribute(job, name, value);
       } catch (IllegalArgumentException e) {
         throw in.invalid("is invalid for " + name);
@@ -535,6 +539,30 @@ final class QueueOperations {
   static final OfJob DISCARD =
       register(
           new OfJob("DISCARD", QueueEvents.DISCARD, DEAD, (queue, job, now) -> queue.discard(job)));
+
+  // ---- steps
+
+  /** A job stores the value of a step. */
+  static final StepOperations.Step STEP = register(new StepOperations.Step());
+
+  /** A job is suspended until a time. */
+  static final StepOperations.Sleep SLEEP = register(new StepOperations.Sleep());
+
+  /** The sleep of a job is over. */
+  static final OfJob WAKE =
+      register(new OfJob("WAKE", QueueEvents.READY, Jobs.SLEEPING, QueueValue::retry));
+
+  /** Jobs become the children of a job in any queue. */
+  static final StepOperations.Adopt ADOPT = register(new StepOperations.Adopt());
+
+  /** A job waits for its children. */
+  static final StepOperations.Gather GATHER = register(new StepOperations.Gather());
+
+  /** A job learns the outcome of a child, and is ready if none is unfinished. */
+  static final StepOperations.Child CHILD = register(new StepOperations.Child());
+
+  /** The children of a job that is gone have been cancelled. */
+  static final StepOperations.Disown DISOWN = register(new StepOperations.Disown());
 
   // ---- the history
 

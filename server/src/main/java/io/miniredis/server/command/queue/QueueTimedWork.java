@@ -17,8 +17,8 @@ import io.miniredis.server.value.queue.RepeatingJob;
 
 /**
  * The timed work of queues: delayed jobs become ready, leases end, which is a failed delivery,
- * pauses end, and repeating jobs are put. Surplus dead jobs and idle queues are deleted, and the
- * history makes room.
+ * pauses and sleeps end, and repeating jobs are put. Surplus dead jobs and idle queues are deleted,
+ * and the history makes room.
  */
 final class QueueTimedWork implements TimedWork {
   private static final long AFTER_FAILURE = 1000; // milliseconds until the next attempt
@@ -42,6 +42,11 @@ final class QueueTimedWork implements TimedWork {
     if (queue == null) {
       return 0;
     }
+    int n = run(call, queue, max);
+    return n + Flows.step(call, queue, max); // at least all that this run has caused
+  }
+
+  private int run(Call call, QueueValue queue, int max) {
     long now = call.monotonicMillis().now();
     if (queue.isIdle(now) && !hasWaiters(call)) {
       call.delete(1);
@@ -76,6 +81,8 @@ final class QueueTimedWork implements TimedWork {
           dropStale(call, 1, queue, expiry.job());
         } else if (node instanceof GroupHold hold) {
           endHold(call, queue, hold, now);
+        } else if (node instanceof QueueJob job && job.state() == JobState.SUSPENDED) {
+          n += Flows.wakeOrCheck(call, queue, job, max - n);
         } else {
           handle(call, queue, (QueueJob) node, now, downtime);
         }

@@ -80,7 +80,7 @@ final class RepeatScheduler {
 
   private static boolean hasRoom(Call call, RepeatingJob repeat) {
     return !call.memory().isBeyondGrowth()
-        && DeadLetters.hasRoomForCopy(call, repeat.payload(new Slice()));
+        && DeadLetters.hasRoomForCopy(call, repeat.payload(new Slice()).length());
   }
 
   /** Puts and propagates the next job of a repeating job. */

@@ -224,6 +224,7 @@ final class DatasetDigest {
             one.mix(Slice.of(ascii(Long.toString(job.delivery()))));
             one.mix(job.progress().text());
             one.mix(Slice.of(ascii(job.attempts().toString())));
+            job.flow().show((name, value) -> one.mix(value));
             if (state == JobState.READY) {
               sum.mix(Slice.of(one.bytes));
             } else {

@@ -54,6 +54,8 @@ final class InfoQueues {
         + queue.delayed()
         + ",leased="
         + queue.leased()
+        + ",suspended="
+        + queue.suspended()
         + ",dead="
         + queue.dead()
         + ",total_put="

@@ -2,7 +2,6 @@ package io.miniredis.server.persistence.digest;
 
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.queue.JobAttribute;
-import io.miniredis.server.value.queue.JobState;
 import io.miniredis.server.value.queue.QueueEntry;
 import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueOptions;
@@ -45,7 +44,7 @@ final class QueueHasher implements QueueVisitor {
     out.begin(seed).add(JOB).add(job.id(text)).add(job.payload(text));
     out.add(job.state().ordinal()).add(job.priority()).add(job.putAt());
     out.add(job.deliveries()).add(job.delivery());
-    if (job.state() == JobState.DELAYED || job.state() == JobState.LEASED) {
+    if (job.isTimed() && !job.flow().awaitsChildren()) {
       out.add(job.due());
     }
     byte[] error = job.error();

@@ -32,5 +32,9 @@ public enum JobAttribute {
    * The job starts afresh, without its deliveries, errors and backoff; a successor does so when it
    * takes its place. No text.
    */
-  RESET
+  RESET,
+  /** The packed {@link JobParent} of a child, with its index. */
+  PARENT,
+  /** A packed {@link JobStep}; a job has one for each of its steps, in their order. */
+  STEP
 }

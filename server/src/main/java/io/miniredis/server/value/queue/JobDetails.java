@@ -34,6 +34,8 @@ final class JobDetails {
   JobIsolation isolation = JobIsolation.NONE;
   JobLimits limits = JobLimits.NONE;
 
+  JobFlow flow = JobFlow.NONE;
+
   long bytes() {
     byte[] e = error;
     JobOrigin o = origin;
@@ -46,6 +48,7 @@ final class JobDetails {
         + (expiry == null ? 0 : JobExpiry.BYTES)
         + (member == null ? 0 : JobMembership.BYTES)
         + (limits.isEmpty() ? 0 : JobLimits.BYTES)
+        + (flow == JobFlow.NONE ? 0 : flow.bytes())
         + (o == null
             ? 0
             : ORIGIN_BYTES
@@ -86,6 +89,7 @@ final class JobDetails {
       image.attribute(
           waits ? JobAttribute.WAITING_GROUP : JobAttribute.GROUP, m.group.name(new Slice()));
     }
+    flow.show(image::attribute);
     JobOrigin o = origin;
     if (o != null) {
       image.attribute(JobAttribute.ORIGIN, Slice.of(o.toString()));

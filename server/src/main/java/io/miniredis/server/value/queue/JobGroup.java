@@ -26,13 +26,14 @@ public final class JobGroup extends RecordTable.Holder {
   long accountedBytes;
 
   // Two rings hold all members. A job that can block the group is first in its ring.
-  private @Nullable JobMembership active; // leased jobs, then retrying ones
+  private @Nullable JobMembership active; // leased jobs, then retrying and suspended ones
   private @Nullable JobMembership others; // dead jobs, then the rest
 
   private int ready;
   private int scheduled;
   private int retrying;
   private int leased;
+  private int suspended;
   private int dead;
 
   JobGroup(Slice name) {
@@ -49,13 +50,14 @@ public final class JobGroup extends RecordTable.Holder {
       case READY -> ready;
       case DELAYED -> scheduled + retrying;
       case LEASED -> leased;
+      case SUSPENDED -> suspended;
       case DEAD -> dead;
     };
   }
 
   /** The number of jobs in any state. */
   public int size() {
-    return ready + scheduled + retrying + leased + dead;
+    return ready + scheduled + retrying + leased + suspended + dead;
   }
 
   public boolean isPaused() {
@@ -77,6 +79,8 @@ public final class JobGroup extends RecordTable.Holder {
       return WaitReason.LEASE;
     } else if (retrying > 0 && options.ordersGroups()) {
       return WaitReason.RETRY;
+    } else if (suspended > 0 && options.ordersGroups()) {
+      return WaitReason.SUSPENSION;
     }
     return hold == null ? null : WaitReason.RATE;
   }
@@ -92,7 +96,11 @@ public final class JobGroup extends RecordTable.Holder {
     JobMembership first =
         reason == WaitReason.DEAD
             ? others
-            : reason == WaitReason.LEASE || reason == WaitReason.RETRY ? active : null;
+            : reason == WaitReason.LEASE
+                    || reason == WaitReason.RETRY
+                    || reason == WaitReason.SUSPENSION
+                ? active
+                : null;
     return first == null ? null : first.job;
   }
 
@@ -156,7 +164,10 @@ public final class JobGroup extends RecordTable.Holder {
 
   void add(JobMembership member) {
     count(member.place, 1);
-    boolean isActive = member.place == Place.LEASED || member.place == Place.RETRYING;
+    boolean isActive =
+        member.place == Place.LEASED
+            || member.place == Place.RETRYING
+            || member.place == Place.SUSPENDED;
     JobMembership first = isActive ? active : others;
     if (first != null) {
       member.next = first;
@@ -187,6 +198,7 @@ public final class JobGroup extends RecordTable.Holder {
       case SCHEDULED -> scheduled += change;
       case RETRYING -> retrying += change;
       case LEASED -> leased += change;
+      case SUSPENDED -> suspended += change;
       case DEAD -> dead += change;
       case NONE, HEIR -> {}
     }

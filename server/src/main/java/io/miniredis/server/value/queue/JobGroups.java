@@ -115,7 +115,7 @@ final class JobGroups {
   /** Whether it is, or has been until now, the turn of a job. */
   boolean hasTurn(JobMembership member) {
     return switch (member.place) {
-      case HEIR, OFFERED, RETRYING, LEASED -> true;
+      case HEIR, OFFERED, RETRYING, LEASED, SUSPENDED -> true;
       case DEAD -> jobs.options().holdsGroups();
       case IN_LINE -> isNext(member);
       case NONE, SCHEDULED -> false;
@@ -186,6 +186,7 @@ final class JobGroups {
       case READY -> hasTurn ? Place.OFFERED : Place.IN_LINE;
       case DELAYED -> hasTurn ? Place.RETRYING : Place.SCHEDULED;
       case LEASED -> Place.LEASED;
+      case SUSPENDED -> Place.SUSPENDED;
       case DEAD -> Place.DEAD;
     };
   }

@@ -19,6 +19,7 @@ final class JobMembership {
     /** Delayed during its turn: it has failed, or was postponed. */
     RETRYING,
     LEASED,
+    SUSPENDED,
     DEAD
   }
 

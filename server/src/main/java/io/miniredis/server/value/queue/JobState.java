@@ -11,7 +11,9 @@ public enum JobState {
   /** Taken by a consumer, until the lease ends. */
   LEASED,
   /** Failed permanently: it has reached the maximum number of deliveries, or failed with DEAD. */
-  DEAD;
+  DEAD,
+  /** Sleeps or waits for its children, without a lease: see {@link QueueFlows}. */
+  SUSPENDED;
 
   private final String label = name().toLowerCase(Locale.ROOT);
 

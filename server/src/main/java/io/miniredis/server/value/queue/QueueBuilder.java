@@ -170,6 +170,7 @@ public final class QueueBuilder implements QueueVisitor {
       case RATE, GROUP_RATE -> queue.rates().restore(kind, key, value, time);
       case TOKEN -> queue.history.token(key, value, time);
       case SKIPPED -> queue.repeats().restoreSkipped(key, value);
+      case ORPHANS -> queue.flows().restoreOrphans(value);
       case PAUSE_END -> queue.restorePauseEnd(time);
       case GROUP_PAUSE -> queue.pauseGroup(key, time);
       case GROUP_THROTTLE -> queue.throttleGroup(key, time);

@@ -22,5 +22,7 @@ public enum QueueEntry {
   /** The pause of a group, by its name, with its end or 0. No value. */
   GROUP_PAUSE,
   /** The time until which the group of a name waits for its rate limit. No value. */
-  GROUP_THROTTLE
+  GROUP_THROTTLE,
+  /** {@link QueueFlows.Orphans}. No key and no time. */
+  ORPHANS
 }

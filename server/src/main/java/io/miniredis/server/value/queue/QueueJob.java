@@ -187,6 +187,17 @@ public class QueueJob extends QueueNode {
     return d == null ? JobLimits.NONE : d.limits;
   }
 
+  /** The steps and the parent. */
+  public final JobFlow flow() {
+    JobDetails d = details;
+    return d == null ? JobFlow.NONE : d.flow;
+  }
+
+  /** Whether the job has had a step, or has a parent. */
+  public final boolean hasFlow() {
+    return flow() != JobFlow.NONE;
+  }
+
   public final JobIsolation isolation() {
     JobDetails d = details;
     return d == null ? JobIsolation.NONE : d.isolation;
@@ -264,9 +275,9 @@ public class QueueJob extends QueueNode {
     return d != null && d.expiry != null && d.expiry.due <= now;
   }
 
-  /** Whether the job is delayed or leased. */
+  /** Whether the job is delayed, leased or suspended. */
   public final boolean isTimed() {
-    return state == JobState.DELAYED || state == JobState.LEASED;
+    return state == JobState.DELAYED || state == JobState.LEASED || state == JobState.SUSPENDED;
   }
 
   int objectBytes() {

@@ -33,6 +33,7 @@ final class QueueJobs {
   private @Nullable QueueConsumers consumers; // created with the first
   private @Nullable SuspectJobs suspects; // created with the first
   private QueueOptions options;
+  @Nullable QueueFlows flows; // created with the first step or child
   private boolean restoring;
   private @Nullable LetterCounts letters; // null without dead letters
   private long bytes;
@@ -89,6 +90,7 @@ final class QueueJobs {
         + (w == null ? 0 : w.bytes())
         + (suspects == null ? 0 : suspects.bytes())
         + (letters == null ? 0 : letters.bytes())
+        + (flows == null ? 0 : flows.bytes())
         + (consumers == null ? 0 : consumers.bytes())
         + (g == null ? 0 : g.bytes());
   }
@@ -174,6 +176,11 @@ final class QueueJobs {
     }
   }
 
+  /** Visits all jobs, in no order. */
+  void forEach(Consumer<QueueJob> visitor) {
+    byId.forEach(visitor);
+  }
+
   /** See {@link JobIndex#scan}. */
   long scan(long cursor, Consumer<QueueJob> visitor) {
     return byId.scan(cursor, visitor);
@@ -248,6 +255,7 @@ final class QueueJobs {
     }
     forEach(JobState.DELAYED, 0, Long.MAX_VALUE, visitor);
     forEach(JobState.LEASED, 0, Long.MAX_VALUE, visitor);
+    forEach(JobState.SUSPENDED, 0, Long.MAX_VALUE, visitor);
     waitInGroups(new JobPager(JobState.READY, 0, Long.MAX_VALUE, visitor));
     forEach(JobState.DEAD, 0, Long.MAX_VALUE, visitor);
     if (groups != null) {
@@ -289,14 +297,15 @@ final class QueueJobs {
   }
 
   /** Removes a job from its list and from the table. Its successor takes its place. */
-  void remove(QueueJob job) {
+  void remove(QueueJob job, JobOutcome outcome) {
     unlink(job);
     byId.remove(job);
-    ended(job);
+    ended(job, outcome);
     addSuccessor(job);
   }
 
-  private void ended(QueueJob job) {
+  /** Every job that leaves the queue passes through here. */
+  private void ended(QueueJob job, JobOutcome outcome) {
     countLease(job, false);
     if (job.isSuspect()) {
       suspects().count(-1);
@@ -308,6 +317,9 @@ final class QueueJobs {
     countLetter(job, -1);
     stopExpiry(job);
     leaveGroup(job);
+    if (job.hasFlow()) {
+      flows().ended(job, outcome);
+    }
   }
 
   /**
@@ -381,12 +393,22 @@ final class QueueJobs {
     return next.due;
   }
 
-  /** Removes the attributes that {@link JobDetails#showPutOptions} shows. */
+  /**
+   * Removes the attributes that {@link JobDetails#showPutOptions} shows, and the steps, which were
+   * for the former payload.
+   */
   void clearPutOptions(QueueJob job) {
+    clearSteps(job);
     clearExpiry(job);
     headers(job, null);
     if (!job.limits().isEmpty()) {
       details(job, details -> details.limits = JobLimits.NONE);
+    }
+  }
+
+  private void clearSteps(QueueJob job) {
+    if (job.hasFlow()) {
+      flows().clearSteps(job);
     }
   }
 
@@ -410,7 +432,7 @@ final class QueueJobs {
       if (job instanceof QueueJob.Prioritized p && priority != p.priority) {
         groups().prioritize(member, p, priority);
       }
-    } else if (due != 0 || job.state == JobState.DELAYED || priority != job.priority()) {
+    } else if (due != 0 || job.state != JobState.READY || priority != job.priority()) {
       unlink(job);
       if (job instanceof QueueJob.Prioritized p) {
         p.priority = priority;
@@ -444,6 +466,7 @@ final class QueueJobs {
     if (restoring) {
       throw new IllegalArgumentException("a job that is no successor is reset");
     }
+    clearSteps(job);
     error(job, null);
     attempts(job, List.of());
     if (job.progress().reports() > 0) {
@@ -490,7 +513,7 @@ final class QueueJobs {
             byId.beforeChange(job); // an iteration stays in this index
             if (job.state == state) {
               unlink(job);
-              ended(job);
+              ended(job, JobOutcome.CANCELLED);
               if (job.successor() != null) {
                 succeeded.add(job);
               }
@@ -538,7 +561,7 @@ final class QueueJobs {
     for (QueueJob job : purged) {
       unlink(job);
       byId.remove(job);
-      ended(job);
+      ended(job, JobOutcome.CANCELLED);
       if (job.successor() != null) {
         succeeded.add(job);
       }
@@ -606,6 +629,8 @@ final class QueueJobs {
         details(job, details -> details.limits = limits);
       }
       case RESET -> reset(job);
+      case PARENT -> flows().restoreParent(inQueue(job), value);
+      case STEP -> flows().restoreStep(inQueue(job), value);
       case ORIGIN -> {
         JobOrigin origin = JobOrigin.parse(value);
         countLetter(job, -1);
@@ -613,6 +638,20 @@ final class QueueJobs {
         countLetter(job, 1);
       }
     }
+  }
+
+  private QueueJob inQueue(QueueJob job) {
+    if (find(job.id(text)) != job) {
+      throw new IllegalArgumentException("a successor has a step or a parent");
+    }
+    return job;
+  }
+
+  QueueFlows flows() {
+    if (flows == null) {
+      flows = new QueueFlows(this);
+    }
+    return flows;
   }
 
   private void restoreIsolation(QueueJob job, Slice name) {
@@ -759,6 +798,12 @@ final class QueueJobs {
   }
 
   private void details(QueueJob job, Consumer<JobDetails> change) {
+    change.accept(beginChange(job));
+    endChange(job);
+  }
+
+  /** Returns the details of a job, which the caller may change until {@link #endChange}. */
+  JobDetails beginChange(QueueJob job) {
     beforeChange(job);
     bytes -= job.bytes();
     JobDetails details = job.details;
@@ -766,7 +811,10 @@ final class QueueJobs {
       details = new JobDetails();
       job.details = details;
     }
-    change.accept(details);
+    return details;
+  }
+
+  void endChange(QueueJob job) {
     bytes += job.bytes();
   }
 
@@ -929,6 +977,18 @@ final class QueueJobs {
     placedInGroup(job);
   }
 
+  /**
+   * Ends the delivery of a leased job, which has not failed: its attempts begin anew, and its TTL
+   * ends. It keeps its turn in its group.
+   */
+  void suspend(QueueJob job, long due, long now) {
+    unlink(job);
+    isolate(job, JobIsolation.NONE);
+    timed(job, JobState.SUSPENDED, due, now);
+    job.delivery = 0;
+    job.deliveries = 0;
+  }
+
   /** Adds a job to the dead ones. Its {@code due} orders them, and contains the time. */
   void dead(QueueJob job, long now) {
     state(job, JobState.DEAD);
@@ -995,6 +1055,9 @@ final class QueueJobs {
   }
 
   private void state(QueueJob job, JobState state) {
+    if ((state == JobState.DEAD) != (job.state == JobState.DEAD) && job.hasFlow()) {
+      flows().report(job);
+    }
     counts[job.state.ordinal()]--;
     countLease(job, false);
     job.state = state;

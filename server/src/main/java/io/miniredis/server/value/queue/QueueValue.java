@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A job queue with the operations of asyncio.Queue, and leases and retries besides.
  *
- * <p>A job is ready, delayed, leased or dead; it is <i>unfinished</i> unless it is dead. Putting,
- * taking and ending a job take constant time, or O(log n) in priority queues.
+ * <p>A job is ready, delayed, leased, suspended or dead; it is <i>unfinished</i> unless it is dead.
+ * Putting, taking and ending a job take constant time, or O(log n) in priority queues.
  *
  * <p>Times are in ticks: milliseconds since the epoch of a monotonic clock.
  */
@@ -149,7 +149,7 @@ public final class QueueValue extends Value {
 
   /** The number of jobs that are neither done nor dead. */
   public int unfinished() {
-    return waiting() + count(JobState.LEASED);
+    return waiting() + count(JobState.LEASED) + count(JobState.SUSPENDED);
   }
 
   /**
@@ -175,7 +175,7 @@ public final class QueueValue extends Value {
 
   /** Whether the queue is shut down, and has no jobs left to take. */
   public boolean isDrained() {
-    return shutDown && waiting() == 0;
+    return shutDown && waiting() + count(JobState.SUSPENDED) == 0;
   }
 
   /** Whether the queue is shut down, and no job is left that it could ever deliver. */
@@ -424,6 +424,16 @@ public final class QueueValue extends Value {
     return history;
   }
 
+  /** The steps, parents and children of the jobs. */
+  public QueueFlows flows() {
+    return jobs.flows();
+  }
+
+  /** Whether other queues have yet to learn of the end of a parent or a child. */
+  public boolean hasFlowWork() {
+    return jobs.flows != null && jobs.flows.hasWork();
+  }
+
   QueueJobs jobs() {
     return jobs;
   }
@@ -437,13 +447,16 @@ public final class QueueValue extends Value {
 
   @Override
   public long linkedHash() {
-    return linkedHash;
+    return jobs.flows == null ? linkedHash : QueueFlows.merge(linkedHash, jobs.flows.linkedHash());
   }
 
   @Override
   public void forEachLink(LinkVisitor visitor) {
     if (deadLetterKey.length > 0) {
       visitor.link(Slice.of(deadLetterKey), false);
+    }
+    if (jobs.flows != null) {
+      jobs.flows.forEachLink(visitor);
     }
     LetterCounts letters = jobs.letters();
     if (letters != null) {
@@ -490,6 +503,9 @@ public final class QueueValue extends Value {
    */
   @Override
   public long nextDue() {
+    if (hasFlowWork()) {
+      return 0;
+    }
     long next =
         Math.min(
             Math.min(jobs.nextDue(), history.nextDue()), Math.min(nextDeadDue(), nextIdleCheck()));
@@ -559,15 +575,16 @@ public final class QueueValue extends Value {
         && count(JobState.DEAD) == 0
         && !history.isNeeded()
         && (rates == null || rates.isEmpty())
-        && repeats.isEmpty();
+        && repeats.isEmpty()
+        && !hasFlowWork();
   }
 
   // ---- putting jobs
 
   /**
    * Puts a job. A dead one with its id is dropped, and passes on its turn if it holds its group. A
-   * ready or delayed one is {@linkplain #replace changed} into this job, and a leased one gets it
-   * as its successor.
+   * ready, delayed or suspended one is {@linkplain #replace changed} into this job, and a leased
+   * one gets it as its successor.
    *
    * @param id null for the next free number
    * @param priority ignored unless this is a priority queue
@@ -593,7 +610,7 @@ public final class QueueValue extends Value {
     }
     Slice heldGroup = old != null && holdsGroupIfDead(old) ? old.group(new Slice()) : null;
     if (old != null) {
-      jobs.remove(old);
+      jobs.remove(old, JobOutcome.DISCARDED);
     }
     Slice free = id == null ? nextId() : id;
     history.forget(free); // of an earlier job
@@ -707,7 +724,7 @@ public final class QueueValue extends Value {
     job.countDeliveries(1);
     totals.delivered++;
     totals.done++;
-    jobs.remove(job);
+    jobs.remove(job, JobOutcome.DONE);
   }
 
   /**
@@ -747,11 +764,14 @@ public final class QueueValue extends Value {
   /** Completes a leased job. */
   public void done(QueueJob job) {
     totals.done++;
-    jobs.remove(job);
+    jobs.remove(job, JobOutcome.DONE);
   }
 
   /** Keeps the result of a job that is done until a time, unless a successor has its id now. */
   public void result(Slice id, Slice result, long until) {
+    if (jobs.flows != null) {
+      jobs.flows.result(id, result);
+    }
     if (options().results() > 0 && jobs.find(id) == null) {
       history.result(id, result, until);
       history.limit(options);
@@ -890,9 +910,10 @@ public final class QueueValue extends Value {
   private boolean drops(QueueJob job) {
     QueueJob successor = job.successor();
     if (emptied) {
-      done(job);
+      totals.done++;
+      jobs.remove(job, JobOutcome.CANCELLED);
     } else if (successor != null && successor.resets) {
-      jobs.remove(job);
+      jobs.remove(job, JobOutcome.CANCELLED);
     }
     return job.ended;
   }
@@ -954,27 +975,27 @@ public final class QueueValue extends Value {
       jobs.beforeChange(job);
       jobs.inheritTurn(successor, heldGroup);
     }
-    jobs.remove(job);
+    jobs.remove(job, JobOutcome.DISCARDED);
   }
 
   /** Removes a dead letter that goes back to the queue that it comes from. */
   public void sendBack(QueueJob letter) {
     forgetId(letter);
-    jobs.remove(letter);
+    jobs.remove(letter, JobOutcome.MOVED);
   }
 
   /** Removes a dead job that moves to the dead-letter queue. */
   public void removeDead(QueueJob job) {
     totals.dead++;
     forgetId(job);
-    jobs.remove(job);
+    jobs.remove(job, JobOutcome.MOVED);
   }
 
   /** Removes a job in any state with its successor, and frees the id. */
   public void cancel(QueueJob job) {
     jobs.dropSuccessor(job);
     forgetId(job);
-    jobs.remove(job);
+    jobs.remove(job, JobOutcome.CANCELLED);
   }
 
   /** Frees the id of a job that was not done; but its successor keeps it. */
@@ -1001,11 +1022,14 @@ public final class QueueValue extends Value {
     cancel(job);
   }
 
-  /** Makes a dead or delayed job ready. The deliveries of a dead one are reset. */
+  /** Makes a dead, delayed or sleeping job ready. The deliveries of a dead one are reset. */
   public void retry(QueueJob job, long now) {
     jobs.unlink(job);
     if (job.state == JobState.DEAD) {
       job.deliveries = 0;
+      if (job.hasFlow()) {
+        flows().retry(job);
+      }
     }
     jobs.ready(job, now);
   }
@@ -1013,7 +1037,8 @@ public final class QueueValue extends Value {
   /**
    * Shuts the queue down: no more jobs can be put.
    *
-   * @param immediately whether to drop the ready and delayed jobs, and count them as done
+   * @param immediately whether to drop the ready, delayed and suspended jobs, and count them as
+   *     done
    * @param visitor receives the dropped jobs
    */
   public void shutDown(boolean immediately, Consumer<QueueJob> visitor) {
@@ -1023,6 +1048,7 @@ public final class QueueValue extends Value {
       emptied = true;
       jobs.forEach(JobState.LEASED, 0, Long.MAX_VALUE, jobs::dropSuccessor);
       totals.done += purge(JobState.READY, null, visitor) + purge(JobState.DELAYED, null, visitor);
+      totals.done += purge(JobState.SUSPENDED, null, visitor);
     }
   }
 
@@ -1115,6 +1141,9 @@ public final class QueueValue extends Value {
     image.queue(options, lastId, lastDelivery, flags, totals.all());
     if (pauseEnd != 0) {
       image.entry(QueueEntry.PAUSE_END, new Slice(), new Slice(), pauseEnd);
+    }
+    if (jobs.flows != null) {
+      jobs.flows.show(image);
     }
   }
 

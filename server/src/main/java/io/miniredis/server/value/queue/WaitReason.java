@@ -12,6 +12,8 @@ public enum WaitReason {
   LEASE,
   /** The job that has the turn in an ordered group is delayed. */
   RETRY,
+  /** A job of an ordered group sleeps, or waits for its children. */
+  SUSPENSION,
   /** It has reached RATE or GROUPRATE. */
   RATE,
   /** The next job of the queue has lost a lease, and waits for other such jobs. */

@@ -32,7 +32,8 @@ class QueueOperationsTest extends QueueTestBase {
     pass(7);
     waiter("Q.JOIN q");
     assertThat(send("Q.INFO q"))
-        .contains("ready :1 delayed :1 leased :1 dead :0 unfinished :3 paused :0 shutdown :0")
+        .contains(
+            "ready :1 delayed :1 leased :1 dead :0 suspended :0 unfinished :3 paused :0 shutdown :0")
         .contains("next-age :7 total-put :4 total-delivered :2 total-done :1 total-failed :0")
         .contains("waiting-gets :0 waiting-puts :0 waiting-joins :1");
     send("Q.GET q");
@@ -40,7 +41,8 @@ class QueueOperationsTest extends QueueTestBase {
     assertThat(send("Q.INFO q"))
         .contains("maxsize :9 order fifo lease :100 maxdeliveries :20 deadletter d dedup :0")
         .contains("backoff :5 backoff-factor 3 backoff-max :50 results :3600000")
-        .contains("ready :0 delayed :1 leased :2 dead :0 unfinished :3 paused :0 shutdown :0")
+        .contains(
+            "ready :0 delayed :1 leased :2 dead :0 suspended :0 unfinished :3 paused :0 shutdown :0")
         .contains("next-age :-1 total-put :4 total-delivered :3 total-done :1 total-failed :0")
         .contains(
             "total-stale :0 total-discarded :0 total-skipped :0 waiting-gets :1 waiting-puts :0");
@@ -238,8 +240,8 @@ class QueueOperationsTest extends QueueTestBase {
     "Q.INFO nope, -NOQUEUE no such queue",
     "Q.RETRY nope ALL, -NOQUEUE no such queue",
     "Q.RESULT nope 1, -NOQUEUE no such queue",
-    "Q.PEEK nope STATE WRONG, '-ERR STATE must be READY, DELAYED, LEASED or DEAD'",
-    "Q.PEEK nope STATE, '-ERR STATE must be READY, DELAYED, LEASED or DEAD'",
+    "Q.PEEK nope STATE WRONG, '-ERR STATE must be READY, DELAYED, LEASED, SUSPENDED or DEAD'",
+    "Q.PEEK nope STATE, '-ERR STATE must be READY, DELAYED, LEASED, SUSPENDED or DEAD'",
     "Q.PEEK nope 1, -ERR syntax error",
     "Q.PEEK nope -1 1, -ERR value is out of range",
     "Q.PEEK nope 0 x, -ERR value is not an integer or out of range",

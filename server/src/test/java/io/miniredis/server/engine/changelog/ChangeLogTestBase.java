@@ -41,13 +41,17 @@ abstract class ChangeLogTestBase {
 
   @AfterEach
   void endsAsItDoesAgain() throws Exception {
+    assertThatAReplayHasTheSameData();
+    local.close();
+  }
+
+  void assertThatAReplayHasTheSameData() throws Exception {
     String digest = client.send("DEBUG DIGEST");
     assertThat(digest).matches("\\+[0-9a-f]{40}");
     LocalEngine again = new LocalEngine();
     replay(again, log.toByteArray()); // before the first command
     again.clock.advance(Duration.ofMillis(local.clock.millis() - again.clock.millis()));
     assertThat(again.client().send("DEBUG DIGEST")).as(commands().toString()).isEqualTo(digest);
-    local.close();
     again.close();
   }
 

@@ -75,6 +75,9 @@ public final class QueueSamples {
     if (name.endsWith("7")) {
       queue.history().token(Slice.of("token" + name), Slice.of("receipt"), now + 500);
     }
+    if (name.endsWith("5") && id == null) {
+      queue.flows().adopt(job, new JobParent(Slice.of("parents"), Slice.of("p"), 7), 1);
+    }
     if (name.endsWith("3")) {
       queue.attribute(job, JobAttribute.HEADERS, Slice.of("\0\1a\0\1b"));
     }
@@ -88,7 +91,7 @@ public final class QueueSamples {
     Slice id = Slice.of(job.id(new Slice()).toBytes());
     queue.deliver(job, queue.consumer(Slice.of("c" + random.nextInt(3)), now), now);
     queue.lease(job, now + 1 + random.nextInt(9999), now);
-    switch (random.nextInt(11)) {
+    switch (random.nextInt(14)) {
       case 0 -> {
         queue.finish(job, JobOutcome.DONE, now);
         queue.done(job);
@@ -109,7 +112,22 @@ public final class QueueSamples {
         queue.fail(job, true);
         queue.requeue(job, now, now);
       }
+      case 10 -> queue.flows().store(job, Slice.of("step"), Slice.of("value"));
+      case 11 -> queue.flows().sleep(job, Slice.of("sleep"), 60, now + 60, now);
+      case 12 -> gather(queue, job, random, now);
       default -> {}
+    }
+  }
+
+  /** Lets a job gather two children, of which one ends. It may be cancelled, leaving an orphan. */
+  private static void gather(QueueValue queue, QueueJob job, Random random, long now) {
+    long[] ids = {1, 2};
+    queue
+        .flows()
+        .gather(job, Slice.of("all"), Slice.of("children"), job.delivery(), ids, now + 80, now);
+    queue.flows().settle(job, 1, ChildOutcome.DONE, new byte[] {4, 2}, now);
+    if (random.nextInt(3) == 0) {
+      queue.cancel(job);
     }
   }
 }

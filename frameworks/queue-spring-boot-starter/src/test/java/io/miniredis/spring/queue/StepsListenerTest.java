@@ -1,0 +1,167 @@
+package io.miniredis.spring.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationHandler;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.ReceiverContext;
+import io.miniredis.client.PutOptions;
+import io.miniredis.client.Queue;
+import io.miniredis.client.Steps;
+import io.miniredis.server.MiniRedis;
+import io.miniredis.testkit.Await;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
+
+@Timeout(120)
+class StepsListenerTest {
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  private final MiniRedis server = MiniRedis.builder().port(0).start();
+  private final ApplicationContextRunner application =
+      new ApplicationContextRunner()
+          .withConfiguration(AutoConfigurations.of(QueueAutoConfiguration.class))
+          .withPropertyValues("spring.data.redis.url=" + server.uri());
+
+  record Report(int pages) {}
+
+  record Page(int number) {}
+
+  record Pdf(String name) {}
+
+  @AfterEach
+  void stop() {
+    server.close();
+  }
+
+  static class Reports {
+    private final TransactionTemplate transaction =
+        new TransactionTemplate(
+            new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:steps")));
+
+    @QueueListener("reports")
+    String report(Report report, Steps steps) {
+      List<Page> pages = steps.list("plan", Page.class, () -> plan(report));
+      List<Pdf> parts = steps.gather("render", "pages", pages, Pdf.class);
+      String url = steps.run("merge", String.class, () -> transaction.execute(tx -> "" + parts));
+      steps.sleep("cool-off", Duration.ofHours(1));
+      return url;
+    }
+
+    private static List<Page> plan(Report report) {
+      return IntStream.range(0, report.pages()).mapToObj(Page::new).toList();
+    }
+
+    @QueueListener("pages")
+    Pdf render(Page page) {
+      return new Pdf("p" + page.number());
+    }
+
+    @QueueListener("wrong")
+    void inATransaction(Steps steps) {
+      transaction.executeWithoutResult(tx -> steps.run("insert", () -> {}));
+    }
+  }
+
+  /** Records the queue, the trace and the error of the observations of listeners. */
+  private record Recorder(Set<String> stopped) implements ObservationHandler<ReceiverContext<?>> {
+    @Override
+    public boolean supportsContext(Observation.Context context) {
+      return context instanceof ReceiverContext;
+    }
+
+    @Override
+    public void onStop(ReceiverContext<?> context) {
+      stopped.add(context.getContextualName() + context.getCarrier() + context.getError());
+    }
+  }
+
+  @Test
+  void aListenerGathersAndSleepsWithinOneTrace() {
+    Recorder recorder = new Recorder(ConcurrentHashMap.newKeySet());
+    ObservationRegistry observations = ObservationRegistry.create();
+    observations.observationConfig().observationHandler(recorder);
+    application
+        .withBean(Reports.class)
+        .withBean(ObservationRegistry.class, () -> observations)
+        .run(
+            context -> {
+              QueueTemplate jobs = context.getBean(QueueTemplate.class);
+              Queue<Report> reports = jobs.queue("reports", Report.class);
+              PutOptions traced = PutOptions.defaults().header("traceparent", "t");
+              String id = reports.put(new Report(2), traced).orElseThrow();
+              Await.until(
+                  "the sleep",
+                  () -> server.execute("Q.STEPS", "reports", id).toString().contains("cool-off"));
+
+              server.clock().advance(Duration.ofHours(1));
+
+              assertThat(reports.result(id, MINUTE))
+                  .contains("[Pdf[name=p0], Pdf[name=p1]]".getBytes(StandardCharsets.UTF_8));
+              assertThat(recorder.stopped())
+                  .containsExactlyInAnyOrder(
+                      "reports process{traceparent=t}null", "pages process{traceparent=t}null");
+
+              Queue<String> wrong = jobs.queue("wrong", String.class);
+              assertThatThrownBy(() -> wrong.result(wrong.put(""), MINUTE))
+                  .hasMessageContaining("step insert is in a transaction");
+            });
+  }
+
+  @Transactional
+  static class InTransaction {
+    @QueueListener("q")
+    void wrong(Report report, Steps steps) {}
+  }
+
+  static class OfList {
+    @QueueListener("q")
+    void wrong(List<Report> reports, Steps steps) {}
+  }
+
+  static class StepsFirst {
+    @QueueListener("q")
+    void wrong(Steps steps, Report report) {}
+  }
+
+  static Stream<Arguments> wrongListeners() {
+    return Stream.of(
+        Arguments.of(InTransaction.class, "concurrency=1", "must not be @Transactional"),
+        Arguments.of(StepsFirst.class, "concurrency=1", "and then perhaps Steps"),
+        Arguments.of(OfList.class, "batch-size=2", "with a batchSize cannot take Steps"),
+        Arguments.of(OfList.class, "lease=0", "Steps need a lease"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("wrongListeners")
+  void misuseEndsTheStart(Class<?> bean, String property, String reason) {
+    application
+        .withBean(bean)
+        .withPropertyValues("mini-redis.queue.listeners.q." + property)
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasStackTraceContaining("@QueueListener " + bean.getName() + ".wrong: ")
+                    .hasStackTraceContaining(reason));
+  }
+}
