@@ -17,11 +17,13 @@ type Command = readonly [name: string, ...args: (Bytes | number)[]];
 /** The reply to a command: by its first two words, else by its name, else unknown. */
 type ReplyTo<C extends Command> = C extends readonly ['Q.INFO', unknown, 'GROUP', unknown]
   ? JobGroupInfo
-  : `${C[0]} ${C[1]}` extends infer Words extends keyof Replies
-    ? Replies[Words]
-    : C[0] extends keyof Replies
-      ? Replies[C[0]]
-      : unknown;
+  : C extends readonly ['Q.STEPS', unknown, unknown, unknown, unknown, unknown]
+    ? JobChild[] | null
+    : `${C[0]} ${C[1]}` extends infer Words extends keyof Replies
+      ? Replies[Words]
+      : C[0] extends keyof Replies
+        ? Replies[C[0]]
+        : unknown;
 
 /** The replies to a list of commands. Each may also be an `Other`. */
 type RepliesTo<L extends readonly Command[], Other = never> = {
@@ -55,6 +57,7 @@ interface Replies
   'Q.JOB': QueueJob | null;
   'Q.PEEK': QueueJob[];
   'Q.PUT': Stored | number;
+  'Q.STEPS': JobStep[] | null;
   'Q.TRIGGER': Stored | number;
   'Q.REPEATS': RepeatingJob[];
   RENAMENX: number;
@@ -96,7 +99,7 @@ interface SeriesInfo {
 }
 
 /** The states by which a queue counts and lists its jobs. */
-type JobState = 'ready' | 'delayed' | 'leased' | 'dead' | 'finished';
+type JobState = 'ready' | 'delayed' | 'leased' | 'suspended' | 'dead' | 'finished';
 type JobOutcome = 'done' | 'cancelled' | 'stale' | 'moved' | 'discarded';
 type JobTotal = 'put' | 'delivered' | 'done' | 'failed' | 'expired';
 
@@ -134,7 +137,7 @@ interface QueueInfo
 }
 
 interface GroupWait {
-  'waits-for'?: 'pause' | 'dead' | 'lease' | 'retry' | 'rate';
+  'waits-for'?: 'pause' | 'dead' | 'lease' | 'retry' | 'suspension' | 'rate';
   'blocked-by'?: Stored;
   'resumes-in'?: number;
 }
@@ -166,7 +169,34 @@ interface QueueJob extends GroupWait {
   progress?: number;
   'progress-message'?: Bytes;
   attempts?: JobAttempt[];
+  'parent-queue'?: Stored;
+  'parent-id'?: Stored;
+  steps?: number;
+  'last-step'?: Stored;
+  children?: number;
+  'children-unfinished'?: number;
 }
+
+interface GatherStep {
+  name: Stored;
+  type: 'gather';
+  queue: Stored;
+  children: number;
+  unfinished: number;
+  failed: number;
+  'first-failed': number;
+}
+
+type JobStep =
+  | { name: Stored; type: 'value'; value: Stored }
+  | { name: Stored; type: 'sleep'; duration: number }
+  | GatherStep;
+
+type JobChild = [
+  id: Bytes,
+  outcome: 'unfinished' | 'done' | 'dead' | 'cancelled' | 'lost',
+  value: Stored | null,
+];
 
 interface JobAttempt {
   started: number;

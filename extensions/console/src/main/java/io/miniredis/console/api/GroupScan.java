@@ -67,7 +67,7 @@ final class GroupScan implements CursorWalk.Visitor {
       switch (reply.get(i).text()) {
         case "name" -> name = value.text();
         case "waits-for" -> urgency = RISING_URGENCY.indexOf(value.text());
-        case "ready", "delayed", "leased", "dead" -> jobs += value.number();
+        case "ready", "delayed", "leased", "suspended", "dead" -> jobs += value.number();
         default -> {}
       }
     }

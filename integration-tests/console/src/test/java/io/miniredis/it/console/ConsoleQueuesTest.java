@@ -251,6 +251,33 @@ class ConsoleQueuesTest extends BrowserTestBase {
   }
 
   @Test
+  void aParentShowsItsStepsAndLeadsToTheChildThatFailed() {
+    given("Q.PUT reports march");
+    long delivery = server.execute("Q.GET", "reports").list().get(0).list().get(4).number();
+    given(
+        "Q.STEP reports 1 plan fourteen DELIVERY " + delivery,
+        "Q.GATHER reports 1 render DELIVERY "
+            + delivery
+            + " INTO pages VALUES 14"
+            + " p".repeat(14),
+        "Q.GET pages COUNT 13 LEASE 600000",
+        "Q.DONE pages 1 2 11 RESULT pdf",
+        "Q.FAIL pages 12 DEAD ERROR no-font",
+        "Q.PROGRESS pages 13 40");
+    open("queues?queue=reports");
+    browser.sees("Suspended 1");
+    open("queues?queue=reports&state=suspended");
+    browser.sees("render waits for 10 of 14 children");
+
+    browser.click("march");
+    browser.sees("plan done fourteen", "14 children in pages: 3 done, 1 failed, 10 unfinished");
+    browser.sees("job 11 done pdf", "job 12 dead no-font", "job 13 leased 40 %", "job 14 ready");
+    browser.click("job 12");
+
+    browser.sees("State dead", "Child of job 1 in reports");
+  }
+
+  @Test
   void aJobIsFoundByItsIdStartedAndCancelled() {
     given("Q.PUT mail later ID order-7 DELAY 3600000");
     open("queues?queue=mail&q=order-7");

@@ -24,15 +24,25 @@ export const STATES = [
   { state: 'ready', title: 'Ready' },
   { state: 'delayed', title: 'Delayed' },
   { state: 'leased', title: 'Leased' },
+  { state: 'suspended', title: 'Suspended' },
   { state: 'dead', title: 'Dead' },
   { state: 'finished', title: 'Finished' },
 ];
+
+/**
+ * The states to show for some queues. Most never have suspended jobs.
+ *
+ * @param {{ suspended: number }[]} queues
+ */
+export const statesOf = (queues) =>
+  STATES.filter(({ state }) => state !== 'suspended' || queues.some((each) => each.suspended > 0));
 
 /** @type {Record<QueueJob['state'], { tone: string, label?: string, meaning?: string }>} */
 export const LOOKS = {
   ready: { tone: 'info' },
   delayed: { tone: 'warn' },
   leased: { tone: 'violet' },
+  suspended: { tone: 'warn' },
   dead: { tone: 'bad' },
   done: { tone: 'good' },
   cancelled: { tone: '' },

@@ -8,7 +8,7 @@ import { go } from '../core/router.js';
 import { Card, Empty, Loaded, mono } from '../ui/parts.js';
 import { column, minor, numberColumn, Table } from '../ui/table.js';
 import { TextSearchBox } from '../ui/text-search.js';
-import { oldest, pauseAfter, STATES } from './figures.js';
+import { oldest, pauseAfter, statesOf } from './figures.js';
 import { groupLink, groupReason, queueLink, reasonBadge } from './waiting.js';
 
 const { div, p, span } = tags;
@@ -31,7 +31,7 @@ const columns = (queue, info) => [
     ],
     'wide',
   ),
-  ...STATES.map(
+  ...statesOf([info]).map(
     ({ state, title }) =>
       state !== 'finished' &&
       numberColumn(title, (/** @type {JobGroupInfo} */ group) => {

@@ -63,6 +63,9 @@ async function scan(filter, start, signal, update) {
   return valid === start ? toList(filter, start, found) : scan(filter, valid, signal, update);
 }
 
+/** @param {QueueInfo} info */
+const timedJobs = (info) => info.delayed + info.leased + info.suspended;
+
 /**
  * Whether Q.PEEK lists a page in the right order, and without much sorting.
  *
@@ -71,8 +74,9 @@ async function scan(filter, start, signal, update) {
 const canPeek = (state, info, index) =>
   ({
     ready: info.order !== 'priority' || index <= MAX_SORTED_JOBS,
-    delayed: info.delayed + info.leased <= MAX_SORTED_JOBS,
-    leased: info.delayed + info.leased <= MAX_SORTED_JOBS,
+    delayed: timedJobs(info) <= MAX_SORTED_JOBS,
+    leased: timedJobs(info) <= MAX_SORTED_JOBS,
+    suspended: timedJobs(info) <= MAX_SORTED_JOBS,
     dead: false,
     finished: true,
   })[state];

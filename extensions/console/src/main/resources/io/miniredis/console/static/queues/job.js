@@ -12,6 +12,7 @@ import { Empty, Facts, Loaded, mono, Problem } from '../ui/parts.js';
 import { column, minor, numberColumn, Table } from '../ui/table.js';
 import { Value } from '../ui/value.js';
 import { firstLine, LOOKS, POLL_MILLIS, stateBadge } from './figures.js';
+import { linkToJob, Steps } from './steps.js';
 import { groupLink, groupReason, queueLink, queueReason, reasonNotice } from './waiting.js';
 
 /** @import { QueueSample } from './figures.js' */
@@ -54,7 +55,7 @@ export const ACTIONS = [
     allVerb: 'Cancel all',
     danger: true,
     command: (key, id) => ['Q.CANCEL', key, id],
-    fits: ({ state }) => ['ready', 'delayed', 'leased', 'dead'].includes(state),
+    fits: ({ state }) => ['ready', 'delayed', 'leased', 'suspended', 'dead'].includes(state),
   },
 ];
 
@@ -142,6 +143,11 @@ const facts = (name, job) => ({
   Headers: job.headers?.map((text, i, all) =>
     i % 2 ? div(mono(all[i - 1]), ': ', mono(text)) : null,
   ),
+  'Child of': job['parent-queue'] && [
+    linkToJob(job['parent-queue'], job['parent-id'] ?? ''),
+    ' in ',
+    mono(job['parent-queue']),
+  ],
   'Dead letter of': job.origin && mono(job.origin),
   Progress: job.progress !== undefined && [
     progress({ value: job.progress, max: 100, 'aria-label': 'Progress' }),
@@ -276,6 +282,7 @@ const Missing = () =>
 /** @param {{ name: Bytes, job: QueueJob }} props */
 const Details = ({ name, job }) => [
   h(Facts, { facts: facts(name, job) }),
+  job.steps && h(Steps, { name, id: startOf(job.id), job }),
   job.error && [h3('Error'), stackTrace(job.error)],
   job.payload !== null && [h3('Payload'), h(Value, { bytes: job.payload, label: 'Payload' })],
   job.attempts && [

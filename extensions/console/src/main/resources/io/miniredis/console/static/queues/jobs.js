@@ -14,6 +14,7 @@ import { searchAdvice, searchFacts, TextSearchBox } from '../ui/text-search.js';
 import { firstLine, outcomes, pauseAfter, POLL_MILLIS, stateBadge } from './figures.js';
 import { indexOf, loadJobs, PAGE } from './job-list.js';
 import { actionsFor, Job, useJobPermissions } from './job.js';
+import { suspension } from './steps.js';
 import { groupLink, groupReason, queueLink, reasonBadge } from './waiting.js';
 
 /** @import { QueueSample } from './figures.js' */
@@ -63,6 +64,8 @@ function columns(name, info, state, jobs) {
     minor(numberColumn('Deliveries', (job) => job['origin-deliveries'] ?? job.deliveries)),
     state === 'delayed' &&
       numberColumn('Ready in', (job) => (job['due-in'] < 0 ? '–' : duration(job['due-in']))),
+    state === 'suspended' &&
+      column('Step', (job) => [mono(job['last-step'] ?? '', 40), ' ', suspension(job)]),
     state === 'ready' && minor(numberColumn('Enqueued', (job) => moment(job.put))),
     state === 'dead' && minor(numberColumn('Failed', failedAt)),
     state === 'finished' && numberColumn('Finished', (job) => job.finished && moment(job.finished)),

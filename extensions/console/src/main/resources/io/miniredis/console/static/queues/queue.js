@@ -10,7 +10,15 @@ import { Chart } from '../ui/chart.js';
 import { Card, Empty, Facts, Loaded, mono, PageHead, Problem, Tabs } from '../ui/parts.js';
 import { column, numberColumn, Table } from '../ui/table.js';
 import { AddJobButton } from './add-job.js';
-import { figureOf, oldest, POLL_MILLIS, rateLimit, STATES, withRates } from './figures.js';
+import {
+  figureOf,
+  oldest,
+  POLL_MILLIS,
+  rateLimit,
+  STATES,
+  statesOf,
+  withRates,
+} from './figures.js';
 import { Groups } from './groups.js';
 import { Job } from './job.js';
 import { Jobs } from './jobs.js';
@@ -148,7 +156,8 @@ function StateTabs({ info, ofGroup, current }) {
     if (state === 'finished') return span({ class: 'figure muted' }, '–');
     return figure({ jobs: ofGroup[state], look: ofGroup[state] ? `jobs-${state}` : 'muted' });
   }
-  const tabs = STATES.map(({ state, title }) => ({
+  const shown = current === 'suspended' ? STATES : statesOf([info]);
+  const tabs = shown.map(({ state, title }) => ({
     title,
     href: hrefWith({ ...reset, state, ...(current === null && { q: null }) }),
     current: state === current,

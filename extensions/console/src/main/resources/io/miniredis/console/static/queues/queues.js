@@ -18,7 +18,7 @@ import {
 import { DatabasePicker } from '../ui/database-picker.js';
 import { column, minor, numberColumn, Table } from '../ui/table.js';
 import { AddJobButton } from './add-job.js';
-import { figureOf, oldest, outcomes, POLL_MILLIS, STATES, withRates } from './figures.js';
+import { figureOf, oldest, outcomes, POLL_MILLIS, statesOf, withRates } from './figures.js';
 import { Queue } from './queue.js';
 import { conditions, queueLink, queueReason, reasonBadge } from './waiting.js';
 
@@ -51,8 +51,8 @@ const DONE_COLUMN = numberColumn('Done', ({ name, info }) =>
 const rateColumn = (title, total) =>
   numberColumn(title, ({ info }) => (info.rates ? compact(info.rates[total]) : '–'));
 
-/** @type {Column<Named<QueueSample>>[]} */
-const COLUMNS = [
+/** @type {(rows: Named<QueueSample>[]) => Column<Named<QueueSample>>[]} */
+const columns = (rows) => [
   column(
     'Queue',
     ({ name, info }) => [
@@ -61,7 +61,9 @@ const COLUMNS = [
     ],
     'name',
   ),
-  ...STATES.map((each) => (each.state === 'finished' ? minor(DONE_COLUMN) : stateColumn(each))),
+  ...statesOf(rows.map(({ info }) => info)).map((each) =>
+    each.state === 'finished' ? minor(DONE_COLUMN) : stateColumn(each),
+  ),
   minor(rateColumn('Enqueued/s', 'enqueued')),
   minor(rateColumn('Done/s', 'done')),
   minor(rateColumn('Failed/s', 'failed')),
@@ -103,7 +105,7 @@ function QueueList({ params: { q } }) {
 /** @param {{ total: number, missing: string[], rows: Named<QueueSample>[], isSearch: boolean }} props */
 const Found = ({ total, missing, rows, isSearch }) => [
   h(MissingShards, { missing }),
-  rows.length > 0 && h(Table, { label: 'Queues', rows, columns: COLUMNS }),
+  rows.length > 0 && h(Table, { label: 'Queues', rows, columns: columns(rows) }),
   total > rows.length &&
     missing.length === 0 &&
     h(Notice, null, `These are ${count(rows.length)} of the queues. Search to find the others.`),

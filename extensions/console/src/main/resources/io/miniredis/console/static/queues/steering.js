@@ -74,7 +74,7 @@ const Purge = ({ name, group, counts, onDone, onClose }) =>
       onClose,
     },
     p(
-      'This deletes all ready, delayed and dead jobs that the group has when you confirm. It cannot be undone. Running jobs continue.',
+      'This deletes all ready, delayed, suspended and dead jobs that the group has when you confirm. It cannot be undone. Running jobs continue.',
     ),
     h(Facts, {
       facts: {
@@ -82,6 +82,7 @@ const Purge = ({ name, group, counts, onDone, onClose }) =>
         'Job group': mono(group),
         Ready: count(counts.ready),
         Delayed: count(counts.delayed),
+        Suspended: counts.suspended > 0 && count(counts.suspended),
         Dead: count(counts.dead),
       },
     }),

@@ -54,6 +54,12 @@ export function groupReason(queue, info, wait) {
         label: 'waits for a retry',
         text: ['The job group runs in order, and waits for the next attempt of ', job],
       };
+    case 'suspension':
+      return {
+        tone: 'warn',
+        label: 'waits for a suspended job',
+        text: ['The job group runs in order, and waits for the suspended ', job],
+      };
     case 'lease':
       return {
         tone: '',
