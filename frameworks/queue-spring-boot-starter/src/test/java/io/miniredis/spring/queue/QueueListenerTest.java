@@ -343,7 +343,8 @@ class QueueListenerTest {
               MeterRegistry meters = context.getBean(MeterRegistry.class);
               assertThat(meters.get("miniredis.queue.backlog").gauges())
                   .map(gauge -> gauge.getId().getTag("state") + " " + gauge.value())
-                  .containsExactlyInAnyOrder("ready 0.0", "delayed 1.0", "leased 0.0", "suspended 0.0");
+                  .containsExactlyInAnyOrder(
+                      "ready 0.0", "delayed 1.0", "leased 0.0", "suspended 0.0");
               assertThat(meters.get("miniredis.queue.dead").tag("queue", "picky").gauge().value())
                   .isOne();
             });
