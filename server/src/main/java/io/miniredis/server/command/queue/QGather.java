@@ -123,7 +123,7 @@ final class QGather implements Command {
     long size = step == null ? JobChildren.size(call.length(INTO), wanted.count) : 0;
     Flows.checkStep(call, job, JobStep.Type.GATHER, size);
     JobChildren former = step == null ? null : step.children();
-    if (former != null && (former != job.flow().open() || !former.retries())) {
+    if (former != null && !job.flow().repeats(former)) {
       call.reply().simple(JobState.LEASED.label());
       return;
     }
@@ -246,7 +246,7 @@ final class QGather implements Command {
     for (QueueJob letter : letters.flows().letters(children.token())) {
       JobOrigin origin = letter.origin();
       if (origin != null
-          && letter.state() != JobState.LEASED
+          && QRetry.isIdle(letter)
           && call.arg(1).contentEquals(origin.key())
           && queue.find(origin.idOf(letter)) == null
           && DeadLetters.sendBack(other, letters, letter, origin, letter.payload(new Slice()))) {

@@ -121,9 +121,14 @@ final class QRetry implements Command {
     }
   }
 
+  /** Whether neither a worker nor a child of a job is at work, so that it can be retried. */
+  static boolean isIdle(QueueJob job) {
+    return job.state() != JobState.LEASED && !job.flow().awaitsChildren();
+  }
+
   private static boolean retry(Call call, QueueValue queue, QueueJob job, @Nullable Slice payload) {
     JobOrigin origin = job.origin();
-    if (job.state() == JobState.LEASED || job.flow().awaitsChildren()) {
+    if (!isIdle(job)) {
       return false;
     }
     if (origin != null) {

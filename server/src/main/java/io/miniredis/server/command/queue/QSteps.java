@@ -7,6 +7,7 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.queue.JobChildren;
+import io.miniredis.server.value.queue.JobFlow;
 import io.miniredis.server.value.queue.JobStep;
 import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueValue;
@@ -58,11 +59,11 @@ final class QSteps implements Command {
       call.reply().nil();
     } else {
       call.reply().array(job.flow().steps().size());
-      job.flow().steps().forEach(step -> describe(call, step));
+      job.flow().steps().forEach(step -> describe(call, job.flow(), step));
     }
   }
 
-  private static void describe(Call call, JobStep step) {
+  private static void describe(Call call, JobFlow flow, JobStep step) {
     ReplyMap map = new ReplyMap(call.reply());
     map.put("name", step.name());
     map.put("type", step.type().label());
@@ -73,7 +74,7 @@ final class QSteps implements Command {
       map.put("unfinished", children.unfinished());
       map.put("failed", children.failed());
       map.put("first-failed", children.firstFailed());
-      map.put("retries", children.retries() ? 1 : 0);
+      map.put("retries", flow.repeats(children) ? 1 : 0);
     } else if (step.type() == JobStep.Type.SLEEP) {
       map.put("duration", Slice.of(step.value()).asLong());
     } else {

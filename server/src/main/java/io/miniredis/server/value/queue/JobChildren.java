@@ -68,7 +68,7 @@ public final class JobChildren {
   }
 
   /** Whether the next gather repeats the failed children, since the dead parent was retried. */
-  public boolean retries() {
+  boolean retries() {
     return retries && failed > 0;
   }
 

@@ -37,7 +37,7 @@ public final class JobFlow {
     return index;
   }
 
-  /** In the order in which they were first stored. Must not be changed. */
+  /** In the order in which they were {@linkplain #put added}. Must not be changed. */
   public Collection<JobStep> steps() {
     return steps == null ? List.of() : steps.values();
   }
@@ -57,6 +57,11 @@ public final class JobFlow {
    */
   public @Nullable JobChildren open() {
     return last == null ? null : last.children();
+  }
+
+  /** Whether the next gather of these children repeats those that have failed. */
+  public boolean repeats(@Nullable JobChildren children) {
+    return children != null && children == open() && children.retries();
   }
 
   /** Whether a child is unfinished, so that the job is suspended. */
@@ -100,7 +105,10 @@ public final class JobFlow {
     }
   }
 
-  /** Adds a step, or replaces the one of its name. */
+  /**
+   * Adds a step, or replaces the one of its name. A new value goes before a gather that is yet to
+   * be repeated: the handler has not reached that, so a deployment has added the step before it.
+   */
   void put(JobStep step) {
     if (steps == null) {
       steps = new LinkedHashMap<>();
@@ -110,7 +118,12 @@ public final class JobFlow {
       tally(old, -1);
     }
     tally(step, 1);
-    last = old == null || old == last ? step : last;
+    if (old == null && last != null && step.type() == JobStep.Type.VALUE && repeats(open())) {
+      steps.remove(last.key());
+      steps.put(last.key(), last);
+    } else if (old == null || old == last) {
+      last = step;
+    }
   }
 
   /** Counts the newest step out before its children change (-1), and in again afterwards (1). */

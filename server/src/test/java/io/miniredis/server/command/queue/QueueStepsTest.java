@@ -195,6 +195,53 @@ class QueueStepsTest extends QueueTestBase {
     assertThat(state("q", "p")).isEqualTo("ready");
   }
 
+  private void retryAfterAFailedChild() {
+    takeParent();
+    sendAll("Q.FAIL q p DEAD; Q.RETRY q p");
+    takeParent();
+  }
+
+  @Test
+  void aDeadLetterThatWaitsForItsOwnChildrenStaysAndItsChildIsPutAgain() {
+    sendAll("Q.CREATE c DEADLETTER letters");
+    gather("c VALUES 1 a");
+    sendAll("Q.GET c; Q.FAIL c 1 DEAD");
+    String letter = take("letters").get(0).group(2);
+    sendAll("Q.GATHER letters 1 alert DELIVERY " + letter + " INTO alerts VALUES 1 x");
+    retryAfterAFailedChild();
+
+    assertThat(gather("c VALUES 1 a")).isEqualTo("+suspended");
+    assertThat(children()).isEqualTo("[[2 unfinished nil]]");
+    assertThat(take("c")).hasSize(1);
+    assertThat(state("letters", "1")).isEqualTo("suspended");
+  }
+
+  @Test
+  void aRetryRepeatsChildrenAlsoIfTheFixHasAddedAStepBeforeThem() {
+    gather("c VALUES 1 a");
+    sendAll("Q.GET c; Q.FAIL c 1 DEAD");
+    retryAfterAFailedChild();
+    sendAll("Q.STEP q p added v" + held);
+    reload();
+
+    assertThat(send("Q.STEPS q p")).startsWith("[[name added ").endsWith("retries :1]]");
+    assertThat(gather("c VALUES 1 a")).isEqualTo("+suspended");
+    sendAll("Q.GET c; Q.DONE c 1 RESULT A");
+    assertThat(children()).isEqualTo("[[1 done A]]");
+  }
+
+  /** Otherwise a worker would ask for the repetition at every delivery, without end. */
+  @Test
+  void aGatherThatIsNoLongerRepeatedDoesNotSaySo() {
+    gather("c VALUES 1 a");
+    sendAll("Q.GET c; Q.FAIL c 1 DEAD");
+    retryAfterAFailedChild();
+    sendAll("Q.GATHER q p added" + held + " INTO c VALUES 0");
+
+    assertThat(send("Q.STEPS q p")).doesNotContain("retries :1");
+    assertThat(gather("c VALUES 1 a")).isEqualTo("+leased");
+  }
+
   @Test
   void outcomesAreFinalOnceALaterStepHasReliedOnThem() {
     gather("c VALUES 1 a");
