@@ -120,7 +120,12 @@ def measure(options, figures):
                 with_history.append((HISTORY, server.name, worker, (3 * options.jobs, CONCURRENCY, PAYLOAD_BYTES, 8000)))
             bullmq = drivers.enter_context(Driver(["node", BULLMQ / "processed.mjs", redis.port]))
             turns.append((WORKER, "BullMQ", bullmq, (options.jobs // 10, CONCURRENCY, PAYLOAD_BYTES)))
+            take_turns(turns)
+            take_turns(with_history)  # after the others, since the finished jobs stay in the heap
+            # Flows come last: only this build runs them, and they change what the JIT compiler makes of the rows above.
+            turns = []
             current = next(server for server in ours if server.name == OURS)
+            current.client.call("DEL", "benchmark")
             flows = drivers.enter_context(Driver(java("QueueFlows", current.port)))
             workers[flows] = current
             bullmq_flows = drivers.enter_context(Driver(["node", BULLMQ / "flows.mjs", redis.port]))
@@ -133,4 +138,3 @@ def measure(options, figures):
                 for row, value in large_parent(current.client).items():
                     if number >= 0:
                         figures.add(row, OURS, value)
-            take_turns(with_history)  # last, since the finished jobs stay in the heap
