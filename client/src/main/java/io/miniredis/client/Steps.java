@@ -243,6 +243,9 @@ public final class Steps {
     arguments.add("VALUES").add(payloads.size());
     Map<Class<?>, Codec<Object>> codecs = new HashMap<>();
     for (Object payload : payloads) {
+      if (payload == null) {
+        throw new DoNotRetryException("a payload of step " + name + " is null");
+      }
       arguments.add(encode(name, codecs.computeIfAbsent(payload.getClass(), this::codec), payload));
     }
     throw suspend(name, Keyword.GATHER, arguments);
@@ -319,6 +322,9 @@ public final class Steps {
 
   private void use(String name, String how) {
     checkNotSuspended();
+    if (!StandardCharsets.UTF_8.newEncoder().canEncode(name)) { // it would be stored as another
+      throw new DoNotRetryException("the name of a step has an unpaired surrogate: " + name);
+    }
     int length = PendingCalls.key(name).length;
     if (length < 1 || length > MAX_NAME_LENGTH) {
       throw new DoNotRetryException(

@@ -239,6 +239,10 @@ class StepsTest {
             "two steps have the name x",
             steps -> steps.run("x", String.class, () -> "") + steps.load("x", String.class)),
         misuse("must have from 1 to 512 bytes", steps -> steps.load("", String.class)),
+        misuse("has an unpaired surrogate", steps -> steps.load("\ud800", String.class)),
+        misuse(
+            "a payload of step x is null",
+            steps -> steps.gather("x", "children", Collections.singleton(null), Void.class)),
         misuse("went on although its job has to wait in step x", StepsTest::swallow),
         misuse(
             "went on although its job has to wait in step x",
