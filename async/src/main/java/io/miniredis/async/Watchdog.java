@@ -54,12 +54,18 @@ final class Watchdog {
     } else if (!reported && nanos >= limit()) {
       reported = true;
       Thread running = loop.scheduler.runningThread();
-      if (noProcessor && (idle || running == null || running.getState() != Thread.State.RUNNABLE)) {
+      if (noProcessor && (idle || running == null || isParked(running))) {
         loop.errorReporter.warnStarved(running, nanos);
       } else {
         loop.errorReporter.warnBlocked(running, nanos);
       }
     }
+  }
+
+  /** A thread that runs, or waits for a monitor, blocks its loop however busy the machine is. */
+  private static boolean isParked(Thread thread) {
+    Thread.State state = thread.getState();
+    return state != Thread.State.RUNNABLE && state != Thread.State.BLOCKED;
   }
 
   /** Whether the probe of an earlier check has not run yet; if it has, starts the next. */

@@ -57,7 +57,7 @@ final class QGather implements Command {
       CommandSpec.queue(
               "Q.GATHER",
               -10,
-              "key id name DELIVERY n INTO queue [GROUP name] [PRIORITY p]"
+              "key id name DELIVERY n INTO destination [GROUP name] [PRIORITY p]"
                   + " VALUES count [payload [payload ...]]")
           .keys(
               KeySpec.readWrite(1, KeySpec.Use.ACCESS, KeySpec.Use.UPDATE),

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -309,7 +310,7 @@ class JobGroupsModelTest {
 
   @SuppressWarnings("AnnotateFormatMethod")
   private String send(String format, Object... arguments) {
-    String command = format.formatted(arguments);
+    String command = String.format(Locale.ROOT, format, arguments);
     String reply = client.send(command);
     assertThat(reply).as(command).doesNotStartWith("-");
     return reply;
