@@ -29,6 +29,7 @@ class GuideTest {
           Path.of("../../integration-tests/spring-boot-boms/src/test/java"),
           Path.of("../../integration-tests/orders/src/test/java"),
           Path.of("../spring-boot/src/test/java"),
+          Path.of("../queue-spring-boot-starter/src/test/java"),
           Path.of("../../integration-tests/frameworks/src/test/java"));
 
   @ParameterizedTest
@@ -47,6 +48,7 @@ class GuideTest {
         "docs/guides/queue-java.md",
         "docs/guides/queue-production.md",
         "docs/guides/queue-spring.md",
+        "docs/guides/queue-steps.md",
         "docs/guides/spring.md",
         "docs/getting-started/switching.md",
         "docs/guides/test-options.md",

@@ -14,6 +14,7 @@ import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -124,6 +125,100 @@ class StepsListenerTest {
               Queue<String> wrong = jobs.queue("wrong", String.class);
               assertThatThrownBy(() -> wrong.result(wrong.put(""), MINUTE))
                   .hasMessageContaining("step insert is in a transaction");
+            });
+  }
+
+  /** The examples of the guide. */
+  static class Guide {
+    record Report(String owner) {}
+
+    interface Planner {
+      List<Page> pages(Report report);
+    }
+
+    interface Renderer {
+      Pdf render(Page page);
+    }
+
+    interface Store {
+      String merge(List<Pdf> parts);
+    }
+
+    interface Mailer {
+      String send(String owner, String url);
+    }
+
+    interface Importer {
+      void importRows(int first, int count);
+    }
+
+    private final Planner planner = report -> List.of(new Page(1), new Page(2));
+    private final Renderer renderer = page -> new Pdf("p" + page.number());
+    private final Store store = parts -> parts.size() + ".pdf";
+    private final Mailer mailer = (owner, url) -> url + " to " + owner;
+
+    @QueueListener("reports")
+    String report(Report report, Steps steps) {
+      List<Page> pages = steps.list("plan", Page.class, () -> planner.pages(report));
+      List<Pdf> parts = steps.gather("render", "pages", pages, Pdf.class);
+      String url = steps.run("merge", String.class, () -> store.merge(parts));
+      steps.sleep("cool-off", Duration.ofHours(1));
+      return mailer.send(report.owner(), url);
+    }
+
+    @QueueListener(value = "pages", concurrency = "20")
+    Pdf render(Page page) {
+      return renderer.render(page);
+    }
+
+    @QueueListener("imports")
+    List<Integer> importAll(Integer rows, Steps steps) {
+      List<Integer> imported = new ArrayList<>();
+      Importer importer = (first, count) -> imported.add(first);
+      for (int row = steps.load("row", Integer.class).orElse(0); row < rows; row += 1000) {
+        importer.importRows(row, 1000);
+        steps.save("row", row + 1000);
+      }
+      return imported;
+    }
+
+    @QueueListener("trials")
+    String trial(String customer, Steps steps) {
+      steps.sleep("trial", Duration.ofDays(30));
+      return "billed " + customer;
+    }
+  }
+
+  @Test
+  void theExamplesOfTheGuideWork() {
+    application
+        .withBean(Guide.class)
+        .run(
+            context -> {
+              QueueTemplate jobs = context.getBean(QueueTemplate.class);
+              Queue<Integer> imports = jobs.queue("imports", Integer.class);
+              assertThat(imports.result(imports.put(1500), MINUTE))
+                  .contains("[0,1000]".getBytes(StandardCharsets.UTF_8));
+
+              Queue<Guide.Report> reports = jobs.queue("reports", Guide.Report.class);
+              String report = reports.put(new Guide.Report("ann"));
+              Await.until(
+                  "the sleep",
+                  () ->
+                      server.execute("Q.STEPS", "reports", report).toString().contains("cool-off"));
+
+              server.clock().advance(Duration.ofHours(1));
+              assertThat(reports.result(report, MINUTE))
+                  .contains("2.pdf to ann".getBytes(StandardCharsets.UTF_8));
+
+              Queue<String> trials = jobs.queue("trials", String.class);
+              String customer = "ann";
+              String id = trials.put(customer);
+              while (trials.admin().info().suspended() == 0) {
+                Thread.onSpinWait();
+              }
+              server.clock().advance(Duration.ofDays(30));
+              assertThat(trials.result(id, Duration.ofSeconds(5))).isPresent();
             });
   }
 
