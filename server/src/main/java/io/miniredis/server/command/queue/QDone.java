@@ -2,6 +2,7 @@ package io.miniredis.server.command.queue;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
+import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.queue.FinishedJob;
@@ -100,7 +101,7 @@ final class QDone implements Command {
    */
   private static void complete(Call call, QueueValue queue, List<QueueJob> jobs, int result) {
     long keptAt = keptAt(call, queue, jobs.size());
-    long resultUntil = result == 0 ? 0 : call.monotonicMillis().now() + queue.options().results();
+    long resultUntil = result == 0 ? 0 : resultUntil(call, queue);
     boolean areAwaited = JobReply.hasResultWaiters(call, 1);
     for (int i = 0; i < jobs.size(); i++) {
       QueueJob job = jobs.get(i);
@@ -120,6 +121,12 @@ final class QDone implements Command {
     jobs.clear();
     Flows.settle(call, 1, queue);
     call.changed(1, QueueEvents.DONE);
+  }
+
+  /** A test cannot read a result while it advances the clock, so that time does not count. */
+  private static long resultUntil(Call call, QueueValue queue) {
+    MonotonicMillis ticks = call.monotonicMillis();
+    return ticks.endOfAdvance(ticks.now()) + queue.options().results();
   }
 
   /** Acknowledges a delivery of the job whose id is at an argument. */

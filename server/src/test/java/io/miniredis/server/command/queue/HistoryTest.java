@@ -2,6 +2,7 @@ package io.miniredis.server.command.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -110,5 +111,18 @@ class HistoryTest extends QueueTestBase {
 
     send("CONFIG SET maxmemory " + usedMemory() * 85 / 100);
     assertThat(send(followUp)).startsWith("-OOM");
+  }
+
+  @Test
+  void aResultOutlastsTheAdvanceOfTheClockDuringWhichItsJobEnds() {
+    long hour = TimeUnit.HOURS.toMillis(1);
+    send("Q.PUT q a ID a");
+    server.engine().monotonicMillis().beginAdvance(TimeUnit.HOURS.toNanos(3));
+    pass(hour);
+    send("Q.GET q");
+    send("Q.DONE q a RESULT r");
+    pass(2 * hour);
+
+    assertThat(send("Q.RESULT q a")).isEqualTo("r");
   }
 }
