@@ -262,7 +262,7 @@ public final class Steps {
     Long priority = options.priority();
     if (priority != null) {
       added = added.priority(priority);
-      arguments.add("PRIORITY").add(priority);
+      arguments.add("PRIORITY").add(priority.longValue());
     }
     if (!added.equals(options)) {
       throw new DoNotRetryException(
