@@ -1,5 +1,7 @@
 package io.miniredis.server.cluster.simulation;
 
+import static io.miniredis.server.cluster.simulation.Operator.forget;
+import static io.miniredis.server.cluster.simulation.Operator.meet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -9,14 +11,6 @@ import org.junit.jupiter.api.Test;
 class MembershipTest {
   private static final String OK = "+OK";
   private static final Simulation.Shape FIVE = Simulation.Shape.group(5);
-
-  private static String meet(SimulatedNode node) {
-    return "CLUSTER MEET " + node.address.host() + " " + node.address.port();
-  }
-
-  private static String forget(SimulatedNode node) {
-    return "CLUSTER FORGET " + node.address.endpoint();
-  }
 
   /** Removes a follower, and waits until all nodes know that. */
   private static SimulatedNode removeFollower(Simulation simulation) {

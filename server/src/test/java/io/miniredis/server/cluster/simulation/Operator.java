@@ -11,9 +11,10 @@ import java.util.stream.IntStream;
  * Sends the commands that administer a group, whatever state it is in. Only their OK is checked.
  */
 final class Operator {
-  private static final String OK = "+OK";
+  /** The smallest group that tolerates a fault. */
+  static final int MIN_MEMBERS = 3;
 
-  private static final int MIN_MEMBERS = 3;
+  private static final String OK = "+OK";
 
   private final Simulation simulation;
   private final DataWorkload data;
@@ -74,15 +75,17 @@ final class Operator {
   /** Adds a node that is no member, or removes any member, the leader included. */
   private void changeMembers(SimulatedGroup group) {
     List<SimulatedNode> members = simulation.members(group);
-    List<SimulatedNode> outside = outside(group);
+    List<SimulatedNode> outside = simulation.nonMembers(group);
     boolean adds = !outside.isEmpty() && (members.size() <= MIN_MEMBERS || simulation.oneIn(2));
     change(simulation.anyOf(adds ? outside : members), adds, simulation.anyOf(members));
   }
 
-  private List<SimulatedNode> outside(SimulatedGroup group) {
-    return simulation.nodes(group).stream()
-        .filter(node -> !group.members().contains(node.address))
-        .toList();
+  static String meet(SimulatedNode node) {
+    return "CLUSTER MEET " + node.address.host() + " " + node.address.port();
+  }
+
+  static String forget(SimulatedNode node) {
+    return "CLUSTER FORGET " + node.address.endpoint();
   }
 
   /**
@@ -101,10 +104,7 @@ final class Operator {
     } else {
       simulation.expectError("Alarm removed");
     }
-    String command =
-        adds
-            ? "CLUSTER MEET " + address.host() + " " + address.port()
-            : "CLUSTER FORGET " + address.endpoint();
+    String command = adds ? meet(subject) : forget(subject);
     int first = group.commitIndex();
     send(
         through,
@@ -117,7 +117,7 @@ final class Operator {
                       .anyMatch(index -> group.entry(index).members.contains(address) == adds),
               () -> command + " has answered OK, but the members are " + group.members());
           if (ok && !isDone && simulation.oneIn(2)) {
-            List<SimulatedNode> outside = outside(group);
+            List<SimulatedNode> outside = simulation.nonMembers(group);
             boolean isOutsider = !outside.isEmpty() && simulation.oneIn(2);
             change(
                 subject, !adds, simulation.anyOf(isOutsider ? outside : simulation.members(group)));

@@ -148,8 +148,25 @@ final class Recovery {
     awaitHealthy();
   }
 
+  /**
+   * A removal whose reply was lost may be committed after the operator has chosen the next one. The
+   * two members that remain tolerate no fault, so a node with an empty disk is added.
+   */
+  private void restoreRedundancy(SimulatedGroup group) {
+    while (group.members().size() < Operator.MIN_MEMBERS) {
+      SimulatedNode node = simulation.anyOf(simulation.nonMembers(group));
+      node.crash();
+      node.storage.wipe(List.of());
+      node.start();
+      String reply = simulation.leader(group).call(Operator.meet(node));
+      simulation.require(reply.equals(OK), () -> node + " cannot be added: " + reply);
+      awaitHealthy();
+    }
+  }
+
   /** One fault of the leader stops a group only briefly. */
   private void replaceUnfitLeader(SimulatedGroup group) {
+    restoreRedundancy(group);
     SimulatedNode unfit = simulation.leader(group);
     Kind kind =
         simulation.anyOf(List.of(Kind.CRASH, Kind.ISOLATE, Kind.STALLED_DISK, Kind.CLOCK_JUMP));

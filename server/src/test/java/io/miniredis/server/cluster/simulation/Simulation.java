@@ -189,6 +189,11 @@ final class Simulation implements AutoCloseable {
     return group.members().stream().map(this::node).toList();
   }
 
+  /** The nodes of a group that were removed, or not added yet. */
+  List<SimulatedNode> nonMembers(SimulatedGroup group) {
+    return nodes(group).stream().filter(node -> !group.members().contains(node.address)).toList();
+  }
+
   /** The winner of the last election of a group. */
   SimulatedNode leader(SimulatedGroup group) {
     return node(requireNonNull(group.lastElected(), "there was no election yet"));
