@@ -236,7 +236,7 @@ public final class ClusterMembership {
               + other.address.endpoint());
     }
     if (group.members().contains(other.address)) { // only the leader knows whether it still is
-      return group.id().isEmpty() ? Futures.done() : changes.request(group, other.address, true);
+      return changes.request(group, other.address, true);
     }
     GroupInfo owner = view.topology().groupOfNode(other.address.id());
     if (owner != null) {

@@ -37,6 +37,36 @@ class MembershipTest {
   }
 
   @Test
+  void meetDoesNotTakeTheSettingsForTheMembersBeforeTheLogIsReplayed() {
+    Scenario.play(
+        FIVE,
+        simulation -> {
+          SimulatedNode node = simulation.follower();
+          node.crash();
+          assertThat(simulation.leader().call(forget(node))).isEqualTo(OK);
+          simulation.expectError("Alarm removed");
+          Runnable heal = simulation.isolate(node);
+          node.start();
+          simulation.after(1000, heal);
+
+          assertThat(node.call(meet(node))).isEqualTo(OK);
+
+          assertThat(node.group.members()).contains(node.address);
+        });
+  }
+
+  @Test
+  void meetOfAMemberSucceedsRightAfterTheFirstStart() {
+    Scenario.playFromStart(
+        FIVE,
+        simulation -> {
+          List<SimulatedNode> members = simulation.members();
+
+          assertThat(members.getFirst().call(meet(members.getLast()))).isEqualTo(OK);
+        });
+  }
+
+  @Test
   void forgetDoesNotTakeANodeThatWasAddedAgainForRemoved() {
     Scenario.play(
         FIVE,
