@@ -37,6 +37,11 @@ import org.slf4j.LoggerFactory;
  * unconfirmed clock also yields to a confirmed one. If none is confirmed, the larger side prevails
  * for now, and in a tie the earlier clock, by which no stored key expires too soon.
  *
+ * <p>The clocks are read at different moments, and one may be corrected before the next goes wrong.
+ * So clocks agree only if their readings prove that they have done so at one moment, which takes a
+ * second heartbeat after a change. Only a node that has just started, and so has no time to keep,
+ * goes by the first readings.
+ *
  * <p>The control loop calls the methods that change something.
  */
 public final class ClockSkew {
@@ -48,8 +53,42 @@ public final class ClockSkew {
   /** The moment at which a heartbeat was sent. */
   record Start(long nanos, long jumps) {}
 
-  /** Another clock is {@code ahead} of this one, give or take {@code error} milliseconds. */
-  private record Sample(long ahead, long error, boolean confirmed, long jumps) {
+  /**
+   * Another clock is {@code ahead} of this one, give or take {@code error} milliseconds.
+   *
+   * @param jumps of this node's clock
+   * @param sinceNanos when the first answer arrived after which the other clock has not changed
+   * @param untilNanos when the last heartbeat was sent; before {@code sinceNanos} after one reading
+   */
+  private record Sample(
+      NodeAddress node,
+      long ahead,
+      long error,
+      boolean confirmed,
+      long jumps,
+      long otherJumps,
+      long sinceNanos,
+      long untilNanos) {
+    /** This sample, which extends an earlier one unless a clock has changed in between. */
+    Sample after(Sample earlier, long tolerance) {
+      boolean isUnchanged =
+          jumps == earlier.jumps
+              && otherJumps == earlier.otherJumps
+              && Math.abs(ahead - earlier.ahead) <= error + earlier.error + tolerance;
+      return isUnchanged
+          ? new Sample(
+              node, ahead, error, confirmed, jumps, otherJumps, earlier.sinceNanos, untilNanos)
+          : this;
+    }
+
+    /** Whether this sample has held from before a reading of another until after it. */
+    boolean spans(Sample other) {
+      return equals(other)
+          || (other.sinceNanos - sinceNanos >= 0
+              && other.untilNanos - sinceNanos >= 0
+              && untilNanos - other.sinceNanos >= 0);
+    }
+
     boolean isWithin(long millis) {
       return Math.abs(ahead) + error <= millis;
     }
@@ -120,6 +159,11 @@ public final class ClockSkew {
     return clock.uncorrectedMillis();
   }
 
+  /** How often the clock of this machine has jumped. */
+  long jumps() {
+    return clock.jumps();
+  }
+
   /** Whether the clock is confirmed. That holds for a time that was read before this call. */
   boolean isConfirmed() {
     return confirmedJumps == clock.jumps();
@@ -143,14 +187,23 @@ public final class ClockSkew {
   /** Takes the answer to a heartbeat. */
   void answered(NodeAddress node, Start start, MemberReport report) {
     long now = clock.uncorrectedMillis();
-    long roundTrip = NANOSECONDS.toMillis(clock.nanos() - start.nanos) + 1;
+    long nanos = clock.nanos();
+    long roundTrip = NANOSECONDS.toMillis(nanos - start.nanos) + 1;
     if (!isOwn || clock.jumps() != start.jumps) {
       return;
     }
     long error = roundTrip / 2 + 1;
     Sample sample =
-        new Sample(report.timeMillis() + error - now, error, report.clockConfirmed(), start.jumps);
-    samples.put(node, sample);
+        new Sample(
+            node,
+            report.timeMillis() + error - now,
+            error,
+            report.clockConfirmed(),
+            start.jumps,
+            report.clockJumps(),
+            nanos,
+            start.nanos);
+    samples.merge(node, sample, (earlier, later) -> later.after(earlier, maxSkew()));
     silent.remove(node);
     log(node, sample);
     judge();
@@ -196,7 +249,7 @@ public final class ClockSkew {
     List<Sample> others = members.stream().map(samples::get).filter(Objects::nonNull).toList();
     int majority = members.size() / 2 + 1;
     long near = member.alarms().isActive(Alarm.CLOCK_SKEW) ? recoveredSkew() : maxSkew();
-    if (1 + others.stream().filter(other -> other.isWithin(near)).count() >= majority) {
+    if (1 + countAtOnce(others, other -> other.isWithin(near)) >= majority) {
       confirm(others, majority, jumps);
       return;
     }
@@ -223,7 +276,19 @@ public final class ClockSkew {
 
   /** The number of these clocks that agree with one of them. */
   private long side(Sample one, List<Sample> clocks) {
-    return clocks.stream().filter(other -> one.agreesWith(other, maxSkew())).count();
+    return countAtOnce(clocks, other -> one.agreesWith(other, maxSkew()));
+  }
+
+  /** The largest number of these clocks that have met a condition at one moment. */
+  private long countAtOnce(List<Sample> clocks, Predicate<Sample> condition) {
+    List<Sample> matching = clocks.stream().filter(condition).toList();
+    if (!decided) {
+      return matching.size();
+    }
+    return matching.stream()
+        .mapToLong(one -> matching.stream().filter(other -> other.spans(one)).count())
+        .max()
+        .orElse(0);
   }
 
   private void confirm(List<Sample> others, int majority, long jumps) {

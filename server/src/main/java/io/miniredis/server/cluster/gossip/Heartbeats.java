@@ -220,6 +220,7 @@ public final class Heartbeats {
         FeatureSupport.of(config, gossip.metadata()),
         MemoryLimit.of(memory.ownLimits()),
         clocks.systemMillis(),
+        clocks.jumps(),
         clocks.isConfirmed(),
         readIndex.isCaughtUp(),
         member.alarms().active().keySet().stream().map(Alarm::toString).toList(),

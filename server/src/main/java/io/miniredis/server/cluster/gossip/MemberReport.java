@@ -12,6 +12,7 @@ import java.util.List;
  * @param features the feature versions that it supports
  * @param memoryLimit the limits of its own heap
  * @param timeMillis the clock of its machine, since the epoch
+ * @param clockJumps how often that clock has jumped since the start of the node
  * @param clockConfirmed see {@link ClockSkew}
  * @param caughtUp whether it leads, or has had all writes of its leader within the last seconds
  * @param alarms the names of its active alarms; a newer node may have some that this one lacks
@@ -22,6 +23,7 @@ public record MemberReport(
     FeatureSupport features,
     MemoryLimit memoryLimit,
     long timeMillis,
+    long clockJumps,
     boolean clockConfirmed,
     boolean caughtUp,
     List<String> alarms,
@@ -29,6 +31,7 @@ public record MemberReport(
   void write(WireWriter out) {
     out.text(release).value(features::write).value(memoryLimit::write);
     out.number(timeMillis)
+        .number(clockJumps)
         .flag(clockConfirmed)
         .flag(caughtUp)
         .list(alarms, out::text)
@@ -40,6 +43,7 @@ public record MemberReport(
         in.text(),
         FeatureSupport.read(in),
         MemoryLimit.read(in),
+        in.number(),
         in.number(),
         in.flag(),
         in.flag(),

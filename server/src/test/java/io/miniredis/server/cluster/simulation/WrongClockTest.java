@@ -1,0 +1,103 @@
+package io.miniredis.server.cluster.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miniredis.server.cluster.simulation.Simulation.Shape;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Only clocks that agree at the same time are a majority. A member that is cut off leaves the
+ * others with an old reading of its clock, until their next heartbeat has timed out.
+ */
+class WrongClockTest {
+  private static final long TWO_HOURS = 7_200_000;
+  private static final int HEARTBEAT_MILLIS = 1200;
+
+  /** Sets a key that lasts an hour, and returns the followers. */
+  private static List<SimulatedNode> begin(Simulation simulation) {
+    simulation.expectError("Alarm clock-skew");
+    assertThat(simulation.leader().call("SET lease 1 EX 3600")).isEqualTo("+OK");
+    return simulation.followers(simulation.leader().group);
+  }
+
+  @Test
+  void clocksThatAreWrongOneAfterTheOtherDoNotOutvoteTheLeader() {
+    Scenario.play(
+        simulation -> {
+          List<SimulatedNode> followers = begin(simulation);
+          followers.getFirst().skewClock(TWO_HOURS);
+          simulation.runFor(2 * HEARTBEAT_MILLIS);
+
+          simulation.isolate(followers.getFirst());
+          followers.getFirst().skewClock(0);
+          followers.getLast().skewClock(TWO_HOURS);
+          simulation.runFor(2 * HEARTBEAT_MILLIS);
+
+          assertThat(simulation.leader().call("GET lease")).isEqualTo("1");
+        });
+  }
+
+  @Test
+  void aClockThatIsWrongTwiceIsNotTakenForWrongInBetween() {
+    Scenario.play(
+        simulation -> {
+          List<SimulatedNode> followers = begin(simulation);
+          SimulatedNode twice = followers.getFirst();
+          SimulatedNode between = followers.getLast();
+          twice.skewClock(TWO_HOURS);
+          simulation.runFor(HEARTBEAT_MILLIS);
+          twice.skewClock(0);
+          twice.server().engine().clock().millis(); // it notices the jump
+          twice.pause();
+          between.skewClock(TWO_HOURS);
+          simulation.runFor(HEARTBEAT_MILLIS);
+
+          simulation.isolate(between);
+          between.skewClock(0);
+          twice.skewClock(TWO_HOURS);
+          twice.resume();
+          simulation.runFor(2 * HEARTBEAT_MILLIS);
+
+          assertThat(simulation.leader().call("GET lease")).isEqualTo("1");
+        });
+  }
+
+  @Test
+  void clocksThatAreWrongOneAfterTheOtherDoNotConfirmAWrongOne() {
+    Scenario.play(
+        Shape.group(5),
+        simulation -> {
+          List<SimulatedNode> followers = begin(simulation);
+          SimulatedNode wrong = followers.get(0);
+          wrong.skewClock(TWO_HOURS);
+          followers.get(1).skewClock(TWO_HOURS);
+          simulation.runFor(2 * HEARTBEAT_MILLIS);
+
+          simulation.isolate(followers.get(1));
+          followers.get(1).skewClock(0);
+          followers.get(2).skewClock(TWO_HOURS);
+          simulation.runFor(2 * HEARTBEAT_MILLIS);
+
+          assertThat(wrong.call("GET lease")).startsWith("-MASTERDOWN").contains("clock-skew");
+        });
+  }
+
+  @Test
+  void aMajorityOfClocksSetsTheTime() {
+    Scenario.play(
+        Shape.group(5),
+        simulation -> {
+          SimulatedNode outvoted = simulation.leader();
+          begin(simulation).subList(0, 3).forEach(follower -> follower.skewClock(TWO_HOURS));
+
+          simulation.runFor(2 * HEARTBEAT_MILLIS);
+
+          assertThat(outvoted.unreadiness()).contains("clock-skew", "behind the majority's");
+          simulation.runUntil(
+              "another member leads",
+              () -> !simulation.leader().equals(outvoted) && simulation.leader().leads());
+          assertThat(simulation.leader().call("GET lease")).isEqualTo("nil");
+        });
+  }
+}
