@@ -43,7 +43,11 @@ class StepsListenerTest {
           .withConfiguration(AutoConfigurations.of(QueueAutoConfiguration.class))
           .withPropertyValues("spring.data.redis.url=" + server.uri());
 
-  record Report(int pages) {}
+  record Report(int pages) {
+    String owner() {
+      return "ann";
+    }
+  }
 
   record Page(int number) {}
 
@@ -130,7 +134,6 @@ class StepsListenerTest {
 
   /** The examples of the guide. */
   static class Guide {
-    record Report(String owner) {}
 
     interface Planner {
       List<Page> pages(Report report);
@@ -200,8 +203,8 @@ class StepsListenerTest {
               assertThat(imports.result(imports.put(1500), MINUTE))
                   .contains("[0,1000]".getBytes(StandardCharsets.UTF_8));
 
-              Queue<Guide.Report> reports = jobs.queue("reports", Guide.Report.class);
-              String report = reports.put(new Guide.Report("ann"));
+              Queue<Report> reports = jobs.queue("reports", Report.class);
+              String report = reports.put(new Report(2));
               Await.until(
                   "the sleep",
                   () ->
