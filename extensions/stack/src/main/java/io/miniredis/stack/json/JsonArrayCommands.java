@@ -202,7 +202,7 @@ final class JsonArrayCommands {
     Iterator<JsonNode> elements = array.values().iterator();
     for (int i = 0; i < end && elements.hasNext(); i++) {
       JsonNode element = elements.next();
-      if (i >= first && element.deepEquals(wanted, false)) {
+      if (i >= first && element.deepEquals(wanted)) {
         return i;
       }
     }

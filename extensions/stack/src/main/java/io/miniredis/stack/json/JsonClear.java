@@ -31,7 +31,7 @@ final class JsonClear implements Command {
         JsonArguments.path(call, 2)
             .matches(document.root(), call.memory().newReservation())
             .stream()
-            .filter(match -> !cleared(match.node()).deepEquals(match.node(), true))
+            .filter(match -> !cleared(match.node()).isEquivalent(match.node(), value -> {}))
             .toList();
     JsonEditor editor = JsonArguments.editor(call, document.root(), matches, 0);
     int count = editor.keepOutermost();

@@ -154,6 +154,14 @@ class JsonCommandsTest extends TranscriptTest {
     assertThat(send("JSON.GET k $[99]")).isEqualTo("'[1]'");
   }
 
+  @Test
+  void aComparisonCountsAtEveryLevelOfNesting() {
+    String nested = "[".repeat(120) + "1" + ",1,1,1]".repeat(120);
+    send("JSON.SET k $ [" + nested + "]");
+    assertThat(send("JSON.GET k $[?(@==$[0])]")).isEqualTo("'[" + nested + "]'");
+    assertThat(send("JSON.GET k $..[?(@==$..*)]")).contains("too complex");
+  }
+
   private static String paths(int count, String prefix) {
     return IntStream.range(0, count).mapToObj(i -> " " + prefix + i).collect(Collectors.joining());
   }

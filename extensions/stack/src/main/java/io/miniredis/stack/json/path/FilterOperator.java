@@ -110,7 +110,7 @@ enum FilterOperator {
 
   private boolean holds(JsonNode a, JsonNode b, PathEvaluation evaluation) {
     return switch (this) {
-      case EQUAL -> a.deepEquals(b, true);
+      case EQUAL -> a.isEquivalent(b, evaluation::countRead);
       case MATCHES ->
           a.kind() == JsonKind.STRING
               && b.kind() == JsonKind.STRING

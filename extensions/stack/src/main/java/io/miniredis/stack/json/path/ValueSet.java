@@ -35,9 +35,7 @@ final class ValueSet {
 
   boolean contains(JsonNode value) {
     for (JsonNode candidate : candidates.getOrDefault(keyOf(value), List.of())) {
-      evaluation.countRead(value);
-      evaluation.countRead(candidate);
-      if (value.deepEquals(candidate, true)) {
+      if (value.isEquivalent(candidate, evaluation::countRead)) {
         return true;
       }
     }

@@ -6,6 +6,7 @@ import io.miniredis.server.value.bytes.ByteSink;
 import io.miniredis.server.value.bytes.Slice;
 import java.math.BigInteger;
 import java.util.Iterator;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,12 +134,24 @@ public abstract sealed class JsonNode permits PackedJson, ChunkedJson {
     return equals(JsonNodes.TRUE);
   }
 
+  /** Whether another value has the same content, with members in any order; 1 is not 1.0. */
+  public final boolean deepEquals(JsonNode other) {
+    return length() == other.length() && deepEquals(other, false, value -> {});
+  }
+
   /**
-   * Whether another value has the same content, with members in any order.
+   * As {@link #deepEquals(JsonNode)}, but 1 is the same as 1.0.
    *
-   * @param coercesNumbers whether 1 is the same as 1.0
+   * @param onRead receives each value whose text is read, which happens again at every level of
+   *     nesting; it may throw to end the comparison
    */
-  public final boolean deepEquals(JsonNode other, boolean coercesNumbers) {
+  public final boolean isEquivalent(JsonNode other, Consumer<JsonNode> onRead) {
+    return deepEquals(other, true, onRead);
+  }
+
+  private boolean deepEquals(JsonNode other, boolean coercesNumbers, Consumer<JsonNode> onRead) {
+    onRead.accept(this);
+    onRead.accept(other);
     if (equals(other)) {
       return true;
     }
@@ -148,15 +161,15 @@ public abstract sealed class JsonNode permits PackedJson, ChunkedJson {
     if (!isContainer()) {
       return coercesNumbers && kind() == JsonKind.NUMBER && JsonNumbers.compare(this, other) == 0;
     }
-    return size() == other.size() && hasValuesOf(other, coercesNumbers);
+    return size() == other.size() && hasValuesOf(other, coercesNumbers, onRead);
   }
 
-  private boolean hasValuesOf(JsonNode other, boolean coercesNumbers) {
+  private boolean hasValuesOf(JsonNode other, boolean coercesNumbers, Consumer<JsonNode> onRead) {
     boolean isArray = kind() == JsonKind.ARRAY;
     Iterator<JsonNode> elementsOrNames = (isArray ? values() : other.names()).iterator();
     for (JsonNode value : other.values()) {
       JsonNode own = isArray ? elementsOrNames.next() : member(elementsOrNames.next());
-      if (own == null || !own.deepEquals(value, coercesNumbers)) {
+      if (own == null || !own.deepEquals(value, coercesNumbers, onRead)) {
         return false;
       }
     }
