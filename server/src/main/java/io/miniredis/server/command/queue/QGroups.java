@@ -15,7 +15,9 @@ import io.miniredis.server.value.queue.QueueJob;
 import io.miniredis.server.value.queue.QueueValue;
 import io.miniredis.server.value.queue.WaitReason;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,17 +30,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class QGroups implements Command {
   private static final int COUNT = 100;
-  private static final WaitReason[] REASONS = {
-    WaitReason.PAUSE, WaitReason.DEAD, WaitReason.LEASE, WaitReason.RETRY, WaitReason.RATE
-  };
+  private static final WaitReason[] REASONS = WaitReason.ofGroups().toArray(WaitReason[]::new);
+  private static final String CHOICE =
+      Arrays.stream(REASONS).map(WaitReason::name).collect(Collectors.joining(" | ", "<", ">"));
   private static final CommandError REASON =
-      CommandError.of("ERR WAITSFOR must be PAUSE, DEAD, LEASE, RETRY or RATE");
+      CommandError.of("ERR WAITSFOR must be one of " + WaitReason.ofGroups());
 
   static final CommandSpec Q_GROUPS =
       CommandSpec.queue(
-              "Q.GROUPS",
-              -3,
-              "key cursor [MATCH pattern] [WAITSFOR <PAUSE | DEAD | LEASE | RETRY | RATE>] [COUNT count]")
+              "Q.GROUPS", -3, "key cursor [MATCH pattern] [WAITSFOR " + CHOICE + "] [COUNT count]")
           .reads(1)
           .docs(
               "1.0.0",

@@ -36,7 +36,7 @@ final class QPause {
     OptionReader options = call.options(2);
     while (options.hasNext()) {
       if (group == null && options.option("GROUP")) {
-        group = Slice.of(QueueArguments.id(call, options.value()).toBytes());
+        group = QueueArguments.groupName(call, options.value());
       } else if (millis == 0 && options.option("FOR")) {
         millis = QueueArguments.millis(call, options.value(), "FOR", 1);
       } else {

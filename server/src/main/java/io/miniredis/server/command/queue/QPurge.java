@@ -2,7 +2,6 @@ package io.miniredis.server.command.queue;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
-import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.value.bytes.Slice;
@@ -38,9 +37,9 @@ final class QPurge implements Command {
       if (state == null && options.option("STATE")) {
         state = QueueArguments.parse(call, options.value() - 1);
       } else if (group == null && options.option("GROUP")) {
-        group = Slice.of(QueueArguments.id(call, options.value()).toBytes());
+        group = QueueArguments.groupName(call, options.value());
       } else {
-        throw CommandError.SYNTAX;
+        throw QueueArguments.unexpected(options.word());
       }
     }
     QueueValue queue = call.find(1, QueueValue.TYPE);

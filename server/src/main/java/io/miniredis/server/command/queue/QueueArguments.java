@@ -150,8 +150,13 @@ final class QueueArguments {
     if (arg + 2 != call.argc() || !call.argIs(arg, "GROUP")) {
       throw unexpected(call.arg(arg));
     }
-    id(call, arg + 1);
-    return call.arg(arg + 1, new Slice());
+    return groupName(call, arg + 1);
+  }
+
+  /** The name of a job group, in a view that stays valid while other arguments are read. */
+  static Slice groupName(Call call, int arg) {
+    id(call, arg);
+    return call.arg(arg, new Slice());
   }
 
   /** The queue at argument 1; throws NOQUEUE if it is absent. */

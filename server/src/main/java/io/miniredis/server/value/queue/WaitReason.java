@@ -1,6 +1,8 @@
 package io.miniredis.server.value.queue;
 
+import java.util.EnumSet;
 import java.util.Locale;
+import java.util.Set;
 
 /** Why a queue or a job group delivers no job. */
 public enum WaitReason {
@@ -20,6 +22,11 @@ public enum WaitReason {
   ISOLATION,
   /** All ready jobs of the queue wait for their groups. */
   GROUP;
+
+  /** The reasons of a job group: all before those of a whole queue. */
+  public static Set<WaitReason> ofGroups() {
+    return EnumSet.range(PAUSE, RATE);
+  }
 
   private final String label = name().toLowerCase(Locale.ROOT);
 

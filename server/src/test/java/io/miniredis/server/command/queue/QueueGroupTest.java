@@ -335,11 +335,11 @@ class QueueGroupTest extends QueueTestBase {
           """
           Q.ALTER q GROUPDEAD NEVER    | -ERR GROUPDEAD must be SKIP or HOLD
           Q.ALTER q GROUPLEASED -1     | -ERR GROUPLEASED must be a number from 0 to 2147483647
-          Q.GROUPS q 0 WAITSFOR GROUP  | -ERR WAITSFOR must be PAUSE, DEAD, LEASE, RETRY or RATE
+          Q.GROUPS q 0 WAITSFOR GROUP  | -ERR WAITSFOR must be one of [PAUSE, DEAD, LEASE, RETRY, SUSPENSION, RATE]
           Q.PAUSE q GROUP              | -ERR syntax error at GROUP
           Q.PAUSE q GROUP a GROUP b    | -ERR syntax error at GROUP
           Q.RESUME q anna              | -ERR syntax error at anna
-          Q.PURGE q GROUP              | -ERR syntax error
+          Q.PURGE q GROUP              | -ERR syntax error at GROUP
           """)
   void aWrongArgumentChangesNothing(String command, String error) {
     put("anna", "a1");

@@ -245,7 +245,7 @@ class QueueOperationsTest extends QueueTestBase {
     "Q.PEEK nope 1, -ERR syntax error",
     "Q.PEEK nope -1 1, -ERR value is out of range",
     "Q.PEEK nope 0 x, -ERR value is not an integer or out of range",
-    "Q.PURGE nope NOW, -ERR syntax error",
+    "Q.PURGE nope NOW, -ERR syntax error at NOW",
     "Q.RESULT nope 1 TIMEOUT, -ERR syntax error",
     "Q.RESULT nope 1 TIMEOUT x, -ERR timeout is not an integer or out of range",
   })

@@ -149,6 +149,7 @@ class QueueStepsTest extends QueueTestBase {
 
     assertThat(send("Q.GET q NOWAIT")).as("it has the turn in its group").isEqualTo("nil");
     assertThat(send("Q.INFO q GROUP g")).contains("waits-for suspension blocked-by p");
+    assertThat(send("Q.GROUPS q 0 WAITSFOR SUSPENSION")).contains("name g ");
     assertThat(send("Q.PUT q x ID p")).as("its id is taken").isEqualTo(":0");
     assertThat(send("Q.RETRY q p")).isEqualTo(":0");
     sendAll("Q.PURGE c");
