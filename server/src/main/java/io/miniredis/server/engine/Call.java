@@ -261,24 +261,26 @@ public final class Call extends Arguments {
       return OffloadedTask.now(work);
     }
     if (!isResumed()) {
-      return offload(
-          work, parts.scheduler().background("mini-redis-" + keys.spec.fullName()), null);
+      throw suspend(work, parts.scheduler().background("mini-redis-" + keys.spec.fullName()), null);
     }
     return offloaded();
   }
 
   /**
-   * As {@link #offload(Callable)}, for a command that {@link #mayWait} and chooses when and where
-   * its work runs. A command that has changed data before must ask {@link #isResumed} first.
+   * Starts slow work, for a command that {@link #mayWait} and chooses when and where it runs. When
+   * the work is done, however soon, the command {@link #isResumed} and takes the result from {@link
+   * #offloaded}.
    *
    * @param executor must eventually run the work, or throw
    * @param ifAbandoned runs if the client leaves, or if the command is refused when it runs again;
    *     null for work that goes on
+   * @return the exception that the command must throw
    */
-  public <T> T offload(Callable<T> work, Executor executor, @Nullable Runnable ifAbandoned) {
+  public CommandRetryException suspend(
+      Callable<?> work, Executor executor, @Nullable Runnable ifAbandoned) {
     keys.session.slowWork(
         OffloadedTask.start(work, executor, ifAbandoned, keys.session.clientConnection()));
-    return offloaded();
+    return CommandRetryException.INSTANCE;
   }
 
   /** Takes the result of the work for which the command {@link #isResumed}. */

@@ -66,13 +66,23 @@ public final class LocalEngine {
 
   /** An engine whose timeouts pass only with {@link #advance}. */
   public static LocalEngine withManualTicker(HeapLimits limits, String... settings) {
+    return onClock(Scheduler.system()::background, limits, settings);
+  }
+
+  /** An engine whose background work is over as soon as it has been started. */
+  public static LocalEngine withInstantBackground() {
+    return onClock(threadName -> Runnable::run, HeapLimits.ofWholeHeap());
+  }
+
+  private static LocalEngine onClock(
+      Function<String, Executor> executors, HeapLimits limits, String... settings) {
     return new LocalEngine(
-        clock -> Environment.system().withClock(clock).withScheduler(new OnClock(clock)),
+        clock -> Environment.system().withClock(clock).withScheduler(new OnClock(clock, executors)),
         limits,
         settings);
   }
 
-  private record OnClock(Clock clock) implements Scheduler {
+  private record OnClock(Clock clock, Function<String, Executor> executors) implements Scheduler {
     @Override
     public Ticker ticker() {
       return clock::nanos;
@@ -85,7 +95,7 @@ public final class LocalEngine {
 
     @Override
     public Executor background(String threadName) {
-      return Scheduler.system().background(threadName);
+      return executors.apply(threadName);
     }
   }
 

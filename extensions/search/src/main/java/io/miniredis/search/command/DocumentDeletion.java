@@ -8,6 +8,7 @@ import io.miniredis.search.index.IndexedDocument;
 import io.miniredis.search.index.Indexes;
 import io.miniredis.search.index.SearchIndex;
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.client.CommandRetryException;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -45,8 +46,8 @@ final class DocumentDeletion {
             ? call.<DocumentDeletion>offloaded().checked(call)
             : new DocumentDeletion(Indexes.of(call).find(call, SearchCommands.text(call, 1)));
 
-    while (!deletion.deleteBatch(call)) {
-      deletion.pause(call);
+    if (!deletion.deleteBatch(call)) {
+      throw deletion.pause(call);
     }
   }
 
@@ -97,13 +98,10 @@ final class DocumentDeletion {
     }
   }
 
-  private void pause(Call call) {
-    if (index.hasAllDocuments()) {
-      call.offload(this::sleep, Indexes.of(call).threads().maintenance(), null);
-    } else {
-      call.offload(() -> this, index::whenAllDocuments, null);
-    }
-    checked(call);
+  private CommandRetryException pause(Call call) {
+    return index.hasAllDocuments()
+        ? call.suspend(this::sleep, Indexes.of(call).threads().maintenance(), null)
+        : call.suspend(() -> this, index::whenAllDocuments, null);
   }
 
   private DocumentDeletion sleep() {

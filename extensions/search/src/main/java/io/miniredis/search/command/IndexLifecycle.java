@@ -108,9 +108,10 @@ final class IndexLifecycle {
 
   /** Holds the command back until the index is complete, if it can wait. */
   private static SearchIndex awaitBuild(Call call, SearchIndex index) {
-    return index.isComplete() || !call.mayWait()
-        ? index
-        : call.offload(() -> index, index::whenComplete, null);
+    if (!index.isComplete() && call.mayWait()) {
+      throw call.suspend(() -> index, index::whenComplete, null);
+    }
+    return index;
   }
 
   private static void replyAfterBuild(Call call, SearchIndex index) {

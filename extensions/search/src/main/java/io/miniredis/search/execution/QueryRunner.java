@@ -55,21 +55,20 @@ public final class QueryRunner {
   }
 
   private void execute() {
-    HeldQuery held;
-    if (call.isResumed()) {
-      held = call.offloaded();
-      call.countOffloaded(held.workNanos());
-    } else {
-      held = hold(begin(true));
-    }
-    while (held != null && !held.deliver(call)) {
-      start = held.start;
-      held = hold(held.needsBuild() ? held.awaitingBuild(call) : begin(false));
+    HeldQuery held = call.isResumed() ? resume(call.offloaded()) : begin(true);
+    if (held != null) {
+      throw call.suspend(held, held::submit, held::abandon);
     }
   }
 
-  private @Nullable HeldQuery hold(@Nullable HeldQuery held) {
-    return held == null ? null : call.offload(held, held::submit, held::abandon);
+  /** As {@link #begin}, after the work that the command has waited for. */
+  private @Nullable HeldQuery resume(HeldQuery held) {
+    call.countOffloaded(held.workNanos());
+    if (held.deliver(call)) {
+      return null;
+    }
+    start = held.start;
+    return held.needsBuild() ? held.awaitingBuild(call) : begin(false);
   }
 
   /** Replies and returns null, or returns the work that the command must wait for. */

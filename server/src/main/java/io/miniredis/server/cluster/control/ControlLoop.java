@@ -130,7 +130,7 @@ public final class ControlLoop implements Executor, Ticker, AutoCloseable {
       return call.offloaded();
     }
     CompletableFuture<T> result = submit(operation);
-    return call.offload(() -> Futures.await(result), task -> Futures.afterEnd(result, task), null);
+    throw call.suspend(() -> Futures.await(result), task -> Futures.afterEnd(result, task), null);
   }
 
   /**

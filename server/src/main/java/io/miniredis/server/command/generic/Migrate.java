@@ -120,8 +120,8 @@ final class Migrate implements Command {
     KeyMigration.Outcome outcome = cluster.hasLog() ? migration.run() : offload(call, migration);
     List<DumpedKey> changed = options.copy || cluster.hasLog() ? List.of() : changed(call, outcome);
     if (!changed.isEmpty() && outcome.broken() == null && outcome.rounds() < MAX_ROUNDS) {
-      KeyMigration again = migration(call, options, database, timeout, changed, outcome);
-      outcome = offload(call, again);
+      // Does not return: the command runs again after this round too.
+      offload(call, migration(call, options, database, timeout, changed, outcome));
     }
     if (!options.copy) {
       remove(call, outcome, changed);

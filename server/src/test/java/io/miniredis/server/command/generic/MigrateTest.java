@@ -2,6 +2,7 @@ package io.miniredis.server.command.generic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
@@ -104,6 +105,19 @@ class MigrateTest {
       assertThat(client.read()).isEqualTo("+OK");
       assertThat(client.send("EXISTS", "k")).isEqualTo(":0");
     }
+  }
+
+  /** The keys are compared when the command runs again, so it must do that after every round. */
+  @Test
+  void runsAgainEvenIfTheRoundIsOverAtOnce() {
+    LocalEngine engine = LocalEngine.withInstantBackground();
+    LocalEngine.Client client = engine.client();
+    client.send("SET k v");
+    String migrate = "MIGRATE 127.0.0.1 " + other.port() + " k 0 60000 AUTH secret";
+    assertThat(client.send(migrate)).isEqualTo(LocalEngine.Client.HELD);
+    assertThat(client.send(migrate)).isEqualTo("+OK");
+    engine.advance(Duration.ofSeconds(10)); // closes the cached connection
+    engine.close();
   }
 
   @Test
