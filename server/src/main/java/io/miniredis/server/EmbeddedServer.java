@@ -34,13 +34,13 @@ import io.miniredis.server.shutdown.ShutdownSequence;
 import io.miniredis.server.tls.SelfSignedCertificate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +55,7 @@ final class EmbeddedServer implements MiniRedis {
   private final NetworkServer network;
   private final Persistence persistence;
   private final ShutdownSequence shutdownSequence;
+  private final AdjustableClock time;
   private final ServerClock clock;
   private final FaultTracker faultTracker;
   private final ServerReset serverReset;
@@ -64,6 +65,8 @@ final class EmbeddedServer implements MiniRedis {
   private final @Nullable ReplicationLag lag;
   private volatile boolean ready;
   private volatile @Nullable ServerSnapshot baseline;
+  private long outages; // how many have ended; guarded by this
+  private Data afterOutage = Data.KEEP; // guarded by this
 
   EmbeddedServer(Builder builder, @Nullable EmbeddedCluster cluster) {
     Config config = builder.config();
@@ -87,8 +90,7 @@ final class EmbeddedServer implements MiniRedis {
     onFailure = builder.onFailure;
     HeapLimits heap =
         cluster == null ? builder.heapLimits : builder.heapLimits.dividedBy(cluster.size);
-    AdjustableClock time =
-        cluster == null ? new AdjustableClock(builder.environment.clock()) : cluster.time;
+    time = cluster == null ? new AdjustableClock(builder.environment.clock()) : cluster.time;
     engine =
         new Engine(
             config,
@@ -97,7 +99,7 @@ final class EmbeddedServer implements MiniRedis {
             loops > 0 ? loops : heap.eventLoops(Runtime.getRuntime().availableProcessors()),
             config.integer(Settings.DATABASES),
             heap,
-            new Control());
+            new Control(cluster == null));
     if (!config.get(Settings.EMULATED_VERSION).isEmpty()) {
       engine.version().emulate(new EmulatedVersion(config, engine.commands()));
     }
@@ -162,6 +164,7 @@ final class EmbeddedServer implements MiniRedis {
         lag.catchUp();
       }
       ready = true;
+      network.accept();
     } catch (IOException e) {
       shutdownSequence.close();
       throw new UncheckedIOException(FileErrors.describe(e), e);
@@ -209,14 +212,14 @@ final class EmbeddedServer implements MiniRedis {
     } else {
       persistence.stayInMemory();
     }
-    Runnable accept = network.delayAccepting();
+    network.delayAccepting();
     network.listen(builder.freePort, builder.freeTlsPort);
     builder.onListening.accept(this);
     startConsole(builder.freeConsolePort, new CountDownLatch(0));
     if (keepsData) {
+      network.acceptSoon();
       persistence.start();
     }
-    accept.run();
   }
 
   /** Starts the HTTP endpoint if it is on. No class of it is loaded otherwise. */
@@ -385,6 +388,33 @@ final class EmbeddedServer implements MiniRedis {
     }
   }
 
+  /** Begins an outage that ends by itself, after a real time. */
+  synchronized void takeDownFor(long millis, Data data) {
+    takeDown();
+    afterOutage = data;
+    long outage = outages;
+    network.schedule(() -> engine.scheduler().background().execute(() -> end(outage)), millis);
+  }
+
+  private synchronized void end(long outage) {
+    try {
+      if (outage == outages) {
+        endOutage();
+      }
+    } catch (UncheckedIOException e) {
+      LoggerFactory.getLogger(MiniRedis.class).error("The outage cannot end: {}", e.getMessage());
+    }
+  }
+
+  /** Ends an outage as its start has asked for; returns whether there was one. */
+  synchronized boolean endOutage() {
+    boolean wasDown = isDown();
+    if (wasDown) {
+      bringUp(afterOutage);
+    }
+    return wasDown;
+  }
+
   @Override
   public synchronized void bringUp(Data data) {
     Objects.requireNonNull(data, "data");
@@ -399,6 +429,8 @@ final class EmbeddedServer implements MiniRedis {
             engine.pausedCommands().end();
             serverReset.restart(data);
           });
+      outages++;
+      afterOutage = Data.KEEP;
     } catch (IOException e) {
       throw new UncheckedIOException(FileErrors.describe(e), e);
     }
@@ -455,7 +487,11 @@ final class EmbeddedServer implements MiniRedis {
 
   @Override
   public Faults faults() {
-    return network.faults().faults(faultTracker, shutdownSequence::hasEnded);
+    return faults(faultTracker);
+  }
+
+  Faults faults(FaultTracker tracker) {
+    return network.faults().faults(tracker, shutdownSequence::hasEnded);
   }
 
   @Override
@@ -521,30 +557,28 @@ final class EmbeddedServer implements MiniRedis {
   }
 
   /** The engine's access to the whole server. */
-  private final class Control implements ServerControl, TestControls {
+  private final class Control implements ServerControl {
+    private final boolean hasOwnClock;
+    private final AtomicReference<@Nullable TestControls> controls = new AtomicReference<>();
+
+    Control(boolean hasOwnClock) {
+      this.hasOwnClock = hasOwnClock;
+    }
+
     @Override
     public TestControls testControls() {
-      return this;
-    }
-
-    @Override
-    public void advanceClock(Duration duration) {
-      clock.advance(duration);
-    }
-
-    @Override
-    public void freezeClock(boolean frozen) {
-      if (frozen) {
-        clock.freeze();
-      } else {
-        clock.unfreeze();
+      if (!ready) {
+        throw new IllegalStateException("the server is still starting");
       }
+      if (controls.get() == null) {
+        controls.compareAndSet(null, new ServerTestControls(EmbeddedServer.this, hasOwnClock));
+      }
+      return Objects.requireNonNull(controls.get());
     }
 
-    /** No check covers the faults of TEST.FAULT, so nothing keeps them once they are deleted. */
     @Override
-    public Faults faults() {
-      return network.faults().faults(new FaultTracker(), shutdownSequence::hasEnded);
+    public AdjustableClock adjustableClock() {
+      return time;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.miniredis.server.engine.host.ClockAdvancer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 
 /**
  * The clock of one server. It follows real time, or the clock that the server was built with, until
@@ -82,6 +83,25 @@ public final class ServerClock implements InstantSource {
    */
   public void advanceTo(Instant moment) {
     advance(Duration.between(instant(), moment));
+  }
+
+  /**
+   * Sets the server's time. A later moment is reached as by {@link #advanceTo}. An earlier one acts
+   * like setting a machine's clock back: keys keep their expiry times and so live longer, while
+   * timeouts, leases and delays keep their remaining time. Nothing that has happened is undone.
+   *
+   * @throws IllegalArgumentException if it is before 1970, or more than 100 years ahead
+   */
+  public void set(Instant moment) {
+    if (moment.isBefore(Instant.EPOCH)) {
+      throw new IllegalArgumentException("time cannot be set before 1970, was " + moment);
+    }
+    Duration ahead = Duration.between(instant(), moment);
+    if (ahead.isNegative()) {
+      clockAdvancer.setBackTo(ChronoUnit.MICROS.between(Instant.EPOCH, moment));
+    } else {
+      advance(ahead);
+    }
   }
 
   /** Stops the clock: nothing falls due any more. */

@@ -24,6 +24,12 @@ public final class StandaloneAccess {
     return builder;
   }
 
+  /** The settings of a builder, which its one server will then use and change. */
+  public static Config config(MiniRedis.Builder builder) {
+    builder.ownConfig = false;
+    return builder.settings;
+  }
+
   /**
    * Shuts the server down as a signal does.
    *

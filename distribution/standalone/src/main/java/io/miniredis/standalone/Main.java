@@ -54,6 +54,10 @@ public final class Main {
     }
     try {
       runBackupProgram(List.of(args));
+      if (args.length > 0 && args[0].equals("test-server")) {
+        TestServerProcess.serve(List.of(args).subList(1, args.length));
+        return;
+      }
       if (Daemon.isThisProcess()) {
         ServerProcess.serve(Daemon.receiveConfig(), Supervisor.NONE);
         return;

@@ -87,6 +87,7 @@ public record CommandLine(
   public static String help() {
     return """
     Usage: mini-redis [redis.conf] [-] [--setting value ...]
+           mini-redis test-server [--setting value ...]
            mini-redis restore BACKUP [--replace] [--data-only] [redis.conf] [--setting value ...]
            mini-redis check-backup BACKUP ...
            mini-redis check-rdb FILE
@@ -97,6 +98,8 @@ public record CommandLine(
       -                  read more settings from the standard input
       MINI_REDIS_SETTING=value  an environment variable for any setting; it overrides the file
       --setting value    any setting of a configuration file; it overrides the file
+      test-server        a server for tests, with the TEST.* commands and no files, on a free port. It prints
+                         its URI when it is ready, exits with its parent, and reads no MINI_REDIS_SETTING
       restore BACKUP     puts a backup into the dir of a stopped server; give it that server's settings.
                          BACKUP may be a backup-dir (its newest one), or a member's directory raft.
                          --replace moves existing data aside; --data-only leaves users and settings out

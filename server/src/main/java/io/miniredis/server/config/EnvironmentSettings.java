@@ -33,7 +33,7 @@ public final class EnvironmentSettings {
   private static final String PREFIX = "MINI_REDIS_";
   private static final String DEFAULT = PREFIX + "DEFAULT_";
   private static final String FILE = "_FILE";
-  private static final Set<String> OTHERS = Set.of("JAVA_OPTS", "NAME");
+  private static final Set<String> OTHERS = Set.of("EXECUTABLE", "JAVA_OPTS", "NAME");
   private static final String KUBERNETES_SERVICE =
       "(.*_)?(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT_\\d+_(TCP|UDP|SCTP)(_.*)?)";
 

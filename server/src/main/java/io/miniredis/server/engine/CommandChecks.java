@@ -196,8 +196,8 @@ public final class CommandChecks {
    * loops or the disk can handle them. Returns false if the command may run.
    */
   boolean isHeldBack(Session session, CommandTable.Row row, Call call) {
-    if (session.feed() != null) {
-      return false; // the acknowledgements of a replica
+    if (session.feed() != null || row.spec.isTestCommand()) {
+      return false; // the acknowledgements of a replica; the commands that end a pause or an outage
     }
 
     return (gate != null && gate.holds(session))

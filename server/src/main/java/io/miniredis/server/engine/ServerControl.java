@@ -1,6 +1,8 @@
 package io.miniredis.server.engine;
 
+import io.miniredis.server.engine.clock.AdjustableClock;
 import java.util.Collection;
+import org.jspecify.annotations.Nullable;
 
 /** The server around the engine: commands report its ports and shut it down. */
 public interface ServerControl {
@@ -48,7 +50,12 @@ public interface ServerControl {
   /** Starts a shutdown after a fatal error. A server process then exits with a failure status. */
   void fail();
 
-  /** The clock and the faults, which an engine without a network lacks. */
+  /** The clock that tests move; null for an engine without one. */
+  default @Nullable AdjustableClock adjustableClock() {
+    return null;
+  }
+
+  /** The controls for tests, which an engine without a network lacks. */
   default TestControls testControls() {
     throw new IllegalStateException("this engine has no network");
   }

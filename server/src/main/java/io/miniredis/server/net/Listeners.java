@@ -68,6 +68,7 @@ final class Listeners {
       throw new ConfigException(
           "port and tls-port are both " + wanted + ": give each its own, or set one of them to 0");
     }
+    openUnixSocket(); // first: tools wait for the port, and then use the socket
     if (wanted != 0 || freePort) {
       port = listenFirst(plain, wanted);
       config.put(Settings.PORT, port); // the free port becomes the setting
@@ -76,7 +77,6 @@ final class Listeners {
       tlsPort = listenFirst(secure, wantedTls);
       config.put(Settings.TLS_PORT, tlsPort);
     }
-    openUnixSocket();
     config.onChange(Settings.PORT, this::movePort);
     config.onChange(Settings.TLS_PORT, this::moveTlsPort);
     config.onChange(Settings.BIND, this::bind);
@@ -199,9 +199,9 @@ final class Listeners {
    */
   void reopen() throws IOException {
     try {
+      openUnixSocket();
       plain.listen(names(port), port);
       secure.listen(names(tlsPort), tlsPort);
-      openUnixSocket();
     } catch (IOException e) {
       close();
       throw e;

@@ -317,16 +317,26 @@ public final class NetworkServer implements AutoCloseable {
   }
 
   /**
-   * Leaves new connections in the kernel's backlog until the returned action runs, for half a
-   * second at most. So a short load at the start causes no LOADING error, as in Redis. Call it
-   * before {@link #listen}.
+   * Leaves new connections in the kernel's backlog until {@link #accept}, so that no client has a
+   * reply before all listeners are open. Call it before {@link #listen}.
    */
-  public Runnable delayAccepting() {
-    CompletableFuture<@Nullable Void> delay = new CompletableFuture<>();
-    acceptDelay = delay;
-    Runnable end = () -> delay.complete(null);
-    NettyLoop.of(engine.scheduler(), loops.first()).schedule(end, ACCEPT_DELAY_MILLIS);
-    return end;
+  public void delayAccepting() {
+    acceptDelay = new CompletableFuture<>();
+  }
+
+  /** Ends the {@linkplain #delayAccepting delay}, if there is one. */
+  public void accept() {
+    acceptDelay.complete(null);
+  }
+
+  /** Ends the delay in half a second, so that a short load causes no LOADING error, as in Redis. */
+  public void acceptSoon() {
+    schedule(this::accept, ACCEPT_DELAY_MILLIS);
+  }
+
+  /** Runs a task on the first event loop after a real time, unless the server has ended by then. */
+  public void schedule(Runnable task, long millis) {
+    NettyLoop.of(engine.scheduler(), loops.first()).schedule(task, millis);
   }
 
   private void pauseWhileDelayed(Channel listener) {

@@ -48,6 +48,11 @@ public final class ServerLoggerFactory implements LossyLog, ILoggerFactory {
     config.follow(Settings.LOGLEVEL, to -> level = to);
   }
 
+  /** Writes to the standard error, for a process whose standard output is read by a program. */
+  public void useStandardError() {
+    writer.output(new LogSink.Stream(new FileOutputStream(FileDescriptor.err)));
+  }
+
   /** Discards all further lines, without counting them as lost. */
   public void discard() {
     writer.output(bytes -> {});

@@ -3,6 +3,7 @@ package io.miniredis.server.command.server;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.clock.AdjustableClock;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.stats.MiniRedisVersion;
 import io.miniredis.server.engine.stats.ServerIdentity;
@@ -24,7 +25,7 @@ final class InfoServer {
     Config config = engine.config();
     long now = engine.clock().millis();
     ServerIdentity identity = engine.identity();
-    long uptime = (now - identity.startedMillis()) / 1000;
+    long uptime = Math.max(0, now - identity.startedMillis()) / 1000;
     int port = engine.serverControl().port();
     int tlsPort = engine.serverControl().tlsPort();
     Path file = config.file();
@@ -56,6 +57,11 @@ final class InfoServer {
         .put("config_file", file == null ? "" : file.toAbsolutePath().toString())
         .put("io_threads_active", engine.dispatchers().size() > 1 ? 1 : 0)
         .put("event_loops", engine.dispatchers().size());
+    AdjustableClock clock = engine.serverControl().adjustableClock();
+    String deviation = clock == null ? null : clock.deviation();
+    if (clock != null && deviation != null) {
+      text.put("test_clock", deviation).put("test_clock_offset_ms", clock.offsetMillis());
+    }
     long shutdownInMillis = engine.serverControl().shutdownInMillis();
     if (shutdownInMillis >= 0) {
       text.put("shutdown_in_milliseconds", shutdownInMillis);

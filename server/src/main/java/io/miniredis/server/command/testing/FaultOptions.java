@@ -2,10 +2,12 @@ package io.miniredis.server.command.testing;
 
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.faults.ConnectScope;
 import io.miniredis.server.faults.Fault;
 import io.miniredis.server.faults.FaultScope;
 import io.miniredis.server.faults.Faults;
 import java.time.Duration;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +35,14 @@ final class FaultOptions {
   /** Reads the arguments of TEST.FAULT REFUSE. */
   static Function<Faults, Fault> ofConnections(OptionReader args) {
     long count = count(args, "REFUSE");
-    return faults -> faults.onConnect().times(count).refuse();
+    UnaryOperator<ConnectScope> chance =
+        args.accept("PROBABILITY")
+            ? probability(args, ConnectScope::probability, ConnectScope::probability)
+            : scope -> scope;
+    if (args.hasNext()) {
+      throw CommandError.SYNTAX;
+    }
+    return faults -> chance.apply(faults.onConnect().times(count)).refuse();
   }
 
   /** Reads the arguments of TEST.FAULT ADD. The options may come before or after the action. */
@@ -79,16 +88,23 @@ final class FaultOptions {
       long skipped = count(args, "AFTER");
       return scope -> scope.after(skipped);
     }
-    return args.accept("PROBABILITY") ? probability(args) : null;
+    return args.accept("PROBABILITY")
+        ? probability(args, FaultScope::probability, FaultScope::probability)
+        : null;
   }
 
-  private static UnaryOperator<FaultScope> probability(OptionReader args) {
+  private interface Seeded<S> {
+    S apply(S scope, double chance, long seed);
+  }
+
+  private static <S> UnaryOperator<S> probability(
+      OptionReader args, BiFunction<S, Double, S> random, Seeded<S> seeded) {
     double chance = args.number("PROBABILITY");
     if (!args.accept("SEED")) {
-      return scope -> scope.probability(chance);
+      return scope -> random.apply(scope, chance);
     }
     long seed = args.integer("SEED", Long.MIN_VALUE, Long.MAX_VALUE);
-    return scope -> scope.probability(chance, seed);
+    return scope -> seeded.apply(scope, chance, seed);
   }
 
   private static Function<FaultScope, Fault> action(OptionReader args) {

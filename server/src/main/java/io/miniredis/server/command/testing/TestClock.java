@@ -1,10 +1,12 @@
 package io.miniredis.server.command.testing;
 
-import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.TestControls;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.spec.CommandSpec;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.function.Consumer;
 
 /** The subcommands of TEST.CLOCK. Each checks {@code enable-test-commands} first. */
 final class TestClock {
@@ -24,11 +26,29 @@ final class TestClock {
   void advance(Call call) {
     access.require(call);
     Duration duration = Duration.ofMillis(call.longArg(2));
+    move(call, controls -> controls.advanceClock(duration));
+  }
+
+  static final CommandSpec TEST_CLOCK_SET =
+      TestAccess.spec("TEST.CLOCK SET", 3, "unix-time-milliseconds")
+          .docs(
+              "1.0.0",
+              "O(N) for N events that fall due",
+              "Sets the server's clock to a time in the future or the past.");
+
+  /** Replies as ADVANCE does. */
+  void set(Call call) {
+    access.require(call);
+    Instant moment = Instant.ofEpochMilli(call.longArg(2));
+    move(call, controls -> controls.setClock(moment));
+  }
+
+  private void move(Call call, Consumer<TestControls> move) {
     long now =
         access.offload(
             call,
             controls -> {
-              controls.advanceClock(duration);
+              move.accept(controls);
               return clock.millis();
             });
     call.reply().integer(now);
@@ -52,12 +72,6 @@ final class TestClock {
 
   private void setFrozen(Call call, boolean frozen) {
     access.require(call);
-    access.offload(
-        call,
-        controls -> {
-          controls.freezeClock(frozen);
-          return frozen;
-        });
-    call.reply().simple(SharedReplies.OK);
+    access.run(call, controls -> controls.freezeClock(frozen));
   }
 }

@@ -1,8 +1,8 @@
 package io.miniredis.server.command.testing;
 
-import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.command.shared.ReplyMap;
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.faults.Fault;
@@ -39,7 +39,7 @@ final class TestFault {
   }
 
   static final CommandSpec TEST_FAULT_REFUSE =
-      TestAccess.spec("TEST.FAULT REFUSE", 3, "count")
+      TestAccess.spec("TEST.FAULT REFUSE", -3, "count [PROBABILITY chance [SEED seed]]")
           .docs("1.0.0", "O(N) for N clients", "Resets the next connections.");
 
   /** Replies with the id of the new fault. The count keeps a later client from being locked out. */
@@ -55,6 +55,7 @@ final class TestFault {
   }
 
   private long remember(Fault fault) {
+    byId.values().removeIf(Fault::isClosed);
     long id = lastId.incrementAndGet();
     byId.put(id, fault);
     return id;
@@ -106,12 +107,22 @@ final class TestFault {
 
   void clear(Call call) {
     access.require(call);
-    access.offload(
-        call,
-        controls -> {
-          controls.faults().clear();
-          return byId.values().removeIf(Fault::isClosed);
-        });
-    call.reply().simple(SharedReplies.OK);
+    access.run(call, controls -> controls.faults().clear());
+  }
+
+  static final CommandSpec TEST_FAULT_CUT =
+      TestAccess.spec("TEST.FAULT CUT", -2, "[CLIENT pattern]")
+          .docs("1.0.0", "O(N) for N clients", "Closes the connections of the other clients.");
+
+  /** Replies with their number, or with an error if there is none. */
+  void cut(Call call) {
+    access.require(call);
+    OptionReader options = call.options(2);
+    String pattern = options.accept("CLIENT") ? options.text("CLIENT") : "*";
+    if (options.hasNext()) {
+      throw CommandError.SYNTAX;
+    }
+    int cut = access.offload(call, controls -> controls.faults().cutConnections(pattern));
+    call.reply().integer(cut);
   }
 }

@@ -20,6 +20,8 @@ public final class TestingCommands {
     TestAccess access = new TestAccess(engine.config(), engine.serverControl());
     TestClock clock = new TestClock(access, engine.clock());
     TestFault fault = new TestFault(access);
+    TestJournal journal = new TestJournal(access);
+    TestState state = new TestState(access);
     return List.of(
         container(
             CommandGroup.SERVER,
@@ -29,6 +31,7 @@ public final class TestingCommands {
             command(TestClock.TEST_CLOCK_ADVANCE, clock::advance),
             command(TestClock.TEST_CLOCK_FREEZE, clock::freeze),
             help(CommandSpec.server("TEST.CLOCK HELP", 2, ""), "1.0.0"),
+            command(TestClock.TEST_CLOCK_SET, clock::set),
             command(TestClock.TEST_CLOCK_UNFREEZE, clock::unfreeze)),
         container(
             CommandGroup.SERVER,
@@ -37,9 +40,41 @@ public final class TestingCommands {
             "Commands that inject faults, for tests.",
             command(TestFault.TEST_FAULT_ADD, fault::add),
             command(TestFault.TEST_FAULT_CLEAR, fault::clear),
+            command(TestFault.TEST_FAULT_CUT, fault::cut),
             command(TestFault.TEST_FAULT_DEL, fault::delete),
             help(CommandSpec.server("TEST.FAULT HELP", 2, ""), "1.0.0"),
             command(TestFault.TEST_FAULT_LIST, fault::list),
-            command(TestFault.TEST_FAULT_REFUSE, fault::refuse)));
+            command(TestFault.TEST_FAULT_REFUSE, fault::refuse)),
+        container(
+            CommandGroup.SERVER,
+            "TEST.JOURNAL",
+            "1.0.0",
+            "Commands that verify what clients have sent, for tests.",
+            command(TestJournal.TEST_JOURNAL_ASSERTCOUNT, journal::assertCount),
+            command(TestJournal.TEST_JOURNAL_ASSERTORDER, journal::assertOrder),
+            command(TestJournal.TEST_JOURNAL_CLEAR, journal::clear),
+            command(TestJournal.TEST_JOURNAL_DROPPED, journal::dropped),
+            help(CommandSpec.server("TEST.JOURNAL HELP", 2, ""), "1.0.0"),
+            command(TestJournal.TEST_JOURNAL_LIST, journal::list)),
+        container(
+            CommandGroup.SERVER,
+            "TEST.OUTAGE",
+            "1.0.0",
+            "Commands that simulate an outage, for tests.",
+            help(CommandSpec.server("TEST.OUTAGE HELP", 2, ""), "1.0.0"),
+            command(TestState.TEST_OUTAGE_START, state::startOutage),
+            command(TestState.TEST_OUTAGE_STOP, state::stopOutage)),
+        command(TestState.TEST_REPORT, state::report),
+        command(TestState.TEST_RESET, state::reset),
+        container(
+            CommandGroup.SERVER,
+            "TEST.SNAPSHOT",
+            "1.0.0",
+            "Commands that capture and restore the server's state, for tests.",
+            command(TestState.TEST_SNAPSHOT_BASELINE, state::baseline),
+            command(TestState.TEST_SNAPSHOT_DEL, state::delete),
+            help(CommandSpec.server("TEST.SNAPSHOT HELP", 2, ""), "1.0.0"),
+            command(TestState.TEST_SNAPSHOT_RESTORE, state::restore),
+            command(TestState.TEST_SNAPSHOT_SAVE, state::save)));
   }
 }

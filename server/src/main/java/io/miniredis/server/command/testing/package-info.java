@@ -1,4 +1,4 @@
-/** The test clock and the faults as commands, for tests in other languages. */
+/** The Java API for tests as commands, for tests in other languages. */
 @NullMarked
 package io.miniredis.server.command.testing;
 

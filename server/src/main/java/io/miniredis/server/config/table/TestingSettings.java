@@ -16,7 +16,7 @@ public interface TestingSettings {
   Setting<Boolean> TLS_SELF_SIGNED =
       TESTING.bool("tls-self-signed", false).with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
-  /** Maximum commands in the journal of an embedded server; 0 disables it. */
+  /** Maximum commands in the journal; 0 disables it. */
   Setting<Integer> JOURNAL_MAX_LEN =
       TESTING.count("journal-max-len", 0).with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
@@ -44,7 +44,7 @@ public interface TestingSettings {
           .text("random-seed", "", "an integer", SettingValidators::seed)
           .with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
-  /** Clients that may use TEST.CLOCK and TEST.FAULT. */
+  /** Clients that may use the TEST.* commands. */
   Setting<ProtectedActionPolicy> ENABLE_TEST_COMMANDS =
       TESTING
           .oneOf("enable-test-commands", ProtectedActionPolicy.NO)

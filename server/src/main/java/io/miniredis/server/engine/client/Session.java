@@ -59,6 +59,7 @@ public final class Session implements Subscriber {
   private volatile @Nullable HoldReason holdReason;
   private volatile long pauseTicket;
   private @Nullable OffloadedTask<?> slowWork;
+  private volatile boolean controlling;
   private volatile @Nullable BlockingState waiter;
   private @Nullable Transaction transaction; // made with the first WATCH or MULTI
   private @Nullable Subscriptions subscriptions;
@@ -510,7 +511,20 @@ public final class Session implements Subscriber {
   /** Holds its command for this work; null when the command has taken the result. */
   public void slowWork(@Nullable OffloadedTask<?> slowWork) {
     this.slowWork = slowWork;
+    if (slowWork == null) {
+      controlling = false;
+    }
     holdReason = slowWork == null ? null : HoldReason.OFFLOADED_WORK;
+  }
+
+  /** Marks the slow work that it is about to begin as that of a TEST.* command. */
+  public void beginControlling() {
+    controlling = true;
+  }
+
+  /** Whether it waits for a TEST.* command, which must not end its own connection. */
+  public boolean isControlling() {
+    return controlling;
   }
 
   /** Cancels the slow work of a command whose client has left, or that was refused afterwards. */

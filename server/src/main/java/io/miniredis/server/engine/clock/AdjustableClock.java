@@ -1,10 +1,11 @@
 package io.miniredis.server.engine.clock;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A clock that can be stopped and moved forward. Until then it shows the time of its source. Any
- * thread may read it; one at a time may adjust it.
+ * A clock that can be stopped and moved. Until then it shows the time of its source. Any thread may
+ * read it; one at a time may adjust it.
  */
 public final class AdjustableClock implements Clock {
   private static final long MICROS_PER_MILLI = 1000;
@@ -81,6 +82,31 @@ public final class AdjustableClock implements Clock {
   public void move(long nanos) {
     Shift s = shift;
     shift = (s == null ? new Shift(false, 0, 0, 0) : s).plus(nanos);
+  }
+
+  /** Sets the time of day back by the given microseconds; {@link #nanos} goes on. */
+  public void setBack(long micros) {
+    move(0);
+    Shift s = Objects.requireNonNull(shift);
+    shift = new Shift(s.stopped, s.nanos, s.micros - micros, s.rest);
+  }
+
+  /**
+   * How it differs from real time: {@code frozen}, {@code shifted}, or {@code external} if it
+   * follows the clock of an application. Null if it does not.
+   */
+  public @Nullable String deviation() {
+    Shift s = shift;
+    if (s != null) {
+      return s.stopped ? "frozen" : "shifted";
+    }
+    return source instanceof InstantSourceClock ? "external" : null;
+  }
+
+  /** The milliseconds by which it is ahead of its source. */
+  public long offsetMillis() {
+    Shift s = shift;
+    return s == null ? 0 : (s.stopped ? s.micros - source.micros() : s.micros) / MICROS_PER_MILLI;
   }
 
   /** Returns to the time of the source, which may be earlier. */

@@ -100,6 +100,17 @@ public final class ClockAdvancer {
     }
   }
 
+  /** Sets the time of day back to the given microseconds since the epoch. Timers are unaffected. */
+  public void setBackTo(long micros) {
+    one.lock();
+    try {
+      settle.run();
+      clock.setBack(clock.micros() - micros);
+    } finally {
+      one.unlock();
+    }
+  }
+
   /** Returns to the real time, as if the clock had never been stopped or moved. */
   public void restore() {
     one.lock();

@@ -41,14 +41,14 @@ public final class EngineReset {
 
   /** Closes every connection, and waits until all are closed. */
   public void closeAll() throws InterruptedException {
-    close(List.copyOf(engine.sessionRegistry().all()));
+    close(clients());
     engine.pausedCommands().end();
   }
 
   /** Closes the connections that have commands which did not run yet. */
   public void closeLaggingClients() throws InterruptedException {
     List<Session> lagging = new ArrayList<>();
-    for (Session session : engine.sessionRegistry().all()) {
+    for (Session session : clients()) {
       boolean waits = session.waiter() != null;
       if (waits ? session.clientConnection().inputBytes() > 0 : session.held()) {
         lagging.add(session);
@@ -56,6 +56,13 @@ public final class EngineReset {
     }
     close(lagging);
     engine.pausedCommands().end();
+  }
+
+  /** All sessions but the one that has asked for the reset. */
+  private List<Session> clients() {
+    List<Session> clients = new ArrayList<>(engine.sessionRegistry().all());
+    clients.removeIf(Session::isControlling);
+    return clients;
   }
 
   private void close(List<Session> sessions) throws InterruptedException {
@@ -162,7 +169,7 @@ public final class EngineReset {
    */
   public void renewSessions(boolean fresh) throws InterruptedException {
     Consumer<Session> work = fresh ? this::renew : this::leaveTransaction;
-    List<Session> sessions = List.copyOf(engine.sessionRegistry().all());
+    List<Session> sessions = clients();
     CountDownLatch done = new CountDownLatch(sessions.size());
     for (Session session : sessions) {
       try {

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A command is recorded once, when it arrives. Its reply is added before the client can read it:
  * at once, when a blocked or held command ends, or when EXEC runs a queued one. The server's own
- * commands, and the acknowledgements of replicas, are not recorded. Without a journal, each method
- * returns at once.
+ * commands, TEST.* and the acknowledgements of replicas, are not recorded. Without a journal, each
+ * method returns at once.
  *
  * <p>The handshake of a connection is marked: the commands that set it up before its first other
  * command, unless they fail, and the probes that client libraries send regardless of the reply.
@@ -100,6 +100,9 @@ public final class JournalRecorder {
       return;
     }
     CommandSpec spec = specs.apply(args);
+    if (spec != null && spec.isTestCommand()) {
+      return;
+    }
     boolean queueing = session.isInTransaction() && (spec == null || !spec.neverQueued);
     if (!session.isInTransaction()) {
       client.queued.clear();

@@ -77,7 +77,7 @@ public final class CommandSpec {
   private final Channels channels;
   private final Secrets secrets;
   private final boolean secretReply;
-  private final boolean exemptFromFaults;
+  private final boolean testCommand;
   private final boolean perConnection;
   private final boolean handshake;
 
@@ -169,7 +169,7 @@ public final class CommandSpec {
     channels = b.channels;
     secrets = b.secrets;
     secretReply = b.secretReply;
-    exemptFromFaults = b.exemptFromFaults;
+    testCommand = b.testCommand;
     perConnection = b.perConnection;
     handshake = b.handshake;
     remembersKeys =
@@ -417,9 +417,9 @@ public final class CommandSpec {
     return secretReply;
   }
 
-  /** Whether injected faults spare it. */
-  public boolean isExemptFromFaults() {
-    return exemptFromFaults;
+  /** Whether it is one of TEST.*, which faults, pauses and the journal spare. */
+  public boolean isTestCommand() {
+    return testCommand;
   }
 
   /** Whether it only sets or reads the state of its own connection. */
@@ -499,7 +499,7 @@ public final class CommandSpec {
     private Channels channels = Channels.NONE;
     private boolean runsScripts;
     private boolean secretReply;
-    private boolean exemptFromFaults;
+    private boolean testCommand;
     private boolean perConnection;
     private boolean handshake;
     private Secrets secrets = (index, args) -> false;
@@ -726,9 +726,9 @@ public final class CommandSpec {
       return perConnection();
     }
 
-    /** Meets no injected fault, so that a test can always end one. */
-    public Builder exemptFromFaults() {
-      exemptFromFaults = true;
+    /** Meets no fault or pause, so that a test can always end one, and is not in the journal. */
+    public Builder testCommand() {
+      testCommand = true;
       return this;
     }
 

@@ -30,7 +30,7 @@ record FaultContext(Session session, CommandTable.Row row, Call call) {
     call.show(decoder.buffer(), offsets, lengths, 0, decoder.argc());
     CommandTable.Row row = engine.commands().find(call);
     if (row == null
-        || row.spec().isExemptFromFaults()
+        || row.spec().isTestCommand()
         || !row.spec().acceptsCount(call.argc())
         || (!session.authenticated()
             && engine.users().needPassword()

@@ -52,7 +52,7 @@ final class ServerFaults implements Faults {
       }
       CommandTable subcommands = row.subcommands();
       Collection<CommandTable.Row> named = subcommands == null ? List.of(row) : subcommands.rows();
-      if (named.stream().anyMatch(each -> each.spec().isExemptFromFaults())) {
+      if (named.stream().anyMatch(each -> each.spec().isTestCommand())) {
         throw new IllegalArgumentException("faults never apply to the command '" + name + "'");
       }
       rows.add(row);
@@ -83,7 +83,7 @@ final class ServerFaults implements Faults {
   public int cutConnections(String clientPattern) {
     int cut = 0;
     for (Session session : sessionRegistry.all()) {
-      if (FaultContext.matches(clientPattern, session.name())) {
+      if (!session.isControlling() && FaultContext.matches(clientPattern, session.name())) {
         sessionRegistry.kill(session);
         cut++;
       }

@@ -1,0 +1,102 @@
+package io.miniredis.standalone;
+
+import io.miniredis.server.Journal;
+import io.miniredis.server.MiniRedis;
+import io.miniredis.server.StandaloneAccess;
+import io.miniredis.server.config.CommandLine;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.ConfigDirective;
+import io.miniredis.server.settings.ConfigException;
+import io.miniredis.standalone.logging.ServerLoggerFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.LoggerFactory;
+
+/**
+ * {@code mini-redis test-server}: the server of {@link MiniRedis#start()} as a process, for tests
+ * in other languages. It prints its URI when it is ready, and exits with its parent.
+ *
+ * <p>It reads no {@code MINI_REDIS_*} variables: they describe the developer's own server, whose
+ * files a reset would empty.
+ */
+final class TestServerProcess {
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private TestServerProcess() {}
+
+  /** Runs the server until the process ends. */
+  static void serve(List<String> args) {
+    Optional<ProcessHandle> parent = parent();
+    CommandLine line = CommandLine.parse(args);
+    if (line.action() != CommandLine.Action.SERVE) {
+      System.out.print(CommandLine.help());
+      return;
+    }
+    if (line.file() != null || line.standardInput()) {
+      throw new ConfigException("test-server takes only --setting value, see --help");
+    }
+    MiniRedis.Builder builder =
+        MiniRedis.builder()
+            .wholeHeap()
+            .config("enable-test-commands", "yes")
+            .journal(Journal.DEFAULT_LENGTH)
+            .onShutdown(() -> exit(0))
+            .onFailure(() -> exit(1));
+    List<ConfigDirective> logging =
+        new ArrayList<>(List.of(new ConfigDirective("", "loglevel", List.of("warning"))));
+    for (ConfigDirective option : line.options()) {
+      if (option.name().startsWith("log")) { // the builder leaves the log to its program
+        logging.add(option);
+      } else if (option.name().equals("port") && option.args().equals(List.of("0"))) {
+        builder.port(0);
+      } else {
+        builder.config(option.name(), option.args().toArray(String[]::new));
+      }
+    }
+    Config config = StandaloneAccess.config(builder);
+    List<String> warnings = config.embeddedWarnings();
+    config.load(logging);
+    if (LoggerFactory.getILoggerFactory() instanceof ServerLoggerFactory logs) {
+      logs.useStandardError();
+      logs.configure(config);
+    }
+    warnings.forEach(LoggerFactory.getLogger(TestServerProcess.class)::warn);
+    MiniRedis server = builder.start();
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server), "shutdown"));
+    System.out.println(server.uri());
+    // A parent that has exited before the JVM began shows as a closed pipe.
+    while (!System.out.checkError() && parent.equals(parent())) {
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+    stop(server);
+  }
+
+  /** The process that has started this one, apart from the interpreter of mini-redis.cmd. */
+  private static Optional<ProcessHandle> parent() {
+    return ProcessHandle.current()
+        .parent()
+        .flatMap(
+            parent ->
+                parent.info().command().orElse("").endsWith("\\cmd.exe")
+                    ? parent.parent()
+                    : Optional.of(parent));
+  }
+
+  private static void stop(MiniRedis server) {
+    int status = 1;
+    try {
+      server.stop();
+      status = 0;
+    } finally {
+      exit(status);
+    }
+  }
+
+  private static void exit(int status) {
+    ServerProcess.flushLogs();
+    Runtime.getRuntime().halt(status);
+  }
+}

@@ -1,0 +1,181 @@
+package io.miniredis.server;
+
+import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.engine.TestControls;
+import io.miniredis.server.faults.Faults;
+import io.miniredis.server.net.faults.FaultTracker;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the TEST.* commands by the methods that a Java test calls. Thread-safe. */
+final class ServerTestControls implements TestControls {
+  private final EmbeddedServer server;
+  private final boolean hasOwnClock;
+  private final Map<String, ServerSnapshot> snapshots = new ConcurrentHashMap<>();
+
+  /**
+   * @param hasOwnClock false for the nodes of an embedded cluster, which share one
+   */
+  ServerTestControls(EmbeddedServer server, boolean hasOwnClock) {
+    this.server = server;
+    this.hasOwnClock = hasOwnClock;
+  }
+
+  @Override
+  public void advanceClock(Duration duration) {
+    clock().advance(duration);
+  }
+
+  @Override
+  public void setClock(Instant moment) {
+    if (hasOwnClock && moment.isBefore(server.clock().instant())) {
+      requireSingle("clock that can be set back");
+    }
+    clock().set(moment);
+  }
+
+  @Override
+  public void freezeClock(boolean frozen) {
+    if (frozen) {
+      clock().freeze();
+    } else {
+      server.clock().unfreeze();
+    }
+  }
+
+  private ServerClock clock() {
+    ClusterNode node = server.parts().cluster().node();
+    if (hasOwnClock && node != null && node.topology().nodes().size() > 1) {
+      throw new IllegalStateException(
+          "nodes in separate processes have no test clock, since they must agree on the time: use"
+              + " a single server");
+    }
+    return server.clock();
+  }
+
+  /** No check covers the faults of TEST.FAULT, so nothing keeps them once they are deleted. */
+  @Override
+  public Faults faults() {
+    return server.faults(new FaultTracker());
+  }
+
+  @Override
+  public void reset(Connections connections) {
+    requireSingle("reset");
+    server.endOutage();
+    server.reset(MiniRedis.Connections.valueOf(connections.name()));
+  }
+
+  @Override
+  public void saveSnapshot(String name) {
+    requireSingle("test snapshots");
+    requireUp();
+    snapshots.put(name, server.snapshot());
+  }
+
+  @Override
+  public void restoreSnapshot(String name) {
+    requireUp();
+    server.restore(snapshot(name));
+  }
+
+  @Override
+  public void setBaseline(String name) {
+    server.setBaseline(snapshot(name));
+  }
+
+  @Override
+  public boolean deleteSnapshot(String name) {
+    return snapshots.remove(name) != null;
+  }
+
+  private ServerSnapshot snapshot(String name) {
+    requireSingle("test snapshots");
+    ServerSnapshot snapshot = snapshots.get(name);
+    if (snapshot == null) {
+      throw new IllegalArgumentException("no such snapshot: create it with TEST.SNAPSHOT SAVE");
+    }
+    return snapshot;
+  }
+
+  @Override
+  public void startOutage(long millis, boolean discard) {
+    requireSingle("simulated outages");
+    requireUp();
+    server.takeDownFor(millis, discard ? MiniRedis.Data.DISCARD : MiniRedis.Data.KEEP);
+  }
+
+  @Override
+  public boolean stopOutage() {
+    requireSingle("simulated outages");
+    return server.endOutage();
+  }
+
+  private void requireUp() {
+    if (server.isDown()) {
+      throw new IllegalStateException("the server is down: send TEST.OUTAGE STOP first");
+    }
+  }
+
+  private void requireSingle(String feature) {
+    if (server.engine().cluster() != null) {
+      throw new IllegalStateException(
+          "a node of a cluster or a replication group has no " + feature + ": use a single server");
+    }
+  }
+
+  @Override
+  public List<Entry> journal(@Nullable String client, @Nullable String pattern) {
+    Journal journal = journal(client);
+    return (pattern == null ? journal.entries() : journal.entries(pattern))
+        .stream().map(ServerTestControls::entry).toList();
+  }
+
+  private static Entry entry(JournalEntry entry) {
+    return new Entry(
+        entry.command(),
+        entry.arguments(),
+        entry.reply(),
+        entry.clientId(),
+        entry.clientName(),
+        entry.database(),
+        entry.inScript() ? "script" : entry.inTransaction() ? "transaction" : "client");
+  }
+
+  @Override
+  public void assertCount(@Nullable String client, int expected, String pattern) {
+    journal(client).assertCount(expected, pattern);
+  }
+
+  @Override
+  public void assertOrder(@Nullable String client, List<String> patterns) {
+    journal(client).assertOrder(patterns.get(0), patterns.stream().skip(1).toArray(String[]::new));
+  }
+
+  @Override
+  public long droppedFromJournal() {
+    return journal(null).dropped();
+  }
+
+  @Override
+  public void clearJournal() {
+    journal(null).clear();
+  }
+
+  private Journal journal(@Nullable String client) {
+    if (server.engine().journal().journal() == null) {
+      throw new IllegalStateException(
+          "the journal is off: start the server with --journal-max-len " + Journal.DEFAULT_LENGTH);
+    }
+    return client == null ? server.journal() : server.journal().client(client);
+  }
+
+  @Override
+  public String report() {
+    return server.report();
+  }
+}
