@@ -8,6 +8,7 @@ import io.miniredis.server.engine.clock.ManualClock;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.Sample;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Starts servers on files that are truncated at every byte, or have one flipped bit. A server
  * either has exactly the state of a moment that the remaining file contains; or it refuses to start
  * with a one-line message that contains the file, and changes no file. {@code -Ddamage.flips=10000}
- * runs longer.
+ * runs longer, and {@code -Dsample=N} tries every Nth byte.
  */
 @Tag("slow")
 class DamagedStartTest {
@@ -191,6 +193,10 @@ class DamagedStartTest {
     }
   }
 
+  private static List<Integer> below(int end) {
+    return Sample.of(IntStream.range(0, end).boxed()).toList();
+  }
+
   private void report(String what) {
     System.out.printf(
         Locale.ROOT,
@@ -208,7 +214,7 @@ class DamagedStartTest {
     String all = digests.getLast();
     for (Map.Entry<String, byte[]> file : files.entrySet()) {
       String name = file.getKey();
-      for (int length = 0; length < file.getValue().length; length++) {
+      for (int length : below(file.getValue().length)) {
         String state = outcome(name, Arrays.copyOf(file.getValue(), length));
         if (name.endsWith(".3.incr.aof")) {
           int moment = complete.floorEntry((long) length).getValue();
@@ -230,7 +236,7 @@ class DamagedStartTest {
 
   private void flipBits(String whole) throws IOException {
     List<String> names = List.copyOf(files.keySet());
-    for (int i = 0; i < FLIPS; i++) {
+    for (int flips = below(FLIPS).size(); flips > 0; flips--) {
       String name = names.get(random.nextInt(names.size()));
       byte[] damaged = files.get(name).clone();
       damaged[random.nextInt(damaged.length)] ^= (byte) (1 << random.nextInt(8));
@@ -254,7 +260,9 @@ class DamagedStartTest {
     System.arraycopy(changes, 0, file, snapshot.length, changes.length);
     files.clear();
     int moments = 0;
-    for (int length = 0; length <= file.length; length++) {
+    List<Integer> lengths = new ArrayList<>(below(file.length));
+    lengths.add(file.length);
+    for (int length : lengths) {
       restore("", file);
       Path old = directory.resolve("appendonly.aof");
       Files.deleteIfExists(data().resolve("appendonly.aof"));
@@ -292,7 +300,7 @@ class DamagedStartTest {
   void aSnapshotTruncatedAtEveryByte() throws Exception {
     makeSnapshot();
     byte[] file = files.get("dump.rdb");
-    for (int length = 0; length < file.length; length++) {
+    for (int length : below(file.length)) {
       assertThat(outcome("dump.rdb", Arrays.copyOf(file, length))).as("%d bytes", length).isNull();
     }
     report("a snapshot cut at every byte");
