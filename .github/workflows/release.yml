@@ -1,5 +1,5 @@
 # A tag such as v1.2.3 runs all tests and distribution/release. Only if everything has passed, the last job
-# uploads the files that were checked. A maintainer then publishes them: see CONTRIBUTING.md.
+# uploads the files that were checked. A maintainer then publishes them: see RELEASING.md.
 name: Release
 on:
   push:
