@@ -2,7 +2,6 @@ package io.miniredis.architecture;
 
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
-import java.beans.Introspector;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +35,7 @@ final class ConfigurationDoc {
         .forEach(
             row -> {
               String text = row.group(1).replaceAll("\n +\\* ", " ");
-              descriptions.put(row.group(2), Introspector.decapitalize(text));
+              descriptions.put(row.group(2), text);
             });
     return descriptions;
   }
@@ -48,12 +47,13 @@ final class ConfigurationDoc {
     Mini-Redis uses Redis's settings, so an existing `redis.conf` works. Command-line arguments override the file:
     `bin/mini-redis redis.conf --port 7000 --save ""`. See [Operations](../guides/operations.md#settings) for other ways to configure the server.
 
-    The column **at run time** says whether `CONFIG SET` can change a setting; *protected* settings require `enable-protected-configs`.
-    The column **works** says whether the setting takes effect:
+    A setting takes effect in every server, and `CONFIG SET` can change it, unless its description says otherwise:
 
-    - *standalone*: only in the standalone server. An embedded server does not control the process or the log, and logs a warning.
-    - *ignored*: any value is accepted, so that existing files load. The description explains why this is safe, and the server logs the reason if you might miss the effect.
-    - *refused*: ignoring the setting would be unsafe, so any value but the default fails at startup and in `CONFIG SET`.
+    - **Needs a restart**: `CONFIG SET` cannot change it.
+    - **Protected**: `CONFIG SET` requires `enable-protected-configs`.
+    - **Standalone only**: an embedded server does not control the process or the log, and logs a warning.
+    - **Ignored**: any value is accepted, so that existing files load. The description explains why this is safe, and the server logs the reason if you might miss the effect.
+    - **Refused**: ignoring the setting would be unsafe, so any value but the default fails at startup and in `CONFIG SET`.
 
     The size suffixes `k`, `m` and `g` are powers of 1000; `kb`, `mb` and `gb` are powers of 1024.
     The directives `rename-command`, `include` and `user` are also supported. `loadmodule` accepts the [built-in modules](../guides/migrating.md#from-redis-stack), and `sentinel` is rejected.
@@ -87,8 +87,8 @@ final class ConfigurationDoc {
 
                 ## %s
 
-                | setting | default | values | at run time | works | description |
-                | --- | --- | --- | --- | --- | --- |
+                | Setting | Default | Description |
+                | --- | --- | --- |
                 """
                     .formatted(group),
                 ""));
@@ -98,29 +98,30 @@ final class ConfigurationDoc {
     String names =
         Stream.concat(Stream.of("`" + setting.name() + "`"), setting.aliases().stream())
             .collect(Collectors.joining(", also "));
-    String runTime =
-        !setting.mutable() ? "no" : setting.has(Setting.Trait.PROTECTED) ? "protected" : "yes";
-    return "| %s | %s | %s | %s | %s | %s |\n"
+    return "| %s | %s | %s.%s<br>*Values:* %s.%s |\n"
         .formatted(
             names,
             setting.defaultText().isEmpty() ? "" : "`" + setting.defaultText() + "`",
+            escaped(description(setting)),
+            effect(setting),
             escaped(setting.takes()),
-            runTime,
-            verdict(setting),
-            escaped(description(setting) + reason(setting)));
+            runTime(setting));
   }
 
-  private static String verdict(Setting<?> setting) {
+  private static String effect(Setting<?> setting) {
     if (setting.effective()) {
-      return setting.has(Setting.Trait.STANDALONE) ? "standalone" : "yes";
+      return setting.has(Setting.Trait.STANDALONE) ? " **Standalone only.**" : "";
     }
-    return setting.refuses() ? "refused" : "ignored";
+    return (setting.refuses() ? " **Refused:** " : " **Ignored:** ")
+        + escaped(setting.reason())
+        + ".";
   }
 
-  private static String reason(Setting<?> setting) {
-    return setting.reason().isEmpty()
-        ? ""
-        : (setting.refuses() ? ". Refused: " : ". Ignored: ") + setting.reason();
+  private static String runTime(Setting<?> setting) {
+    if (!setting.mutable()) {
+      return " **Needs a restart.**";
+    }
+    return setting.has(Setting.Trait.PROTECTED) ? " **Protected.**" : "";
   }
 
   private static String escaped(String text) {
