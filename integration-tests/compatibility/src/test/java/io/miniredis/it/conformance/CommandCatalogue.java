@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -14,6 +15,19 @@ import java.util.stream.Stream;
 /** The commands of a server, and the tables of the commands that it should have. */
 final class CommandCatalogue {
   private CommandCatalogue() {}
+
+  /** The first columns of a row of the tables. */
+  record Row(String name, String group, String since) {
+    static Row of(String line) {
+      String[] c = line.split("\t", -1);
+      return new Row(c[0], c[1], c[2]);
+    }
+
+    /** The name as in COMMAND LIST. */
+    String fullName() {
+      return name.toLowerCase(Locale.ROOT).replace(' ', '|');
+    }
+  }
 
   /** Returns the COMMAND INFO of all commands and subcommands, by {@link CommandMetadata#name}. */
   static Map<String, CommandMetadata> of(RawConnection rawConnection) throws IOException {

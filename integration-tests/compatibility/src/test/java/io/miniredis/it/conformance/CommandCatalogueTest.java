@@ -98,7 +98,7 @@ class CommandCatalogueTest {
     SoftAssertions softly = new SoftAssertions();
     for (String row : CommandCatalogue.modules()) {
       String[] c = row.split("\t", -1);
-      CommandMetadata ours = ofModules.get(CompatibilityDoc.Row.of(row).fullName());
+      CommandMetadata ours = ofModules.get(CommandCatalogue.Row.of(row).fullName());
       if (ours != null) {
         softly.assertThat(ours.arity()).as(c[0]).isEqualTo(c[3]);
         // a command locks all its keys, also those that Redis does not declare
@@ -119,8 +119,8 @@ class CommandCatalogueTest {
   void everyCommandHasTheVersionOfTheTable() {
     Map<String, String> table =
         CommandCatalogue.all()
-            .map(CompatibilityDoc.Row::of)
-            .collect(Collectors.toMap(CompatibilityDoc.Row::fullName, CompatibilityDoc.Row::since));
+            .map(CommandCatalogue.Row::of)
+            .collect(Collectors.toMap(CommandCatalogue.Row::fullName, CommandCatalogue.Row::since));
     List<String> wrong = new ArrayList<>();
     since.forEach(
         (name, version) -> {

@@ -1,5 +1,6 @@
 package io.miniredis.it.conformance;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.it.conformance.CompatibilityNote.Kind;
@@ -40,12 +41,17 @@ class CompatibilityDocTest {
 
   @Test
   void theDocumentationIsUpToDate() throws IOException {
-    Path file = ROOT.resolve("docs/reference/compatibility.md");
-    String text = new CompatibilityDoc(there, notes, CommandSources.find(ROOT)).text();
+    assertUpToDate(
+        ROOT.resolve("docs/reference/compatibility.md"),
+        new CompatibilityDoc(new CommandReference()).text());
+  }
+
+  /** Compares a generated page with its file. With {@code -Ddocs=write}, it writes that first. */
+  static void assertUpToDate(Path file, String text) throws IOException {
     if ("write".equals(System.getProperty("docs"))) {
       Files.writeString(file, text);
     }
-    assertThat(file).as("stale, run %s", COMMAND).exists().content().isEqualTo(text);
+    assertThat(file).as("stale, run %s", COMMAND).exists().content(UTF_8).isEqualTo(text);
   }
 
   @Test
@@ -56,8 +62,11 @@ class CompatibilityDocTest {
   }
 
   @Test
-  void everyGroupHasASection() {
-    assertThat(CompatibilityDoc.forgottenGroups()).isEmpty();
+  void everyCommandThatTheServerLacksHasAReason() {
+    Set<String> reasons = noted(Kind.NEVER);
+    assertThat(CommandCatalogue.all().map(CommandCatalogue.Row::of))
+        .filteredOn(row -> !there.contains(row.fullName()))
+        .allMatch(row -> reasons.contains(row.fullName()) || reasons.contains("@" + row.group()));
   }
 
   @Test
@@ -95,7 +104,9 @@ class CompatibilityDocTest {
 
   @Test
   void everyCaseThatDiffersHasANote() {
-    assertThat(filesOfCases(test -> !test.differs().isEmpty())).isSubsetOf(noted(Kind.DIFFERS));
+    Set<String> differing = filesOfCases(test -> !test.differs().isEmpty());
+    differing.removeAll(names(CommandCatalogue.own()));
+    assertThat(differing).isSubsetOf(noted(Kind.DIFFERS));
   }
 
   @Test

@@ -4,24 +4,36 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A line of {@code compatibility-notes.tsv}, the remarks on commands in {@code
- * docs/reference/compatibility.md}.
+ * A line of {@code compatibility-notes.tsv}, the remarks on commands in the command reference and
+ * in {@code docs/reference/compatibility.md}.
  *
  * @param command in capitals, {@code @group}, or {@code *} for the whole server
- * @param text a sentence in Markdown, including the reason
+ * @param text a sentence in Markdown, including the reason. Its links begin with {@code ../}, to
+ *     work in both directories
  */
 record CompatibilityNote(String command, Kind kind, String text) {
   enum Kind {
     /** Differs from Redis 7.4 on purpose. */
-    DIFFERS,
+    DIFFERS("Differs from Redis"),
     /** Has features of a newer Redis. */
-    NEWER,
+    NEWER("Newer Redis"),
     /** Is incomplete. */
-    PARTLY,
+    PARTLY("Incomplete"),
     /** Exists, and only replies with an error so far. */
-    LATER,
+    LATER("Not implemented"),
     /** Will not be supported. */
-    NEVER
+    NEVER("Not planned");
+
+    private final String label;
+
+    Kind(String label) {
+      this.label = label;
+    }
+
+    /** What precedes the text of a note, in Markdown. */
+    String label() {
+      return "**" + label + ":**";
+    }
   }
 
   /** All notes, in the order of the file. */
