@@ -4,6 +4,7 @@ import { slug } from 'github-slugger';
 import { defineConfig } from 'vitepress';
 import { navigation } from '../navigation.js';
 import { docs, root, url } from '../repository.js';
+import { miniSearch } from '../search.js';
 import { githubMarkdown } from './github-markdown.js';
 
 const base = `${process.env.SITE_BASE ?? ''}/`;
@@ -25,13 +26,21 @@ export default defineConfig({
   metaChunk: true,
   // check-links.js checks them, with their anchors.
   ignoreDeadLinks: true,
+  // GitHub would show front matter as a table, so the pages have none.
+  transformPageData({ relativePath, frontmatter }) {
+    if (relativePath === 'index.md') {
+      Object.assign(frontmatter, { layout: 'home', pageClass: 'front-page' });
+    } else if (relativePath.startsWith('commands/')) {
+      frontmatter.pageClass = relativePath.endsWith('overview.md') ? 'command-index' : 'commands';
+    }
+  },
   buildEnd: ({ outDir }) => copyFileSync(logo, join(outDir, 'logo.svg')),
 
   markdown: {
     anchor: { slugify: slug },
     // GitHub shows {braces} as text.
     attrs: { disable: true },
-    languageAlias: { conf: 'properties' },
+    languageAlias: { conf: 'properties', gradle: 'kotlin' },
     config: githubMarkdown,
   },
 
@@ -66,24 +75,7 @@ export default defineConfig({
     outline: [2, 3],
     search: {
       provider: 'local',
-      options: {
-        detailedView: true,
-        // Names such as Q.PUT and leader-port are found as a whole, and by their parts.
-        // VitePress copies the text of these functions to the browser, so they can share nothing.
-        miniSearch: {
-          options: {
-            tokenize: (text) =>
-              (text.match(/[\p{L}\d]+([._-][\p{L}\d]+)*/gu) ?? []).flatMap((name) => [
-                ...new Set([name, ...name.split(/[._-]/)]),
-              ]),
-          },
-          searchOptions: {
-            tokenize: (query) => query.match(/[\p{L}\d]+([._-][\p{L}\d]+)*/gu) ?? [],
-            combineWith: 'AND',
-            fuzzy: (term) => (term.length > 5 ? 1 : false),
-          },
-        },
-      },
+      options: { detailedView: true, miniSearch },
     },
     socialLinks: [{ icon: 'github', link: url }],
     editLink: { pattern: `${url}/edit/main/docs/:path`, text: 'Edit this page on GitHub' },

@@ -1,6 +1,7 @@
 import DefaultTheme from 'vitepress/theme';
 import MermaidDiagram from './MermaidDiagram.vue';
 import './style.css';
+import './front-page.css';
 
 export default {
   extends: DefaultTheme,

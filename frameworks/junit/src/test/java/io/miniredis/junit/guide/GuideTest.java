@@ -36,6 +36,7 @@ class GuideTest {
   @ValueSource(
       strings = {
         "README.md",
+        "docs/README.md",
         "docs/guides/clock.md",
         "docs/guides/embedded.md",
         "docs/guides/faults.md",
