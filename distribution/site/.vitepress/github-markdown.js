@@ -2,8 +2,9 @@
 import { dirname, join, relative, resolve } from 'node:path';
 import { docs, root, sources } from '../repository.js';
 
-/** A table whose rows are longer than this is cramped on a phone. */
+/** A phone has room for rows of this many characters, or for two columns without such a word. */
 const PHONE_CHARACTERS = 60;
+const LONG_WORD = /\S{18}/;
 
 /** Links between pages stay on the site. Links to other files lead to the repository. */
 function siteLink(href, page) {
@@ -27,13 +28,15 @@ function describeTable(tokens) {
   }
   const headers = cells('th_open');
   const widths = headers.map(() => 0);
-  cells('td_open').forEach(({ token, text }, index) => {
+  const body = cells('td_open');
+  body.forEach(({ token, text }, index) => {
     const column = index % headers.length;
     token.attrSet('data-label', headers[column].text);
     widths[column] = Math.max(widths[column], text.length);
   });
   const width = widths.reduce((sum, each) => sum + each);
-  if (headers.length > 2 && width > PHONE_CHARACTERS) tokens[0].attrJoin('class', 'wide');
+  const wraps = headers.length <= 2 && !body.some(({ text }) => LONG_WORD.test(text));
+  if (width > PHONE_CHARACTERS && !wraps) tokens[0].attrJoin('class', 'wide');
 }
 
 export function githubMarkdown(md) {
