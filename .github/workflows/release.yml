@@ -97,8 +97,8 @@ jobs:
         run: |
           cmp amd64/files/mini-redis.jar arm64/files/mini-redis.jar
           mkdir files
-          cp amd64/files/mini-redis* arm64/files/*-linux-* macos/* windows/* files
-          (cd files && sha256sum mini-redis* >SHA256SUMS)
+          cp amd64/files/mini[-_]redis* arm64/files/*-linux-* macos/* windows/* files
+          (cd files && sha256sum mini[-_]redis* >SHA256SUMS)
       - name: Sign the checksums
         env:
           RELEASE_GPG_KEY: ${{ secrets.RELEASE_GPG_KEY }}

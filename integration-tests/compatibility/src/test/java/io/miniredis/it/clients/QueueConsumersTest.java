@@ -3,7 +3,6 @@ package io.miniredis.it.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.it.MiniRedisProcess;
-import io.miniredis.it.PythonProject;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.ChildProcess;
 import io.miniredis.testkit.NodeProject;
@@ -16,40 +15,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import redis.clients.jedis.Jedis;
 
-/** Runs the queue consumers of {@code examples/consumers}, in Python and Node.js. */
+/** Runs the queue consumer of {@code examples/consumers}, in Node.js. */
 @Timeout(120)
 @Tag("external")
 class QueueConsumersTest {
   private static final Path EXAMPLES =
       Path.of(System.getProperty("mini-redis.root", "."), "examples", "consumers");
-
-  /** Starts an example with its arguments. */
-  enum Consumer {
-    PYTHON {
-      @Override
-      ChildProcess start(String... arguments) {
-        return PythonProject.of(EXAMPLES.resolve("python")).start("consumer.py", arguments);
-      }
-    },
-    ASYNCIO {
-      @Override
-      ChildProcess start(String... arguments) {
-        return PythonProject.of(EXAMPLES.resolve("python")).start("async_consumer.py", arguments);
-      }
-    },
-    NODE {
-      @Override
-      ChildProcess start(String... arguments) {
-        return NodeProject.of(EXAMPLES.resolve("node"), 18).start("consumer.js", arguments);
-      }
-    };
-
-    abstract ChildProcess start(String... arguments);
-  }
 
   private static MiniRedisProcess server;
   private static Jedis client;
@@ -83,70 +56,52 @@ class QueueConsumersTest {
     return client.sendCommand(() -> command.getBytes(StandardCharsets.US_ASCII), arguments);
   }
 
-  private void start(Consumer example, String leaseMillis) {
-    consumer = example.start("redis://127.0.0.1:" + server.port(), "jobs", leaseMillis);
+  private void start(String leaseMillis) {
+    consumer = example(server, leaseMillis);
+  }
+
+  private static ChildProcess example(MiniRedisProcess server, String leaseMillis) {
+    return NodeProject.of(EXAMPLES.resolve("node"), 18)
+        .start("consumer.js", "redis://127.0.0.1:" + server.port(), "jobs", leaseMillis);
   }
 
   private void awaitDelivery() {
     Await.until("the job is delivered", () -> (Long) call("Q.LEN", "jobs") == 0);
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void itAcknowledgesJobsAndReportsFailures(Consumer example) {
-    start(example, "30000");
+  @Test
+  void itAcknowledgesJobsAndReportsFailures() {
+    start("30000");
     call("Q.PUT", "jobs", "0", "ID", "good");
     assertThat(consumer.nextLine()).isEqualTo("Q.DONE good");
     call("Q.PUT", "jobs", "no number", "ID", "bad");
     assertThat(consumer.nextLine()).isEqualTo("Q.FAIL bad");
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void itFinishesALongJobAfterSigterm(Consumer example) {
+  @Test
+  void itFinishesALongJobAfterSigterm() {
     call("Q.PUT", "jobs", "2", "ID", "long");
-    start(example, "1500");
+    start("1500");
     awaitDelivery();
     consumer.terminate();
     assertThat(consumer.nextLine()).isEqualTo("Q.DONE long");
     consumer.awaitExit(0);
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void itEndsTheHandlerOfACancelledJob(Consumer example) {
+  @Test
+  void itEndsTheHandlerOfACancelledJob() {
     call("Q.PUT", "jobs", "100", "ID", "unwanted");
-    start(example, "1500");
+    start("1500");
     awaitDelivery();
     call("Q.DONE", "jobs", "unwanted");
     assertThat(consumer.nextLine()).startsWith("job unwanted: NOTLEASED");
   }
 
   @Test
-  void asyncioAcknowledgesJobsThatEndDuringARenewal() {
-    for (int i = 0; i < 30; i++) {
-      call("Q.PUT", "jobs", "0.20" + i % 3); // a third of the lease
-    }
-    start(Consumer.ASYNCIO, "600");
-    assertThat(call("Q.JOIN", "jobs", "TIMEOUT", "25000")).isNotNull();
-  }
-
-  @Test
-  void asyncioReturnsAJobThatOutlastsTheGracePeriod() {
-    call("Q.PUT", "jobs", "100", "ID", "endless");
-    consumer = Consumer.ASYNCIO.start("redis://127.0.0.1:" + server.port(), "jobs", "30000", "0.1");
-    awaitDelivery();
-    consumer.terminate().awaitExit(0);
-    assertThat(call("Q.LEN", "jobs")).isEqualTo(1L);
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  void itDoesEachJobOnceThroughAKillOfTheServer(Consumer example) {
+  void itDoesEachJobOnceThroughAKillOfTheServer() {
     try (MiniRedisProcess durable =
             MiniRedisProcess.start("--appendonly", "yes", "--appendfsync", "always");
-        ChildProcess worker =
-            example.start("redis://127.0.0.1:" + durable.port(), "jobs", "30000")) {
+        ChildProcess worker = example(durable, "30000")) {
       try (TestClient before = new TestClient(durable.port())) {
         before.send("Q.PUT", "jobs", "0.3", "ID", "running"); // it ends while the server is down
         Await.until("the job is delivered", () -> before.send("Q.LEN", "jobs").equals(":0"));

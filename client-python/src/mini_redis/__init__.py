@@ -1,0 +1,44 @@
+"""The job queue of Mini-Redis, with the interface of asyncio.Queue. All times are in seconds."""
+
+from ._codecs import BYTES, JSON, TEXT, Codec
+from ._errors import (
+    ChildFailed,
+    DoNotRetry,
+    NotLeased,
+    QueueConnectionError,
+    QueueEmpty,
+    QueueError,
+    QueueFull,
+    QueueShutDown,
+    RetryLater,
+)
+from ._job import Job
+from ._producer import Producer
+from ._protocol import PutOptions, QueueOptions
+from ._queue import Queue
+from ._steps import ChildOutcome, Steps
+from ._worker import Worker
+
+__all__ = [
+    "BYTES",
+    "JSON",
+    "TEXT",
+    "ChildFailed",
+    "ChildOutcome",
+    "Codec",
+    "DoNotRetry",
+    "Job",
+    "NotLeased",
+    "Producer",
+    "PutOptions",
+    "Queue",
+    "QueueConnectionError",
+    "QueueEmpty",
+    "QueueError",
+    "QueueFull",
+    "QueueOptions",
+    "QueueShutDown",
+    "RetryLater",
+    "Steps",
+    "Worker",
+]

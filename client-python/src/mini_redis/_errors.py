@@ -1,0 +1,49 @@
+"""The exceptions. Those that asyncio has are asyncio's own."""
+
+import sys
+from asyncio import QueueEmpty as QueueEmpty
+from asyncio import QueueFull as QueueFull
+
+if sys.version_info >= (3, 13):
+    from asyncio import QueueShutDown as QueueShutDown
+else:
+
+    class QueueShutDown(Exception):
+        """A put to a queue that is shut down, or a get from one that is also empty."""
+
+
+class QueueError(Exception):
+    """The server has refused a command."""
+
+    @property
+    def code(self) -> str:
+        """The first word of the server's error, such as NOPERM, OOM or JOBDEAD."""
+        return str(self).partition(" ")[0]
+
+
+class QueueConnectionError(QueueError, ConnectionError):
+    """No server has answered in time, or the queue is closed. The command may have run."""
+
+
+class NotLeased(QueueError):
+    """The job was cancelled, or delivered to another worker."""
+
+
+class DoNotRetry(Exception):
+    """Raise it in a handler to make the job dead at once."""
+
+
+class RetryLater(Exception):
+    """Raise it in a handler to run the job again after a delay, without using an attempt."""
+
+    def __init__(self, delay: float) -> None:
+        super().__init__(delay)
+        self.delay = delay
+
+
+class ChildFailed(DoNotRetry):
+    """A child of Steps.gather is dead, cancelled or lost."""
+
+
+class Suspension(BaseException):
+    """Ends a handler whose job has to wait. Like CancelledError, it passes `except Exception`."""

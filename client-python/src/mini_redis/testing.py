@@ -1,0 +1,352 @@
+"""A server for tests, as a child process, with its clock, faults and journal."""
+
+import contextlib
+import os
+import shutil
+import subprocess
+import tempfile
+import threading
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
+from typing import Any, Self
+from urllib.parse import urlsplit
+
+import redis
+
+from ._protocol import fields, millis, text
+
+__all__ = ["Clock", "Fault", "FaultScope", "Faults", "Journal", "JournalEntry", "MiniRedis"]
+
+_VARIABLE = "MINI_REDIS_EXECUTABLE"
+
+
+def _executable() -> str:
+    named = os.environ.get(_VARIABLE)
+    found = shutil.which(named or "mini-redis")
+    if found is None:
+        problem = (
+            f"{_VARIABLE} is {named}, which is no program"
+            if named
+            else "mini-redis is not on the PATH"
+        )
+        raise FileNotFoundError(
+            f"{problem}. Unpack an archive of Mini-Redis, or clone its repository, and then add its"
+            f" directory bin to the PATH, or set {_VARIABLE} to its bin/mini-redis. See"
+            " docs/getting-started/install.md"
+        )
+    return found
+
+
+def _millis(time: float | timedelta) -> int:
+    return millis(time.total_seconds() if isinstance(time, timedelta) else time)
+
+
+class MiniRedis:
+    """Starts `mini-redis test-server`, with further arguments such as "--requirepass", "secret".
+
+    It has no way to attach to a running server, so it can only ever reset its own.
+    """
+
+    def __init__(self, *arguments: str) -> None:
+        self._arguments = arguments
+        self._lock = threading.Lock()
+        self._clients: list[redis.Redis] = []
+        self._baseline = False
+        self.clock = Clock(self)
+        self.faults = Faults(self)
+        self.journal = Journal(self, ())
+        self._start()
+
+    def _start(self, *more: str) -> None:
+        command = [_executable(), "test-server", *self._arguments, *more]
+        with tempfile.TemporaryFile("a+") as log:
+            self._process = subprocess.Popen(
+                command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=log, text=True
+            )
+            assert self._process.stdout is not None
+            # A clone builds the server first, and the JVM may print warnings.
+            url = next((line for line in self._process.stdout if line.startswith("redis")), None)
+            if url is None:
+                self._end_process()
+                log.seek(0)
+                raise RuntimeError(f"{command[0]} has not started:\n{log.read()}")
+        self.url = url.strip()
+        address = urlsplit(self.url)
+        self.host, self.port = address.hostname or "", address.port or 0
+        self._control: Any = redis.Redis.from_url(self.url, socket_timeout=60)
+        self._send("TEST.RESET")  # connects before a fault can affect the handshake
+
+    def _send(self, *command: Any) -> Any:
+        __tracebackhide__ = True
+        if self._process.poll() is not None:  # its port may be another server's by now
+            raise redis.ConnectionError("the test server has exited")
+        try:
+            with self._lock:  # one connection, which outlasts faults and outages
+                return self._control.execute_command(*command)
+        except redis.ResponseError as error:
+            code, _, message = str(error).partition(" ")
+            if code == "ASSERTION":
+                raise AssertionError(message.replace("\t", "\n")) from None
+            raise
+
+    def client(self, **options: Any) -> redis.Redis:
+        """A new client of redis-py, which the next reset disconnects."""
+        self._clients.append(redis.Redis.from_url(self.url, **options))
+        return self._clients[-1]
+
+    def reset(self) -> None:
+        """Returns to the baseline, with real time, no faults and an empty journal.
+
+        A server that a test has shut down or locked is replaced, on the same port if possible.
+        """
+        self._disconnect_clients()
+        try:
+            self._send("TEST.RESET")
+        except redis.RedisError as error:
+            if self._baseline:
+                raise RuntimeError("the test server is unusable, and its baseline lost") from error
+            self.close()
+            try:
+                self._start("--port", str(self.port))
+            except RuntimeError:
+                self._start()
+
+    def set_baseline(self) -> None:
+        """Makes the current data, users and settings the state that `reset` returns to."""
+        self._send("TEST.SNAPSHOT", "SAVE", "baseline")
+        self._send("TEST.SNAPSHOT", "BASELINE", "baseline")
+        self._baseline = True
+
+    @contextlib.contextmanager
+    def outage(self, *, discard: bool = False) -> Iterator[None]:
+        """Closes all connections, and refuses new ones in the block. `discard` loses the data."""
+        self._send("TEST.OUTAGE", "START", 86_400_000, "SKIPME", *(["DISCARD"] if discard else []))
+        try:
+            yield
+        finally:
+            self._send("TEST.OUTAGE", "STOP")
+
+    def report(self) -> str:
+        """The keys and the last commands, for a person who looks at a failed test."""
+        return text(self._send("TEST.REPORT"))
+
+    def close(self) -> None:
+        self._disconnect_clients()
+        self._control.connection_pool.disconnect()
+        self._end_process()
+
+    def _disconnect_clients(self) -> None:
+        while self._clients:
+            self._clients.pop().connection_pool.disconnect()
+
+    def _end_process(self) -> None:
+        with self._process:
+            self._process.terminate()
+            try:
+                self._process.wait(10)
+            except subprocess.TimeoutExpired:
+                self._process.kill()
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+
+class Clock:
+    """The server's clock. A move returns its new time, when all that fell due has happened."""
+
+    def __init__(self, server: MiniRedis) -> None:
+        self._server = server
+
+    def advance(self, time: float | timedelta) -> datetime:
+        """Moves it forward; a number means seconds."""
+        return self._move("ADVANCE", _millis(time))
+
+    def set(self, moment: datetime) -> datetime:
+        """Sets it to a time in the future or the past."""
+        return self._move("SET", millis(moment.timestamp()))
+
+    def freeze(self) -> None:
+        self._server._send("TEST.CLOCK", "FREEZE")
+
+    def unfreeze(self) -> None:
+        self._server._send("TEST.CLOCK", "UNFREEZE")
+
+    def _move(self, how: str, value: int) -> datetime:
+        return datetime.fromtimestamp(self._server._send("TEST.CLOCK", how, value) / 1000, UTC)
+
+
+class Fault:
+    """An injected fault. It ends with `close`, with its `with` block, or with the next reset."""
+
+    def __init__(self, server: MiniRedis, id: int, must_fire: bool) -> None:
+        self._server = server
+        self._id = id
+        self._must_fire = must_fire
+        self._last: dict[str, Any] = {}
+        self._refresh()
+
+    @property
+    def hits(self) -> int:
+        """How often it has fired. A test that reads this may also expect 0."""
+        self._must_fire = False
+        return self._refresh()
+
+    def _refresh(self) -> int:
+        faults = map(fields, self._server._send("TEST.FAULT", "LIST"))
+        self._last = next((each for each in faults if each["id"] == self._id), self._last)
+        return int(self._last["hits"])
+
+    def close(self) -> None:
+        self._refresh()
+        self._server._send("TEST.FAULT", "DEL", self._id)
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+
+@dataclass(frozen=True)
+class FaultScope:
+    """Selected commands. Each method injects a fault into them."""
+
+    _faults: "Faults"
+    _words: tuple[Any, ...]
+    _must_fire: bool
+
+    def inject(self, *action: str | int) -> Fault:
+        """Any action of TEST.FAULT ADD, such as "LOADING", or "CUTREPLY", 3."""
+        return self._faults._add(self._must_fire, "ADD", *self._words, *action)
+
+    def error(self, message: str) -> Fault:
+        """Replies with this error, and does not run the command."""
+        return self.inject("ERROR", message)
+
+    def delay(self, time: float | timedelta) -> Fault:
+        """Runs the command later, on the server's clock."""
+        return self.inject("DELAY", _millis(time))
+
+    def drop_reply(self) -> Fault:
+        """Runs the command, and never replies."""
+        return self.inject("DROPREPLY")
+
+    def cut_before(self) -> Fault:
+        """Closes the connection, and does not run the command."""
+        return self.inject("CUTBEFORE")
+
+    def cut_after(self) -> Fault:
+        """Runs the command, and closes the connection in place of the reply."""
+        return self.inject("CUTAFTER")
+
+
+class Faults:
+    """Injects faults: `faults.on("SET", key="cart:*", times=1).error("ERR broken")`."""
+
+    def __init__(self, server: MiniRedis) -> None:
+        self._server = server
+        self._added: list[Fault] = []
+
+    def on(
+        self,
+        *commands: str,
+        key: str | None = None,
+        client: str | None = None,
+        user: str | None = None,
+        times: int | None = None,
+        after: int | None = None,
+        probability: float | None = None,
+        seed: int | None = None,
+        optional: bool = False,
+    ) -> FaultScope:
+        """Selects commands by name, or all by "*". `key` and `client` are glob patterns."""
+        conditions = dict(
+            KEY=key,
+            CLIENT=client,
+            USER=user,
+            TIMES=times,
+            AFTER=after,
+            PROBABILITY=probability,
+            SEED=seed,
+        )
+        words = [word for pair in conditions.items() if pair[1] is not None for word in pair]
+        return FaultScope(
+            self, (",".join(commands), *words), not optional and probability in (None, 1)
+        )
+
+    def cut_connections(self, client: str = "*") -> int:
+        """Closes the connections of clients with such a name, and returns their number."""
+        return int(self._server._send("TEST.FAULT", "CUT", "CLIENT", client))
+
+    def check(self) -> None:
+        """Raises AssertionError if a fault since the last check never fired."""
+        __tracebackhide__ = True
+        added, self._added = self._added, []
+        for fault in added:
+            if fault._must_fire and not fault._refresh():
+                raise AssertionError(
+                    f"The fault on '{text(fault._last['description'])}' never fired. Compare it with"
+                    " the commands that the client sends, or pass optional=True."
+                )
+
+    def _add(self, must_fire: bool, *words: Any) -> Fault:
+        self._added.append(Fault(self._server, self._server._send("TEST.FAULT", *words), must_fire))
+        return self._added[-1]
+
+
+@dataclass(frozen=True)
+class JournalEntry:
+    """A command that a client has sent. Its reply is one line, or None so far."""
+
+    command: str
+    arguments: list[str]
+    reply: str | None
+    client_name: str
+    database: int
+
+
+class Journal:
+    """The commands since the last reset. A pattern is the beginning of one, in glob words."""
+
+    def __init__(self, server: MiniRedis, scope: tuple[str, ...]) -> None:
+        self._server = server
+        self._scope = scope
+
+    def client(self, name: str) -> "Journal":
+        """The commands of the clients whose name matches a glob."""
+        return Journal(self._server, ("CLIENT", name))
+
+    def entries(self, pattern: str | None = None) -> list[JournalEntry]:
+        match = () if pattern is None else ("MATCH", pattern)
+        return [
+            JournalEntry(
+                text(entry["command"]),
+                [text(argument) for argument in entry["arguments"]],
+                None if entry["reply"] is None else text(entry["reply"]),
+                text(entry["client-name"]),
+                entry["db"],
+            )
+            for entry in map(
+                fields, self._server._send("TEST.JOURNAL", "LIST", *match, *self._scope)
+            )
+        ]
+
+    def assert_count(self, count: int, pattern: str) -> None:
+        __tracebackhide__ = True
+        self._server._send("TEST.JOURNAL", "ASSERTCOUNT", count, pattern, *self._scope)
+
+    def assert_never(self, pattern: str) -> None:
+        __tracebackhide__ = True
+        self.assert_count(0, pattern)
+
+    def assert_order(self, *patterns: str) -> None:
+        """Other commands may come in between."""
+        __tracebackhide__ = True
+        self._server._send("TEST.JOURNAL", "ASSERTORDER", len(patterns), *patterns, *self._scope)
+
+    def clear(self) -> None:
+        self._server._send("TEST.JOURNAL", "CLEAR")

@@ -1,0 +1,55 @@
+"""The tests never sleep for an outcome: they wait for a state of the server, or move its clock."""
+
+import asyncio
+import inspect
+
+import pytest
+
+from mini_redis import Queue
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_pyfunc_call(pyfuncitem):
+    """Runs a coroutine function, so that the tests need no further plugin."""
+    if not inspect.iscoroutinefunction(pyfuncitem.obj):
+        return None
+    arguments = {
+        name: pyfuncitem.funcargs[name] for name in inspect.signature(pyfuncitem.obj).parameters
+    }
+
+    async def run():
+        async with asyncio.timeout(60):
+            await pyfuncitem.obj(**arguments)
+
+    asyncio.run(run())
+    return True
+
+
+class Server:
+    """The test server, as the tests of the queue look at it."""
+
+    def __init__(self, mini_redis):
+        self.url = mini_redis.url
+        self.redis = mini_redis.client(decode_responses=True)
+
+    def queue(self, name="jobs", maxsize=0, **options):
+        return Queue(name, maxsize, **{"url": self.url, **options})
+
+    def send(self, line):
+        return self.redis.execute_command(*line.split())
+
+    def map(self, line):
+        reply = self.send(line)
+        return reply if isinstance(reply, dict) else dict(zip(reply[::2], reply[1::2]))
+
+    async def until(self, condition):
+        while not condition():
+            await asyncio.sleep(0.002)
+
+    async def blocked(self, clients):
+        await self.until(lambda: self.redis.info("clients")["blocked_clients"] == clients)
+
+
+@pytest.fixture
+def server(mini_redis):
+    return Server(mini_redis)

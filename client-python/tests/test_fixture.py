@@ -1,0 +1,91 @@
+import os
+import random
+import socket
+import subprocess
+import sys
+import time
+from datetime import UTC, datetime
+
+import pytest
+import redis
+
+from mini_redis.testing import MiniRedis
+
+ORDER = random.Random(int(os.environ.get("SEED", 1))).sample(range(200), 200)
+
+
+@pytest.mark.parametrize("number", ORDER)
+def test_each_test_finds_an_empty_server_with_real_time_and_no_faults(mini_redis, number):
+    client = mini_redis.client()
+    mini_redis.journal.assert_never("*")
+    assert client.dbsize() == 0
+    assert "test_clock" not in client.info("server")
+    client.set("session", number, pxat=int(time.time() * 1000) + 3_600_000)
+    assert client.get("session") == b"%d" % number
+
+    if number % 2:
+        mini_redis.clock.advance(3601 + number)
+    else:
+        mini_redis.clock.freeze()
+        mini_redis.clock.set(datetime(2001, 1, 1, tzinfo=UTC))
+    assert client.exists("session") == 1 - number % 2
+    mini_redis.faults.on("GET" if number % 3 else "*").error("ERR broken")
+    with pytest.raises(redis.ResponseError, match="broken"):
+        client.get("session")
+
+
+def test_an_outage_refuses_connections(mini_redis):
+    with mini_redis.outage(), pytest.raises(ConnectionRefusedError):
+        socket.create_connection((mini_redis.host, mini_redis.port))
+    assert mini_redis.client().ping()
+
+
+def test_the_journal(mini_redis):
+    mini_redis.client(client_name="shop").set("käse", 1)
+    [entry] = mini_redis.journal.client("shop").entries("SET k*")
+    assert (entry.command, entry.arguments, entry.reply) == ("SET", ["käse", "1"], "OK")
+    with pytest.raises(AssertionError, match="found no 'GET' after 'SET'.*\n  \\[shop\\] SET"):
+        mini_redis.journal.assert_order("SET", "GET")
+
+
+def test_a_server_that_a_test_has_shut_down_is_replaced(mini_redis):
+    mini_redis.client().execute_command("Q.PUT", "jobs", "1")
+    with socket.create_connection((mini_redis.host, mini_redis.port)) as connection:
+        connection.sendall(b"SHUTDOWN NOSAVE\r\n")
+        assert connection.recv(1) == b""
+    mini_redis._process.wait()
+    mini_redis.reset()
+    assert mini_redis.client().dbsize() == 0
+
+
+@pytest.mark.parametrize("variable", [None, "/no/such/program"])
+def test_a_missing_program_says_how_to_install_it(monkeypatch, variable):
+    monkeypatch.setenv("PATH", "")
+    monkeypatch.setenv("MINI_REDIS_EXECUTABLE", variable or "")
+    with pytest.raises(FileNotFoundError, match=f"{variable or 'PATH'}.*install.md"):
+        MiniRedis()
+
+
+def test_a_project_gets_its_settings_its_baseline_and_reports(tmp_path):
+    (tmp_path / "pytest.ini").write_text("[pytest]\nmini_redis_args = --requirepass secret\n")
+    (tmp_path / "test_project.py").write_text("""
+def test_baseline(mini_redis):
+    assert ":secret@" in mini_redis.url
+    mini_redis.client().set("seed", 1)
+    mini_redis.set_baseline()
+    mini_redis.client().set("other", 1)
+
+def test_idle_fault(mini_redis):
+    assert mini_redis.client().keys() == [b"seed"]
+    mini_redis.faults.on("SETEX").error("ERR never")
+
+def test_failure(mini_redis):
+    mini_redis.faults.on("GETEX").error("ERR never")
+    assert mini_redis.client().get("cart")
+""")
+    run = subprocess.run(
+        [sys.executable, "-m", "pytest"], cwd=tmp_path, capture_output=True, text=True
+    )
+    assert "1 failed, 2 passed, 1 error" in run.stdout
+    assert "The fault on 'SETEX" in run.stdout
+    assert "GET cart -> (nil)" in run.stdout

@@ -1,0 +1,79 @@
+package io.miniredis.it.docs;
+
+import static io.miniredis.it.PythonPackage.newestPython;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miniredis.it.PythonPackage;
+import io.miniredis.server.MiniRedis;
+import io.miniredis.testkit.ChildProcess;
+import io.miniredis.testkit.Launcher;
+import io.miniredis.testkit.NodeProject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the code of the pages for Python and Node.js, in a project of a user's own. */
+@Timeout(300)
+@Tag("external")
+class OtherLanguagesPagesTest {
+  @TempDir Path project;
+
+  @Test
+  void theRecipeForPytest() throws IOException {
+    writeFiles("pytest", "python");
+
+    assertThat(newestPython("-m", "pytest").directory(project).run()).contains("3 passed");
+  }
+
+  @Test
+  void theRecipeForVitest() throws IOException {
+    writeFiles("Vitest", "js");
+    Path packages = NodeProject.of("vitest", 18).packages().toAbsolutePath();
+    Files.createSymbolicLink(project.resolve("node_modules"), packages);
+
+    String output =
+        Launcher.of("node", packages.resolve("vitest/vitest.mjs"), "run", "--no-cache")
+            .arguments("--testTimeout=60000", "--hookTimeout=60000")
+            .environment(
+                Map.of(
+                    "MINI_REDIS_EXECUTABLE",
+                    PythonPackage.launcher(project).toString(),
+                    "NO_COLOR",
+                    "1"))
+            .directory(project)
+            .run();
+
+    assertThat(output).contains("2 passed");
+  }
+
+  /** The first line of each block is a comment with the name of its file. */
+  private void writeFiles(String heading, String language) throws IOException {
+    for (String code : DocPage.of("guides/other-languages.md").blocks(heading, language)) {
+      String name = code.substring(code.indexOf(' ') + 1, code.indexOf('\n'));
+      Files.writeString(project.resolve(name), code);
+    }
+  }
+
+  @Test
+  void theProgramsOfTheQueue() {
+    try (MiniRedis server = MiniRedis.start()) {
+      assertThat(program("From asyncio.Queue", server).run()).contains("sending to anna");
+      assertThat(program("Steps and child jobs", server).run()).contains("page-0 page-1 page-2");
+      program("Put jobs without asyncio", server).run();
+      try (ChildProcess worker = program("Workers", server).start()) {
+        worker.awaitOutput("sending to anna").terminate().awaitExit(0);
+      }
+      assertThat(server.execute("Q.JOB", "emails", "welcome-anna").toString()).contains("done");
+    }
+  }
+
+  private static Launcher program(String heading, MiniRedis server) {
+    String code = DocPage.of("guides/queue-python.md").blocks(heading, "python").getFirst();
+    return newestPython("-c", code.replace("redis://localhost", server.uri()));
+  }
+}
