@@ -2,9 +2,10 @@
 import pathlib
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+RESULTS = ROOT / "benchmarks/target/results"
 
 # The names of the servers, which are the columns of the tables.
-OURS, BEFORE, REDIS = "Mini-Redis", "before", "Redis"
+OURS, BEFORE, REDIS, VALKEY = "Mini-Redis", "before", "Redis", "Valkey"
 
 
 class Failure(Exception):

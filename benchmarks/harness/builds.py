@@ -1,7 +1,7 @@
 """Finds the programs that are measured, and builds those of this repository."""
 import functools, pathlib, shutil, subprocess
 
-from . import BEFORE, OURS, REDIS, ROOT, Failure
+from . import BEFORE, OURS, REDIS, ROOT, VALKEY, Failure
 
 LIBRARIES = ("protocol", "lua", "server", "extensions/*", "client", "async", "examples", "distribution/embedded")
 
@@ -37,6 +37,13 @@ def redis_tool(options, name):
     if not tool.exists():
         raise Failure(f"{tool.name} is missing: install Redis, or name its server with --redis")
     return tool
+
+
+def valkey_version(options):
+    """The name and the version of the server of --valkey."""
+    if not shutil.which(options.valkey):
+        raise Failure("valkey-server is missing: install Valkey, or name its server with --valkey")
+    return next(f"{VALKEY} {word[2:]}" for word in output([options.valkey, "--version"])[0] if word.startswith("v="))
 
 
 @functools.cache

@@ -1,7 +1,7 @@
-"""Draws bar charts with matplotlib. The background is transparent, and the colours suit light and dark pages."""
-import typing
+"""Draws charts with matplotlib. The background is transparent, and the colours suit light and dark pages."""
+import math, typing
 
-from . import OURS
+from . import OURS, REDIS
 
 TEXT, OUR_BAR, OTHER_BAR = "#767d86", "#2f81f7", "#9aa1a9"
 STYLE = {"svg.fonttype": "none", "svg.hashsalt": "mini-redis", "font.size": 10, "text.color": TEXT,
@@ -13,17 +13,48 @@ class Chart(typing.NamedTuple):
     title: str
     groups: dict
 
+    def plot(self, figure, figures):
+        figure.set_size_inches(4.4, 0.4 + 0.75 * len(self.groups))
+        figure.subplots_adjust(left=0.26, right=0.98, top=1 - 0.62 / figure.get_figheight(), bottom=0.03, hspace=0.75)
+        for axes, (heading, row) in zip(figure.subplots(len(self.groups), squeeze=False)[:, 0], self.groups.items()):
+            draw_group(axes, heading, figures, row)
+
+
+class RatioChart(typing.NamedTuple):
+    """Many ratios as sorted dots, on a logarithmic scale: `series` returns them for each server from the figures."""
+    title: str
+    label: str
+    series: typing.Callable
+
+    def plot(self, figure, figures):
+        figure.set_size_inches(8.8, 3.6)
+        figure.subplots_adjust(left=0.06, right=0.98, top=0.88, bottom=0.09)
+        axes = figure.subplots()
+        series = {server: sorted(ratios) for server, ratios in self.series(figures).items() if ratios}
+        for server, ratios in series.items():
+            axes.plot([(rank + 0.5) / len(ratios) for rank in range(len(ratios))], ratios, "o", markersize=3, label=server,
+                      color=OUR_BAR if server == OURS else OTHER_BAR, zorder=4 if server == OURS else 3)
+        axes.axhline(1, color=TEXT, linewidth=1, label=REDIS)
+        powers = [math.log2(ratio) for ratios in series.values() for ratio in (*ratios, 0.5, 2)]
+        ticks = [2.0 ** power for power in range(math.floor(min(powers)), math.ceil(max(powers)) + 1)]
+        axes.set_yscale("log")
+        axes.minorticks_off()
+        axes.set_yticks(ticks, [f"1/{1 / tick:g}" if tick < 1 else f"{tick:g}" for tick in ticks])
+        axes.set(xlim=(0, 1), xticks=[], frame_on=False)
+        axes.set_xlabel(self.label, color=TEXT)
+        axes.grid(axis="y", color=OTHER_BAR, alpha=0.3)
+        axes.tick_params(length=0, labelcolor=TEXT)
+        axes.legend(loc="lower right", bbox_to_anchor=(1, 1), ncol=3, frameon=False)
+
 
 def draw(chart, figures, path):
     import matplotlib
     from matplotlib.figure import Figure
 
     with matplotlib.rc_context(STYLE):
-        figure = Figure(figsize=(4.4, 0.4 + 0.75 * len(chart.groups)))
+        figure = Figure()
         figure.suptitle(chart.title, x=0.02, ha="left", fontsize=11, fontweight="bold")
-        figure.subplots_adjust(left=0.26, right=0.98, top=1 - 0.62 / figure.get_figheight(), bottom=0.03, hspace=0.75)
-        for axes, (heading, row) in zip(figure.subplots(len(chart.groups), squeeze=False)[:, 0], chart.groups.items()):
-            draw_group(axes, heading, figures, row)
+        chart.plot(figure, figures)
         figure.savefig(path, transparent=True, metadata={"Date": None, "Creator": None})
 
 

@@ -7,8 +7,12 @@ from . import BEFORE, OURS
 class Figures:
     """Samples by row and by server, one for each round. A row's name ends with its unit: "first start, ms"."""
 
-    def __init__(self, samples=None, conditions=""):
+    def __init__(self, samples=None, conditions="", failures=None):
         self.samples, self.conditions = samples or {}, conditions
+        self.failures = failures or {}  # why something has no row, by its name
+
+    def add_condition(self, text):
+        self.conditions = f"{self.conditions.removesuffix('.')}, {text}."
 
     def add(self, row, server, sample):
         self.samples.setdefault(row, {}).setdefault(server, []).append(sample)

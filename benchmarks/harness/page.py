@@ -1,20 +1,19 @@
 """Measures the published benchmarks, and rewrites their tables and charts in docs/ and README.md.
 
-All of them take about 20 minutes on 2 idle cores, once everything is built. Each is saved to
+All of them take about 50 minutes on 2 idle cores, once everything is built. Each is saved to
 benchmarks/target/results and published as soon as it has ended; one that fails does not stop the others.
 The build of --before runs in cpu-per-op and embedded-startup, and a server with --before-settings in all
 benchmarks that have a server process. Their figures are printed, but never published.
 """
 import importlib.util, json, os, re, shlex, signal, time, traceback
 
-from . import ROOT, Failure, builds, catalogue, charts
+from . import RESULTS, ROOT, Failure, builds, catalogue, charts
 from .figures import Figures
 
 # The most important ones come first, in case the time runs out.
-PUBLISHED = ("applications", "cpu-per-op", "embedded-startup", "memory", "queue", "latency", "startup",
+PUBLISHED = ("workloads", "applications", "cpu-per-op", "embedded-startup", "memory", "queue", "latency", "startup",
              "large-collections", "hostile-clients")
 BESIDE_BEFORE = ("cpu-per-op", "embedded-startup")
-RESULTS = ROOT / "benchmarks/target/results"
 CHARTS = ROOT / "docs/images/charts"
 MARKED = re.compile(r"(<!-- measured: ([\w -]+) -->).*?(<!-- end -->)", re.S)
 
@@ -29,6 +28,7 @@ def main(arguments):
     parser.add_argument("--prepare", action="store_true", help="only builds and installs the programs that are needed")
     parser.add_argument("--saved", action="store_true", help="publishes the saved results instead of measuring")
     parser.add_argument("--limit", type=int, default=0, metavar="SECONDS", help="stops measuring after this time")
+    parser.add_argument("--resume", default="", metavar="FILE", help="completes an interrupted run of workloads")
     options = parser.parse_intermixed_args(arguments)
     if unknown := set(options.names) - set(PUBLISHED):
         parser.error(f"not on a page: {', '.join(unknown)}")
@@ -40,15 +40,16 @@ def main(arguments):
         return
     prepare(chosen, options)
     if not options.prepare and (missing := measure(chosen, options)):
-        raise Failure(f"not measured: {' '.join(missing)}")
+        raise Failure(f"not measured, or only in part: {' '.join(missing)}")
 
 
 def own_options(benchmark, options):
     before = ["--before", str(options.before)] if options.before and benchmark.name in BESIDE_BEFORE else []
     if benchmark.name != "embedded-startup":
         before.append(f"--before-settings={shlex.join(options.before_settings)}")
-    return benchmark.parse(["--redis", options.redis, "--valkey", options.valkey, "--build", str(options.build), *before,
-                            *["--quick"] * options.quick])
+    resume = ["--resume", options.resume] if "resume" in benchmark.module.OPTIONS else []
+    shared = [f"--{name}={getattr(options, name)}" for name in ("redis", "valkey", "spec", "memtier", "build")]
+    return benchmark.parse([*shared, *before, *resume, *["--quick"] * options.quick])
 
 
 def prepare(benchmarks, options):
@@ -80,7 +81,8 @@ def measure(benchmarks, options):
                     (RESULTS / f"{benchmark.name}.json").write_text(json.dumps(vars(figures), indent=1))
                     publish(benchmark, figures)
                 benchmark.show(figures)
-                missing.remove(benchmark.name)
+                if not figures.failures:
+                    missing.remove(benchmark.name)
             except Exception:  # the other benchmarks can still run
                 traceback.print_exc()
     except TimeIsUp:
@@ -113,7 +115,8 @@ def publish(benchmark, figures):
 
 
 def gallery():
-    drawn = [name for name in PUBLISHED if (CHARTS / f"{name}.svg").exists()]
+    """The bar charts. That of workloads stands in its own section."""
+    drawn = [name for name in PUBLISHED if name != "workloads" and (CHARTS / f"{name}.svg").exists()]
     images = [f"![{catalogue.find(name).module.CHART.title}](../images/charts/{name}.svg)" for name in drawn]
     return "\n\n" + "\n".join(images) + "\n\n"
 

@@ -61,6 +61,15 @@ class Server:
         """The user and system time of all threads in seconds, from the clock of clock_getcpuclockid(3)."""
         return time.clock_gettime(~self.process.pid << 3 | 2)
 
+    def compiler_cpu(self):
+        """The seconds of `cpu` that the current threads of a JVM's JIT compiler have taken."""
+        nanoseconds = 0
+        for thread in pathlib.Path(f"/proc/{self.process.pid}/task").iterdir():
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # the thread has just ended
+                if re.match(r"C[12] Compiler", (thread / "comm").read_text()):
+                    nanoseconds += int((thread / "schedstat").read_text().split()[0])
+        return nanoseconds / 1e9
+
     def resident(self):
         """The resident memory in bytes."""
         status = pathlib.Path(f"/proc/{self.process.pid}/status").read_text()

@@ -11,10 +11,10 @@ Resident memory is read after the last round.
 
 Needs node, npm and Maven, which install the clients once. All programs together take about 10 minutes; --programs runs fewer.
 """
-import contextlib, shutil, statistics, subprocess, typing
+import contextlib, statistics, subprocess, typing
 
-from harness import OURS, REDIS, ROOT, Failure
-from harness.builds import jdk_tool, output, programs
+from harness import OURS, REDIS, ROOT, VALKEY, Failure
+from harness.builds import jdk_tool, programs, valkey_version
 from harness.charts import Chart
 from harness.figures import table, with_range
 from harness.load import Driver
@@ -28,7 +28,7 @@ OPTIONS = {
 }
 JAVA = ROOT / "benchmarks/peers/applications"
 CLASS_PATH = JAVA / "target/class-path"
-VALKEY, NEW_ROUNDS = "Valkey", 3
+NEW_ROUNDS = 3
 
 
 class Program(typing.NamedTuple):
@@ -108,13 +108,10 @@ def measure_program(name, servers, options, figures):
 
 
 def measure(options, figures):
-    if not shutil.which(options.valkey):
-        raise Failure("valkey-server is missing: install Valkey, or name its server with --valkey")
+    figures.add_condition(valkey_version(options))
     if unknown := set(options.programs.split(",")) - set(PROGRAMS):
         raise Failure(f"there is no program {', '.join(unknown)}")
     prepare(options)
-    version = next(word for word in output([options.valkey, "--version"])[0] if word.startswith("v="))
-    figures.conditions = f"{figures.conditions.removesuffix('.')}, Valkey {version.removeprefix('v=')}."
     for name in options.programs.split(","):
         with contextlib.ExitStack() as stack:
             commands = programs(options) | {VALKEY: [options.valkey]}

@@ -1,0 +1,100 @@
+"""Reads the workloads of redis/redis-benchmarks-specification, and runs memtier_benchmark."""
+import csv, json, os, pathlib, re, shlex, signal, subprocess, tempfile, time, typing
+
+import yaml
+
+from . import Failure
+from .resp import Connection
+
+TIMEOUT_SECONDS = 300  # for a load, or beyond the length of a run
+LENGTH_OPTIONS = ("--test-time", "-n", "--requests", "--run-count", "-x")
+COMPLAINT = re.compile(r"(error response: |Connection error|connection dropped)[ -~]{0,100}")
+
+
+class Data(typing.NamedTuple):
+    """What a workload expects on the server. Equal values describe the same data."""
+    settings: tuple  # pairs of a name and a value
+    preload: tuple  # arguments of memtier_benchmark
+    commands: tuple  # which follow the preload
+
+
+class Workload(typing.NamedTuple):
+    name: str
+    data: Data
+    arguments: tuple  # of memtier_benchmark, without those for the length of the run
+
+
+def workload_files(checkout):
+    """The files of the suite, by the name of their workload."""
+    files = sorted(pathlib.Path(checkout).glob("*/test-suites/*.yml"))
+    if not files:
+        raise Failure(f"{checkout} has no workloads: --spec must name a checkout of redis/redis-benchmarks-specification")
+    return {file.stem.removeprefix("memtier_benchmark-"): file for file in files}
+
+
+def read_workload(name, file):
+    spec = yaml.load(file.read_text(), getattr(yaml, "CSafeLoader", yaml.SafeLoader))
+    client, server = spec.get("clientconfig", {}), spec["dbconfig"]
+    if client.get("tool") != "memtier_benchmark" or "oss-standalone" not in spec["redis-topologies"] or "dataset" in server:
+        raise Failure(f"{name} needs a cluster, replicas, downloaded data, or other clients than one memtier_benchmark")
+    commands = [line if isinstance(line, list) else next(csv.reader([line.strip()], delimiter=" ", skipinitialspace=True))
+                for line in server.get("init_commands") or []]
+    if "init_lua" in server:
+        commands.append(["EVAL", server["init_lua"], 0])
+    settings = [(key, str(value)) for key, value in server["configuration-parameters"].items() if key != "save"]
+    preload = split(server["preload_tool"]["arguments"]) if "preload_tool" in server else ()
+    words = split(client["arguments"])
+    arguments = [word for previous, word in zip(("", *words), words)
+                 if word.split("=")[0] not in LENGTH_OPTIONS and previous not in LENGTH_OPTIONS]
+    return Workload(name, Data(tuple(settings), preload, tuple(tuple(map(str, c)) for c in commands)), tuple(arguments))
+
+
+def split(arguments):
+    return tuple(shlex.split(arguments.replace("\\\n", " ")))
+
+
+def load(program, server, data):
+    """Replaces the keys of a server. The settings are left to the caller."""
+    with Connection(server.port, TIMEOUT_SECONDS) as client:
+        client.call("FLUSHALL", "SYNC")
+        if data.preload:
+            run(program, server, data.preload)
+        for words in data.commands:
+            client.call(*words)
+
+
+def run(program, server, arguments, seconds=0):
+    """Returns the number of operations, and their p99 in milliseconds. Fails if any of them has failed."""
+    with tempfile.TemporaryDirectory() as folder:
+        log, report = pathlib.Path(folder, "log"), pathlib.Path(folder, "report")
+        words = [program, "-s", "127.0.0.1", "-p", server.port, "--json-out-file", report, *arguments,
+                 *(["--test-time", seconds] if seconds else [])]
+        with log.open("w") as out, subprocess.Popen([*map(str, words)], stdout=subprocess.DEVNULL, stderr=out) as process:
+            try:
+                await_end(process, seconds + TIMEOUT_SECONDS)
+            finally:
+                process.kill()
+        messages = log.read_text(errors="replace")
+        if complaint := COMPLAINT.search(messages):
+            raise Failure(complaint[0].strip())
+        if process.returncode:
+            raise Failure(f"memtier_benchmark has exited with {process.returncode}: {messages[:200].strip()}")
+        # The report repeats the commands without escaping them, so only its totals are valid JSON.
+        totals = report.read_text(errors="replace").partition('"ALL STATS"')[2].partition('"Totals":')[2].lstrip()
+        totals = json.JSONDecoder().raw_decode(re.sub(r"-?\b(nan|inf)\b", "0", totals))[0]
+    if not totals["Count"]:
+        raise Failure("no operation was completed")
+    return totals["Count"], totals["Percentile Latencies"].get("p99.00")
+
+
+def await_end(process, seconds):
+    """memtier_benchmark checks only once a second whether its threads have ended. SIGINT makes it report at once."""
+    deadline, has_begun = time.monotonic() + seconds, False
+    while process.poll() is None:
+        if time.monotonic() > deadline:
+            raise Failure(f"memtier_benchmark has not ended after {seconds} s")
+        is_working = len(os.listdir(f"/proc/{process.pid}/task")) > 1
+        if has_begun and not is_working:
+            process.send_signal(signal.SIGINT)
+        has_begun = is_working
+        time.sleep(0.02)
