@@ -1037,6 +1037,7 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public Runnable sendFrom(OutputSource source) {
+    output.endStaging();
     SourceWriter writer = new SourceWriter(channel, source, account::update);
     writer.start();
     return writer::wake;

@@ -13,6 +13,7 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.PendingWriteQueue;
 import io.netty.channel.nio.AbstractNioChannel.NioUnsafe;
@@ -25,10 +26,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SelectableChannel;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The output of one connection: writes replies and messages to the channel, and counts their bytes.
+ *
+ * <p>If nothing else is pending, replies wait for the flush in the loop's {@link StagingBuffer}.
+ * They are then the only pending bytes: any further write first moves them to Netty's queue.
  */
 final class ConnectionOutput {
   private static final long LARGE = 1 << 20;
@@ -57,6 +62,9 @@ final class ConnectionOutput {
   private final LoopBinding loop;
   private boolean unflushed; // there are writes since the last flush
   private boolean separated;
+  private boolean mayStage;
+  private int stagedFrom;
+  private int stagedBytes;
   private long sent;
   private long writesSinceDrained;
   private long sentWhenDrained;
@@ -72,6 +80,7 @@ final class ConnectionOutput {
       LoopBinding loop) {
     this.channel = channel;
     this.secure = channel.pipeline().get(SslHandler.class) != null;
+    this.mayStage = channel instanceof UnixChannel && loop.context().staging != null;
     this.clock = clock;
     this.outputBufferLimiter = outputBufferLimiter;
     this.memory = memory;
@@ -84,6 +93,7 @@ final class ConnectionOutput {
    * writes count as pending.
    */
   void separate() {
+    unstage(0);
     separated = true;
   }
 
@@ -98,6 +108,7 @@ final class ConnectionOutput {
 
   /** Discards the separated writes, since the peer has disconnected. */
   void drop() {
+    unstage(0);
     separated = false;
     if (backlog != null) {
       backlog.removeAndFailAll(new ClosedChannelException());
@@ -125,7 +136,52 @@ final class ConnectionOutput {
   /** Flushes the writes, except separated ones. */
   void flush() {
     unflushed = false;
+    if (stagedBytes > 0) {
+      unstage(channel.isOpen() ? staging().send(channel, stagedFrom, stagedBytes) : 0);
+      if (isDirect()) {
+        return;
+      }
+    }
     channel.flush();
+  }
+
+  /** Whether a write would go straight to the socket: Netty has no other handler, and no bytes. */
+  private boolean isDirect() {
+    var queue = channel.unsafe().outboundBuffer();
+    ChannelPipeline pipeline = channel.pipeline();
+    return queue != null
+        && queue.totalPendingWriteBytes() == 0
+        && pipeline.firstContext() == pipeline.lastContext();
+  }
+
+  private StagingBuffer staging() {
+    return Objects.requireNonNull(loop.context().staging);
+  }
+
+  /**
+   * Releases the staged replies, and queues the rest after those bytes that are sent. It passes no
+   * handler, since there was none when it was written.
+   */
+  private void unstage(int sentBytes) {
+    if (stagedBytes == 0) {
+      return;
+    }
+    int rest = stagedBytes - sentBytes;
+    stagedBytes = 0;
+    try {
+      if (rest > 0 && channel.isOpen()) {
+        ByteBuf copy = staging().copy(channel, stagedFrom + sentBytes, rest);
+        channel.unsafe().write(copy, channel.voidPromise());
+      }
+    } finally {
+      staging().release();
+    }
+  }
+
+  /** Prepares for another writer on the channel, which must not overtake replies. */
+  void endStaging() {
+    unstage(0);
+    mayStage = false;
   }
 
   private void send(ByteBuf message) {
@@ -134,6 +190,7 @@ final class ConnectionOutput {
   }
 
   private void send(Object message, ChannelPromise promise) {
+    unstage(0);
     writesSinceDrained++;
     if (!separated) {
       channel.write(message, promise);
@@ -189,6 +246,18 @@ final class ConnectionOutput {
     if (size == 0) {
       return;
     }
+    if (mayStage && stagedBytes == 0 && !separated && staging().hasRoomFor(size) && isDirect()) {
+      stagedFrom = staging().add(reply);
+      stagedBytes = (int) size;
+      unflushed = true;
+    } else {
+      sendChunks(reply);
+    }
+    count(size);
+    reply.clear();
+  }
+
+  private void sendChunks(ReplyWriter reply) {
     int chunks = reply.chunks();
     for (int i = 0; i < chunks; i++) {
       int n = reply.chunkLength(i);
@@ -198,8 +267,6 @@ final class ConnectionOutput {
         send(out);
       }
     }
-    count(size);
-    reply.clear();
   }
 
   /** Whether replies of this size are too large to be copied to direct memory at once. */
@@ -281,7 +348,8 @@ final class ConnectionOutput {
   long pendingDirect() {
     var buffer = channel.unsafe().outboundBuffer();
     PacedWrites handler = paced;
-    return (buffer == null ? 0 : buffer.totalPendingWriteBytes())
+    return stagedBytes
+        + (buffer == null ? 0 : buffer.totalPendingWriteBytes())
         + (handler == null ? 0 : handler.directBytes());
   }
 

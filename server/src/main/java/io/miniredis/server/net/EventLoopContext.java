@@ -29,6 +29,7 @@ final class EventLoopContext {
   final CloseQueue closeQueue;
   final LoopLoad load = new LoopLoad();
   @Nullable LoopBalancer balancer; // set before the first connection, if connections may move
+  @Nullable StagingBuffer staging; // set before the first connection, if the transport allows it
   private final Executor loop;
   private final Runnable goOn;
   private @Nullable CommandDispatcher

@@ -4,7 +4,6 @@ import io.miniredis.server.engine.Engine;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.EventLoop;
-import io.netty.channel.IoHandlerFactory;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ThreadPerTaskExecutor;
 import java.util.ArrayList;
@@ -30,7 +29,7 @@ final class EventLoops {
   record Loop(ReentrantEventLoop executor, EventLoopContext context) {}
 
   private final Engine engine;
-  private final IoHandlerFactory handlers;
+  private final NettyTransport transport;
   private final Executor threads =
       new ThreadPerTaskExecutor(new EventLoopThreadFactory("mini-redis"));
   private final AtomicReferenceArray<@Nullable Loop> loops;
@@ -40,9 +39,9 @@ final class EventLoops {
   private boolean closed;
   private boolean warned;
 
-  EventLoops(Engine engine, IoHandlerFactory handlers) {
+  EventLoops(Engine engine, NettyTransport transport) {
     this.engine = engine;
-    this.handlers = handlers;
+    this.transport = transport;
     loops = new AtomicReferenceArray<>(engine.dispatchers().size());
     first = create(0);
   }
@@ -134,11 +133,12 @@ final class EventLoops {
   }
 
   private Loop create(int index) {
-    ReentrantEventLoop executor = new ReentrantEventLoop(threads, handlers);
+    ReentrantEventLoop executor = new ReentrantEventLoop(threads, transport.handlers());
     EventLoopContext context =
         new EventLoopContext(
             engine.dispatchers().get(index), executor::executeAfterIo, executor::runPendingTasks);
     context.balancer = balancer;
+    context.staging = transport.canSendDirectly() ? new StagingBuffer() : null;
     engine.pubsub().mailbox(index).bind(task -> NetworkServer.executeIfOpen(executor, task));
     Loop loop = new Loop(executor, context);
     loops.set(index, loop);

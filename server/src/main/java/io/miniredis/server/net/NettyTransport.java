@@ -55,6 +55,11 @@ record NettyTransport(
     return name.equals("epoll");
   }
 
+  /** Whether replies can go from a {@link StagingBuffer} to the descriptor of a channel. */
+  boolean canSendDirectly() {
+    return name.equals("epoll");
+  }
+
   /** Whether a channel can change its event loop. With io_uring, a read is always under way. */
   boolean canMoveChannels() {
     return !name.equals("io_uring");

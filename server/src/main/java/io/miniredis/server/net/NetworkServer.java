@@ -93,7 +93,7 @@ public final class NetworkServer implements AutoCloseable {
                     engine.sessionRegistry().slots() + encryptedRelays.get()));
     NettyWarmup.await();
     this.transport = NettyTransport.of(wanted);
-    loops = new EventLoops(engine, transport.handlers());
+    loops = new EventLoops(engine, transport);
     faults =
         new FaultInjector(engine, session -> ((Connection) session.clientConnection()).channel);
     // A single loop accepts by itself, which saves two wake-ups for each connection.

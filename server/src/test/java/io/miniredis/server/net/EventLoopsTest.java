@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.config.Config;
+import io.miniredis.server.config.type.Transport;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.clock.Environment;
 import io.miniredis.server.engine.clock.ManualClock;
@@ -104,7 +105,16 @@ class EventLoopsTest {
             16,
             HeapLimits.ofWholeHeap(),
             new PushMessagesTest.NoLifecycle());
-    EventLoops loops = new EventLoops(engine, handlers);
+    NettyTransport nio = NettyTransport.of(Transport.NIO);
+    EventLoops loops =
+        new EventLoops(
+            engine,
+            new NettyTransport(
+                nio.name(),
+                handlers,
+                nio.serverChannel(),
+                nio.unixServerChannel(),
+                nio.unixAddress()));
     try {
       test.accept(loops);
     } finally {

@@ -1,0 +1,62 @@
+package io.miniredis.server.net;
+
+import io.miniredis.protocol.ReplyWriter;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.unix.Buffer;
+import io.netty.channel.unix.Socket;
+import io.netty.channel.unix.UnixChannel;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * Holds the replies of one turn of an epoll event loop until its flush, and sends them straight to
+ * their sockets. For a request without a pipeline, a pooled buffer and the way through Netty's
+ * pipeline and outbound queue would cost more than the command.
+ *
+ * <p>A connection takes a range, and releases it at its flush. The buffer starts over when no range
+ * is in use. What does not fit, or what a socket does not take, is written through Netty. Used by
+ * the loop's thread only.
+ */
+final class StagingBuffer {
+  static final int CAPACITY = 64 * 1024;
+
+  private final ByteBuffer bytes = ByteBuffer.allocateDirect(CAPACITY);
+  private final long address = Buffer.memoryAddress(bytes);
+  private int ranges; // in use
+
+  boolean hasRoomFor(long size) {
+    return size <= bytes.remaining();
+  }
+
+  /** Copies replies for which there is room; returns the start of their range. */
+  int add(ReplyWriter reply) {
+    int from = bytes.position();
+    for (int i = 0; i < reply.chunks(); i++) {
+      bytes.put(reply.chunk(i), 0, reply.chunkLength(i));
+    }
+    ranges++;
+    return from;
+  }
+
+  /** Returns the number of bytes that the socket of an open channel has taken. */
+  int send(Channel channel, int from, int length) {
+    try {
+      return ((Socket) ((UnixChannel) channel).fd()).sendAddress(address, from, from + length);
+    } catch (IOException e) {
+      return 0; // Netty's write fails too, and closes the connection
+    }
+  }
+
+  /** Copies bytes into a buffer for Netty. */
+  ByteBuf copy(Channel channel, int from, int length) {
+    return channel.alloc().directBuffer(length, length).writeBytes(bytes.slice(from, length));
+  }
+
+  /** Ends the use of one range. */
+  void release() {
+    if (--ranges == 0) {
+      bytes.clear();
+    }
+  }
+}
