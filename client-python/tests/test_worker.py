@@ -78,6 +78,14 @@ async def test_a_failed_job_is_retried_until_it_is_dead(server):
     assert attempts == [1, 2, 3]
 
 
+async def test_a_queue_that_is_shut_down_is_drained_only_after_its_retries(server):
+    queue = server.queue(backoff=0.02)
+    await queue.put("job", id="a")
+    queue.shutdown()
+    await Worker(queue, lambda job: 1 / (job.deliveries - 1)).run()
+    assert server.map("Q.JOB jobs a")["state"] == "done"
+
+
 async def test_it_renews_a_lease_and_ends_the_handler_of_a_cancelled_job(server, mini_redis):
     mini_redis.clock.freeze()
     queue, handler = server.queue(lease=0.03), Endless()

@@ -113,13 +113,16 @@ class Worker(Generic[T]):
             if not free:
                 await asyncio.wait(self._running, return_when=asyncio.FIRST_COMPLETED)
                 continue
+            chores = self._queue._connect().chores
+            was_idle = not self._running and not chores
             try:
                 jobs = await self._queue._fetch(free, blocking=True)
             except QueueShutDown:
-                if not self._running:
+                if was_idle:
                     return
-                await asyncio.wait(self._running)  # they may fail, and need a retry
-                await drain(self._queue._connect().chores)
+                if self._running:  # they may fail, and need a retry
+                    await asyncio.wait(self._running, return_when=asyncio.FIRST_COMPLETED)
+                await drain(chores)
                 continue
             if self._stopping.is_set():
                 for job in reversed(jobs):

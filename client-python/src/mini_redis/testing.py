@@ -75,7 +75,11 @@ class MiniRedis:
         address = urlsplit(self.url)
         self.host, self.port = address.hostname or "", address.port or 0
         self._control: Any = redis.Redis.from_url(self.url, socket_timeout=60)
-        self._send("TEST.RESET")  # connects before a fault can affect the handshake
+        try:
+            self._send("TEST.RESET")  # connects before a fault can affect the handshake
+        except redis.RedisError as error:
+            self.close()
+            raise RuntimeError(f"the test server cannot be reset: {error}") from error
 
     def _send(self, *command: Any) -> Any:
         __tracebackhide__ = True
