@@ -20,6 +20,7 @@ import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.string.HyperLogLog;
+import io.miniredis.server.value.string.HyperLogLogUnion;
 import io.miniredis.server.value.string.StringValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -142,7 +143,7 @@ public final class HyperLogLogCommands {
    * corrupt.
    */
   void count(Call call) {
-    call.reply().integer(call.argc() == 2 ? one(call) : several(call));
+    call.reply().integer(call.argc() == 2 ? one(call) : union(call).estimate());
   }
 
   private long one(Call call) {
@@ -162,15 +163,16 @@ public final class HyperLogLogCommands {
     return estimate;
   }
 
-  private static long several(Call call) {
-    byte[] registers = new byte[HyperLogLog.REGISTERS];
+  /** The union of all keys. */
+  private static HyperLogLogUnion union(Call call) {
+    HyperLogLogUnion union = new HyperLogLogUnion();
     for (int i = 1; i < call.argc(); i++) {
       Slice hll = find(call, i);
       if (hll != null) {
-        check(HyperLogLog.merge(hll, registers));
+        check(union.add(hll));
       }
     }
-    return HyperLogLog.estimate(registers);
+    return union;
   }
 
   static final CommandSpec PFMERGE =
@@ -187,24 +189,8 @@ public final class HyperLogLogCommands {
    * HyperLogLog, that it is not corrupt.
    */
   void merge(Call call) {
-    byte[] registers = new byte[HyperLogLog.REGISTERS];
-    boolean dense = false;
-    for (int i = 1; i < call.argc(); i++) {
-      Slice hll = find(call, i);
-      if (hll != null) {
-        dense |= HyperLogLog.isDense(hll);
-        check(HyperLogLog.merge(hll, registers));
-      }
-    }
-    StringValue target = findOrCreate(call, 1);
-    check(!dense || HyperLogLog.toDense(target));
-    long maxSparse = maxSparse(config);
-    for (int i = 0; i < registers.length; i++) {
-      if (registers[i] != 0) {
-        HyperLogLog.raise(target, i, registers[i], maxSparse);
-      }
-    }
-    HyperLogLog.forgetEstimate(target);
+    HyperLogLogUnion union = union(call);
+    union.storeIn(findOrCreate(call, 1), maxSparse(config));
     call.changed(1, EVENT);
     call.reply().simple(SharedReplies.OK);
   }

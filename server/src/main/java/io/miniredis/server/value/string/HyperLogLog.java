@@ -116,16 +116,13 @@ public final class HyperLogLog {
     if (isDense(hll)) {
       return true;
     }
-    byte[] registers = new byte[REGISTERS];
-    if (!SparseRegisters.merge(hll.view(new Slice()), registers)) {
+    byte[] dense = new byte[DENSE_LENGTH];
+    if (!SparseRegisters.forEach(
+        hll.view(new Slice()), (register, value) -> setRegister(dense, HEADER, register, value))) {
       return false;
     }
-    byte[] dense = new byte[DENSE_LENGTH];
     System.arraycopy(hll.array(), 0, dense, 0, HEADER);
     dense[ENCODING] = DENSE;
-    for (int i = 0; i < REGISTERS; i++) {
-      setRegister(dense, HEADER, i, registers[i]);
-    }
     hll.replace(dense);
     return true;
   }
@@ -163,15 +160,6 @@ public final class HyperLogLog {
     return CardinalityEstimator.estimate(histogram, REGISTERS);
   }
 
-  /** Estimates from the registers that {@link #merge} has collected. */
-  public static long estimate(byte[] registers) {
-    int[] histogram = new int[1 << REGISTER_BITS];
-    for (byte value : registers) {
-      histogram[value]++;
-    }
-    return CardinalityEstimator.estimate(histogram, REGISTERS);
-  }
-
   private static void countDense(Slice hll, int[] histogram) {
     byte[] a = hll.array();
     int end = hll.offset() + DENSE_LENGTH;
@@ -186,13 +174,14 @@ public final class HyperLogLog {
 
   /**
    * Raises each of {@value #REGISTERS} registers, one byte each, to this HyperLogLog's if that is
-   * higher.
+   * higher. {@link HyperLogLogUnion} is faster where single registers are not needed.
    *
    * @return false if the registers are corrupt
    */
   public static boolean merge(Slice hll, byte[] registers) {
     if (!isDense(hll)) {
-      return SparseRegisters.merge(hll, registers);
+      return SparseRegisters.forEach(
+          hll, (i, value) -> registers[i] = (byte) Math.max(registers[i], value));
     }
     byte[] a = hll.array();
     int from = hll.offset() + HEADER;

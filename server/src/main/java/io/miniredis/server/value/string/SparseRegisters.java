@@ -191,8 +191,14 @@ final class SparseRegisters {
     return registers == HyperLogLog.REGISTERS;
   }
 
-  /** Raises registers to those of this encoding. Returns false if it is corrupt. */
-  static boolean merge(Slice hll, byte[] registers) {
+  /** Receives a register that is not 0. */
+  @FunctionalInterface
+  interface Visitor {
+    void visit(int register, int value);
+  }
+
+  /** Visits the registers that are not 0. Returns false if they are corrupt. */
+  static boolean forEach(Slice hll, Visitor visitor) {
     byte[] a = hll.array();
     int end = hll.offset() + hll.length();
     int at = hll.offset() + HyperLogLog.HEADER;
@@ -205,7 +211,7 @@ final class SparseRegisters {
       }
       if (isValue(code)) {
         for (int i = register; i < register + run; i++) {
-          registers[i] = (byte) Math.max(registers[i], value(code));
+          visitor.visit(i, value(code));
         }
       }
       register += run;

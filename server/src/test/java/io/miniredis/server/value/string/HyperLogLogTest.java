@@ -48,7 +48,6 @@ class HyperLogLogTest {
     assertThat(registers(sparse)).isEqualTo(model);
     assertThat(registers(dense)).isEqualTo(model);
     assertThat(HyperLogLog.estimate(view(sparse))).isEqualTo(HyperLogLog.estimate(view(dense)));
-    assertThat(HyperLogLog.estimate(model)).isEqualTo(HyperLogLog.estimate(view(dense)));
     assertThat(HyperLogLog.toDense(sparse)).isTrue();
     assertThat(registers(sparse)).isEqualTo(model);
   }
@@ -93,10 +92,39 @@ class HyperLogLogTest {
       byte[] registers = new byte[HyperLogLog.REGISTERS];
       boolean sound = HyperLogLog.merge(view(hll), registers);
       assertThat(HyperLogLog.estimate(view(hll)) >= 0).isEqualTo(sound);
+      assertThat(new HyperLogLogUnion().add(view(hll))).isEqualTo(sound);
       assertThat(HyperLogLog.isHyperLogLog(view(hll))).isTrue();
       HyperLogLog.describeSparse(view(hll));
       int outcome = HyperLogLog.add(hll, Slice.of("e" + round), 10);
       assertThat(!sound || outcome != HyperLogLog.CORRUPT).isTrue();
+    }
+  }
+
+  @Test
+  void aUnionHasTheMaximumOfEachRegister() {
+    Random random = SeededRandom.random("HyperLogLogTest");
+    for (int round = 0; round < 40; round++) {
+      byte[] model = new byte[HyperLogLog.REGISTERS];
+      HyperLogLogUnion union = new HyperLogLogUnion();
+      StringValue target = HyperLogLog.create();
+      boolean anyDense = false;
+      for (int sources = 1 + random.nextInt(3); sources > 0; sources--) {
+        boolean dense = random.nextBoolean();
+        StringValue hll = HyperLogLog.create();
+        for (int i = dense ? 30_000 : 200; i > 0; i--) {
+          int register = random.nextInt(model.length);
+          int value = 1 + random.nextInt(dense ? 1 + random.nextInt(63) : 32);
+          HyperLogLog.raise(hll, register, value, dense ? 0 : MAX_SPARSE);
+          model[register] = (byte) Math.max(model[register], value);
+        }
+        assertThat(union.add(view(hll))).isTrue();
+        anyDense |= dense;
+        target = random.nextBoolean() ? hll : target;
+      }
+      union.storeIn(target, MAX_SPARSE);
+      assertThat(registers(target)).isEqualTo(model);
+      assertThat(HyperLogLog.isDense(view(target))).isEqualTo(anyDense);
+      assertThat(union.estimate()).isEqualTo(HyperLogLog.estimate(view(target)));
     }
   }
 }

@@ -1,0 +1,104 @@
+package io.miniredis.server.value.string;
+
+import static io.miniredis.server.value.bytes.ByteArrayViews.INT_LE;
+import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
+import static io.miniredis.server.value.bytes.ByteArrayViews.SHORT_LE;
+import static io.miniredis.server.value.string.HyperLogLog.HEADER;
+import static io.miniredis.server.value.string.HyperLogLog.REGISTERS;
+import static io.miniredis.server.value.string.HyperLogLog.REGISTER_BITS;
+
+import io.miniredis.server.value.bytes.Slice;
+
+/**
+ * The union of {@link HyperLogLog}s: the maximum of each register.
+ *
+ * <p>The registers stay packed as in the dense encoding, eight in the low six bytes of a word, and
+ * a few operations on two words compare all eight.
+ */
+public final class HyperLogLogUnion {
+  private static final int PER_WORD = 8;
+  private static final int WORD_BYTES = PER_WORD * REGISTER_BITS / Byte.SIZE;
+  private static final int VALUES = 1 << REGISTER_BITS;
+
+  /** The highest bit of each register of a word. */
+  private static final long HIGHS = 0x820820820820L;
+
+  private final long[] words = new long[REGISTERS / PER_WORD];
+  private boolean anyDense;
+
+  /** Adds a HyperLogLog. Returns false if its registers are corrupt. */
+  public boolean add(Slice hll) {
+    if (!HyperLogLog.isDense(hll)) {
+      return SparseRegisters.forEach(hll, this::raise);
+    }
+    anyDense = true;
+    byte[] a = hll.array();
+    int unused = Long.BYTES - WORD_BYTES; // read before a word, since the last one ends the array
+    int from = hll.offset() + HEADER - unused;
+    for (int i = 0; i < REGISTERS / PER_WORD; i++) {
+      long word = (long) LONG_LE.get(a, from + i * WORD_BYTES) >>> unused * Byte.SIZE;
+      words[i] = max(words[i], word);
+    }
+    return true;
+  }
+
+  private void raise(int register, int value) {
+    int i = register / PER_WORD;
+    words[i] = max(words[i], (long) value << register % PER_WORD * REGISTER_BITS);
+  }
+
+  /** The greater of each two registers. */
+  private static long max(long a, long b) {
+    long differing = a ^ b;
+    long lowBitsOfA = (a | HIGHS) - (b & ~HIGHS); // a high bit stays if the bits below are no less
+    long ofA = ((differing & a) | (~differing & lowBitsOfA)) & HIGHS;
+    return b ^ (differing & ((ofA << 1) - (ofA >>> REGISTER_BITS - 1)));
+  }
+
+  /** Estimates the number of distinct elements. */
+  public long estimate() {
+    int[] pairs = new int[VALUES * VALUES]; // counting two registers at once halves the work
+    int mask = pairs.length - 1;
+    for (long word : words) {
+      pairs[(int) word & mask]++;
+      pairs[(int) (word >>> 2 * REGISTER_BITS) & mask]++;
+      pairs[(int) (word >>> 4 * REGISTER_BITS) & mask]++;
+      pairs[(int) (word >>> 6 * REGISTER_BITS) & mask]++;
+    }
+    int[] histogram = new int[VALUES];
+    for (int pair = 0; pair < pairs.length; pair++) {
+      if (pairs[pair] != 0) {
+        histogram[pair % VALUES] += pairs[pair];
+        histogram[pair / VALUES] += pairs[pair];
+      }
+    }
+    return CardinalityEstimator.estimate(histogram, REGISTERS);
+  }
+
+  /**
+   * Stores the union in a HyperLogLog that is empty or was added. It becomes dense if any of the
+   * added ones is.
+   *
+   * @param maxSparse the maximum length in bytes of the sparse encoding
+   */
+  public void storeIn(StringValue hll, long maxSparse) {
+    if (anyDense) {
+      HyperLogLog.toDense(hll);
+      byte[] a = hll.array();
+      for (int i = 0; i < REGISTERS / PER_WORD; i++) {
+        INT_LE.set(a, HEADER + i * WORD_BYTES, (int) words[i]);
+        SHORT_LE.set(a, HEADER + i * WORD_BYTES + Integer.BYTES, (short) (words[i] >>> 32));
+      }
+    } else {
+      for (int i = 0; i < words.length; i++) {
+        int register = i * PER_WORD;
+        for (long rest = words[i]; rest != 0; rest >>>= REGISTER_BITS, register++) {
+          if (rest % VALUES != 0) {
+            HyperLogLog.raise(hll, register, (int) (rest % VALUES), maxSparse);
+          }
+        }
+      }
+    }
+    HyperLogLog.forgetEstimate(hll);
+  }
+}
