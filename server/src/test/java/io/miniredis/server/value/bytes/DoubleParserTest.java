@@ -3,6 +3,9 @@ package io.miniredis.server.value.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.testing.SeededRandom;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Random;
@@ -140,6 +143,32 @@ class DoubleParserTest {
       String fixed = String.format(Locale.ROOT, "%." + random.nextInt(17) + "f", number);
       double expected = Double.parseDouble(fixed);
       assertThat(parse(fixed)).as(fixed).isEqualTo(expected);
+    }
+  }
+
+  @Test
+  void roundsAsJavaDoesNearTies() {
+    Random random = SeededRandom.random("DoubleParserTest");
+    for (int i = 0; i < 30_000; i++) {
+      double number = Math.scalb(1 + random.nextDouble(), random.nextInt(500) - 250);
+      BigDecimal tie = new BigDecimal(number).add(new BigDecimal(Math.ulp(number) / 2));
+      RoundingMode direction = random.nextBoolean() ? RoundingMode.UP : RoundingMode.DOWN;
+      String text = tie.round(new MathContext(15 + random.nextInt(12), direction)).toString();
+      assertThat(parse(text)).as(text).isEqualTo(Double.parseDouble(text));
+    }
+  }
+
+  @Test
+  void agreesWithJavaOnHexadecimalNumbers() {
+    Random random = SeededRandom.random("DoubleParserTest");
+    for (int i = 0; i < 30_000; i++) {
+      StringBuilder digits = new StringBuilder();
+      for (int n = 1 + random.nextInt(24); n > 0; n--) {
+        digits.append("000008817fFa".charAt(random.nextInt(12)));
+      }
+      digits.insert(random.nextInt(digits.length() + 1), '.');
+      String text = "0x" + digits + "p" + (random.nextInt(1840) - 920);
+      assertThat(parse(text)).as(text).isEqualTo(Double.parseDouble(text));
     }
   }
 }
