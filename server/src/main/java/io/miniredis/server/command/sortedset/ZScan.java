@@ -41,7 +41,7 @@ final class ZScan implements Command {
     SortedSetValue.Visitor visitor =
         (member, score) -> {
           if (page.visit(member) && !arguments.noValues()) {
-            page.add(set.isPacked() ? shortest(score) : Slice.of(PrintfDouble.of(score)));
+            page.add(set.isPacked() ? shortest(score) : PrintfDouble.bytesOf(score));
           }
         };
     long next = page.take(cursor, from -> set.scan(from, visitor));

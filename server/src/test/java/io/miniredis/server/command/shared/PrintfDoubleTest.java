@@ -2,6 +2,7 @@ package io.miniredis.server.command.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.testing.SeededRandom;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,23 @@ class PrintfDoubleTest {
       if (Double.isFinite(value)) {
         assertThat(Double.parseDouble(PrintfDouble.of(value))).isEqualTo(value);
       }
+    }
+  }
+
+  @Test
+  void hasTheDigitsOfExactArithmetic() {
+    Random random = SeededRandom.random("PrintfDoubleTest");
+    for (int i = 0; i < 50_000; i++) {
+      double power = Math.pow(10, random.nextInt(24) - 6);
+      double magnitude =
+          switch (random.nextInt(4)) {
+            case 0 -> power + (random.nextInt(41) - 20) * Math.ulp(power);
+            case 1 -> Math.scalb((double) random.nextInt(1 << 20), -random.nextInt(30));
+            case 2 -> random.nextInt(1_000_000) / power;
+            default -> random.nextDouble() * power;
+          };
+      double value = random.nextBoolean() ? magnitude : -magnitude;
+      assertThat(PrintfDouble.of(value)).isEqualTo(PrintfDouble.of(value, 17));
     }
   }
 }
