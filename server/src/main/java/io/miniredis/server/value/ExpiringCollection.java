@@ -7,6 +7,7 @@ import io.miniredis.server.value.table.PositionalAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -113,14 +114,35 @@ public abstract class ExpiringCollection<E extends ElementEncoding> extends Valu
    */
   public final void expire(Slice name, long at) {
     int p = form.find(name);
-    if (p == NONE || expiry(p) == at) {
-      return;
-    }
-    if (expiries == null) {
-      expiries = addExpiries();
+    if (p != NONE && at != NO_EXPIRY && expiries == null) {
+      announceExpiries();
       p = form.find(name);
     }
-    expiries.expire(p, at);
+    if (p != NONE) {
+      expire(p, at);
+    }
+  }
+
+  /**
+   * Changes the expiry at a position, which invalidates all positions.
+   *
+   * @param at {@link #NO_EXPIRY}, or a time if the expiries were {@linkplain #announceExpiries
+   *     announced} before the position was found
+   */
+  public final void expire(int position, long at) {
+    if (expiry(position) != at) {
+      renew(position, at);
+    }
+  }
+
+  /** As {@link #expire(int, long)}, but an unchanged expiry also counts as the latest one set. */
+  protected final void renew(int position, long at) {
+    Objects.requireNonNull(expiries, "expiries were not announced").expire(position, at);
+  }
+
+  /** Removes the element at a position. */
+  public final void removeAt(int position) {
+    form.removeAt(position);
   }
 
   @Override

@@ -47,9 +47,10 @@ final class HGetEx implements Command {
     Slice value = call.scratch();
     call.reply().array(fields.end() - fields.first());
     for (int i = fields.first(); i < fields.end(); i++) {
-      if (hash != null && hash.get(call.arg(i), call.now(), value)) {
-        call.reply(value);
-        if (expire(call, hash, call.arg(i), options.expiry())) {
+      int position = hash == null ? HashValue.NONE : hash.find(call.arg(i), call.now());
+      if (hash != null && position != HashValue.NONE) {
+        call.reply(hash.value(position, value));
+        if (expire(call, hash, position, options.expiry())) {
           changed = true;
           subkeys.add(call.arg(i));
         }
@@ -65,17 +66,17 @@ final class HGetEx implements Command {
     }
   }
 
-  private static boolean expire(Call call, HashValue hash, Slice field, long at) {
+  private static boolean expire(Call call, HashValue hash, int position, long at) {
 
     if (at == ElementOptions.KEEP) {
       return false;
     }
     if (at == HashValue.NO_EXPIRY) {
-      boolean expires = hash.expiry(field, call.now()) != HashValue.NO_EXPIRY;
-      hash.expire(field, at);
+      boolean expires = hash.expiry(position) != HashValue.NO_EXPIRY;
+      hash.expire(position, at);
       return expires;
     }
-    ElementExpiration.setExpiry(call, hash, field, at);
+    ElementExpiration.setExpiry(call, hash, position, at);
     return true;
   }
 

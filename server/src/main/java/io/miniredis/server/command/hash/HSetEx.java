@@ -56,10 +56,7 @@ final class HSetEx implements Command {
       if (expiry == ElementOptions.KEEP) {
         hash.update(call.arg(i), call.arg(i + 1), now);
       } else {
-        hash.set(call.arg(i), call.arg(i + 1), now);
-      }
-      if (expiry > now) {
-        hash.expire(call.arg(i), expiry);
+        hash.set(call.arg(i), call.arg(i + 1), expiry > now ? expiry : HashValue.NO_EXPIRY, now);
       }
     }
     if (options.expires()) {

@@ -168,10 +168,11 @@ public final class ElementExpiration {
 
   private static long expireIf(
       Call call, ExpiringCollection<?> elements, Slice name, long at, Condition condition) {
-    long before = elements.expiry(name, call.now());
-    if (before == ExpiringCollection.NO_ELEMENT) {
-      return before;
+    int position = elements.find(name, call.now());
+    if (position == ExpiringCollection.NONE) {
+      return ExpiringCollection.NO_ELEMENT;
     }
+    long before = elements.expiry(position);
     boolean expires = before != ExpiringCollection.NO_EXPIRY;
     boolean met =
         switch (condition) {
@@ -184,7 +185,7 @@ public final class ElementExpiration {
     if (!met) {
       return NOT_MET;
     }
-    setExpiry(call, elements, name, at);
+    setExpiry(call, elements, position, at);
     return at <= call.now() ? GONE : SET;
   }
 
@@ -197,6 +198,16 @@ public final class ElementExpiration {
     if (at > call.now()) {
       elements.expire(name, at);
     } else if (elements.remove(name)) {
+      call.countExpiredElement();
+    }
+  }
+
+  /** The same for a position that was found after the expiries were announced. */
+  public static void setExpiry(Call call, ExpiringCollection<?> elements, int position, long at) {
+    if (at > call.now()) {
+      elements.expire(position, at);
+    } else {
+      elements.removeAt(position);
       call.countExpiredElement();
     }
   }

@@ -47,9 +47,11 @@ public final class ElementPersist {
     boolean changed = false;
     call.reply().array(call.argc() - first);
     for (int i = first; i < call.argc(); i++) {
-      long expiry = elements.expiry(call.arg(i), call.now());
+      int p = elements.find(call.arg(i), call.now());
+      long expiry =
+          p == ExpiringCollection.NONE ? ExpiringCollection.NO_ELEMENT : elements.expiry(p);
       if (expiry >= 0) {
-        elements.expire(call.arg(i), ExpiringCollection.NO_EXPIRY);
+        elements.expire(p, ExpiringCollection.NO_EXPIRY);
         changed = true;
         subkeys.add(call.arg(i));
       }

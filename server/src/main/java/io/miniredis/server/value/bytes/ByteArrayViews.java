@@ -22,7 +22,9 @@ public final class ByteArrayViews {
    */
   public static boolean rangesEqual(byte[] a, int aFrom, byte[] b, int bFrom, int length) {
     if (length < Long.BYTES || length > 3 * Long.BYTES) {
-      return Arrays.equals(a, aFrom, aFrom + length, b, bFrom, bFrom + length);
+      return length == 0
+          || (a[aFrom + length - 1] == b[bFrom + length - 1]
+              && Arrays.equals(a, aFrom, aFrom + length, b, bFrom, bFrom + length));
     }
     int last = length - Long.BYTES;
     int middle = last >> 1; // the three words may overlap

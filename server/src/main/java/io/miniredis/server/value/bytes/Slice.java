@@ -136,8 +136,7 @@ public final class Slice {
   }
 
   public boolean contentEquals(byte[] other, int from, int otherLength) {
-    return length == otherLength
-        && Arrays.equals(array, offset, offset + length, other, from, from + otherLength);
+    return length == otherLength && ByteArrayViews.rangesEqual(array, offset, other, from, length);
   }
 
   /** Compares as {@code memcmp} does: by unsigned bytes, then by length. */

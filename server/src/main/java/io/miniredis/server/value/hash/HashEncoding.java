@@ -13,8 +13,8 @@ sealed interface HashEncoding extends ElementEncoding permits PackedHash, TableH
 
   Slice value(int position, Slice into);
 
-  /** Sets the value of a field, and keeps its expiry. Returns whether the field is new. */
-  boolean put(Slice field, Slice value);
+  /** Sets the value of a field, and keeps its expiry. Returns its position. */
+  int put(Slice field, Slice value);
 
   /** Adds a new field without an expiry. */
   void add(Slice field, Slice value);

@@ -126,32 +126,43 @@ public final class HashValue extends ExpiringCollection<HashEncoding> {
 
   /** Sets a field and removes its expiry. Returns whether the field is new. */
   public boolean set(Slice field, Slice value, long now) {
+    return set(field, value, NO_EXPIRY, now);
+  }
+
+  /**
+   * Sets a field and its expiry. Returns whether the field is new.
+   *
+   * @param at milliseconds since the epoch, or {@link #NO_EXPIRY}
+   */
+  public boolean set(Slice field, Slice value, long at, long now) {
     makeFit(field, value);
-    boolean absent = nextExpiry() <= now && !contains(field, now);
-    expire(field, NO_EXPIRY); // an expired field keeps its place, as it does in a replay
-    boolean created = form.put(field, value);
-    if (created) {
-      makeFit();
+    if (at != NO_EXPIRY) {
+      announceExpiries();
     }
-    return created || absent;
+    int size = form.size();
+    int p = form.put(field, value); // an expired field keeps its place, as it does in a replay
+    long before = expiry(p);
+    if (before != NO_EXPIRY || at != NO_EXPIRY) {
+      renew(p, at);
+    }
+    return fitIfGrown(size) || ElementExpiries.hasPassed(before, now);
   }
 
   /** Adds a new field without an expiry. */
   public void add(Slice field, Slice value) {
     makeFit(field, value);
+    int size = form.size();
     form.add(field, value);
-    makeFit();
+    fitIfGrown(size);
   }
 
   /** Sets a field and keeps its expiry. Returns whether the field is new. */
   public boolean update(Slice field, Slice value, long now) {
     removeIfExpired(field, now);
     makeFit(field, value);
-    boolean created = form.put(field, value);
-    if (created) {
-      makeFit();
-    }
-    return created;
+    int size = form.size();
+    form.put(field, value);
+    return fitIfGrown(size);
   }
 
   /** Points {@code into} at the field at a position. */
@@ -188,10 +199,13 @@ public final class HashValue extends ExpiringCollection<HashEncoding> {
     }
   }
 
-  private void makeFit() {
-    if (form.size() > limits.hashMaxListpackEntries) {
-      enlarge(form.size());
+  /** Returns whether the hash has grown from a size, and then enlarges it if it must. */
+  private boolean fitIfGrown(int before) {
+    int size = form.size();
+    if (size > before && size > limits.hashMaxListpackEntries) {
+      enlarge(size);
     }
+    return size > before;
   }
 
   private void enlarge(int expected) {

@@ -45,14 +45,15 @@ final class PackedHash extends PackedElements implements HashEncoding {
   }
 
   @Override
-  public boolean put(Slice field, Slice value) {
+  public int put(Slice field, Slice value) {
     int p = find(field);
-    if (p != NONE) {
+    if (p == NONE) {
+      p = packed.end();
+      add(field, value);
+    } else {
       replace(p, value);
-      return false;
     }
-    add(field, value);
-    return true;
+    return p;
   }
 
   @Override

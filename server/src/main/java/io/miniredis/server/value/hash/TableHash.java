@@ -31,15 +31,14 @@ final class TableHash extends TableElements implements HashEncoding {
   }
 
   @Override
-  public boolean put(Slice field, Slice value) {
+  public int put(Slice field, Slice value) {
     long hash = Hashing.hash(field);
     int p = table.find(field, hash);
-    if (p != NONE) {
-      replace(p, value);
-      return false;
+    if (p == NONE) {
+      return table.slotOf(table.add(PackedRecord.of(field, value), hash));
     }
-    table.add(PackedRecord.of(field, value), hash);
-    return true;
+    replace(p, value);
+    return p;
   }
 
   @Override

@@ -199,11 +199,6 @@ public final class SetValue extends ExpiringCollection<SetEncoding> {
     return added;
   }
 
-  /** Removes the member at a position. */
-  public void removeAt(int position) {
-    form.removeAt(position);
-  }
-
   /** Points {@code into} at the member at a position. */
   public Slice member(int position, Slice into) {
     return form.name(position, into);

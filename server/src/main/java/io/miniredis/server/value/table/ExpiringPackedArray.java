@@ -2,8 +2,6 @@ package io.miniredis.server.value.table;
 
 import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
 
-import java.util.Arrays;
-
 /**
  * A {@link PackedArray} of fields with values, or of members, each followed by its expiry in eight
  * bytes. It is sorted by expiry, with those that do not expire last: so the earliest expiry is the
@@ -12,6 +10,7 @@ import java.util.Arrays;
 public final class ExpiringPackedArray extends PackedArray implements ElementExpiries {
   private static final int EXPIRY_BYTES = 1 + Long.BYTES;
   private static final int ROOM = 64;
+  private static final byte[] BLANK_EXPIRY = new byte[Long.BYTES];
 
   private final int width;
 
@@ -44,28 +43,23 @@ public final class ExpiringPackedArray extends PackedArray implements ElementExp
 
   /** Appends the expiry of a new element that does not expire, whose entries were appended. */
   public void endElement() {
-    insertExpiry(end(), NO_EXPIRY);
+    append(BLANK_EXPIRY, 0, Long.BYTES);
+    LONG_LE.set(array(), end() - Long.BYTES, NO_EXPIRY);
   }
 
   @Override
   public long expiry(int position) {
-    return (long) LONG_LE.get(array(), dataOffset(expiryPosition(position)));
+    return expiryBefore(nextElement(position));
   }
 
   @Override
   public void expire(int position, long at) {
-    byte[][] entries = new byte[width][];
-    int p = position;
-    for (int i = 0; i < width; i++) {
-      entries[i] = Arrays.copyOfRange(array(), dataOffset(p), next(p));
-      p = next(p);
-    }
-    remove(position, width + 1);
-    int place = placeOf(at);
-    insertExpiry(place, at);
-    for (int i = width - 1; i >= 0; i--) {
-      insert(place, entries[i], 0, entries[i].length);
-    }
+    int end = nextElement(position);
+    long before = expiryBefore(end);
+    int place = placeOf(at, before != NO_EXPIRY && before < at ? end : first());
+    int length = end - position;
+    int moved = move(position, end, place);
+    LONG_LE.set(array(), moved + length - Long.BYTES, at);
   }
 
   @Override
@@ -88,33 +82,36 @@ public final class ExpiringPackedArray extends PackedArray implements ElementExp
     return n;
   }
 
-  private int expiryPosition(int position) {
+  private int nextElement(int position) {
     int p = position;
     for (int i = 0; i < width; i++) {
       p = next(p);
     }
-    return p;
+    return p + EXPIRY_BYTES;
   }
 
-  private int nextElement(int position) {
-    return next(expiryPosition(position));
+  /** The expiry of the element that ends at a position. */
+  private long expiryBefore(int end) {
+    return (long) LONG_LE.get(array(), end - Long.BYTES);
   }
 
-  /** The position for an element with this expiry: before the first that is not earlier. */
-  private int placeOf(long at) {
+  /**
+   * The position for an element with this expiry: before the first that is not earlier.
+   *
+   * @param from a position that is not after the result
+   */
+  private int placeOf(long at, int from) {
     if (at == NO_EXPIRY) {
       return end();
     }
-    int p = first();
-    while (p != end() && expiry(p) != NO_EXPIRY && expiry(p) < at) {
-      p = nextElement(p);
+    int p = from;
+    while (p != end()) {
+      int next = nextElement(p);
+      if (expiryBefore(next) == NO_EXPIRY || expiryBefore(next) >= at) {
+        break;
+      }
+      p = next;
     }
     return p;
-  }
-
-  private void insertExpiry(int position, long at) {
-    byte[] bytes = new byte[Long.BYTES];
-    LONG_LE.set(bytes, 0, at);
-    insert(position, bytes, 0, bytes.length);
   }
 }

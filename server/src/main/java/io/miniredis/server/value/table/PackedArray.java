@@ -1,5 +1,6 @@
 package io.miniredis.server.value.table;
 
+import io.miniredis.server.value.bytes.ByteArrayViews;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Arrays;
 
@@ -86,7 +87,8 @@ public sealed class PackedArray permits ExpiringPackedArray {
   }
 
   public int next(int position) {
-    return dataOffset(position) + dataLength(position);
+    int b = bytes[position];
+    return b >= 0 ? position + 1 + b : position + 5 + readInt(position + 1);
   }
 
   /** The position of the element at an index. */
@@ -116,20 +118,16 @@ public sealed class PackedArray permits ExpiringPackedArray {
    * is compared.
    */
   public int find(byte[] key, int offset, int length, int step) {
-    int p = 0;
-    int skip = 0;
-    while (p < used) {
-      int b = bytes[p];
-      int at = b >= 0 ? p + 1 : p + 5;
-      int n = b >= 0 ? b : readInt(p + 1);
-      if (skip == 0) {
-        if (n == length && Arrays.equals(bytes, at, at + n, key, offset, offset + length)) {
-          return p;
-        }
-        skip = step;
+    for (int p = 0; p < used; ) {
+      int at = dataOffset(p);
+      int n = dataLength(p);
+      if (n == length && ByteArrayViews.rangesEqual(bytes, at, key, offset, length)) {
+        return p;
       }
-      skip--;
       p = at + n;
+      for (int i = 1; i < step; i++) {
+        p = next(p);
+      }
     }
     return -1;
   }
@@ -166,6 +164,25 @@ public sealed class PackedArray permits ExpiringPackedArray {
     }
     closeGap(position, to - position);
     size -= count;
+  }
+
+  /**
+   * Moves the elements from {@code position} to {@code end} before the one at {@code place}, which
+   * is not among them unless it is the first. Returns their new position.
+   */
+  final int move(int position, int end, int place) {
+    if (place == position || place == end) {
+      return position;
+    }
+    byte[] moved = Arrays.copyOfRange(bytes, position, end);
+    int to = place < position ? place : place - moved.length;
+    if (place < position) {
+      System.arraycopy(bytes, place, bytes, place + moved.length, position - place);
+    } else {
+      System.arraycopy(bytes, end, bytes, position, place - end);
+    }
+    System.arraycopy(moved, 0, bytes, to, moved.length);
+    return to;
   }
 
   public void clear() {
