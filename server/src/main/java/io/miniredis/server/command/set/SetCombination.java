@@ -190,7 +190,7 @@ final class SetCombination {
             ? new SetValue(call.limits())
             : members.emptyResult(call.limits());
     while (members != null && members.next()) {
-      result.add(members.member());
+      result.addNew(members.member());
     }
     if (type == Type.INTERSECTION) {
       result.compact();

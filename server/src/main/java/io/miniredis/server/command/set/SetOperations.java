@@ -82,8 +82,13 @@ final class SetOperations {
       if (set == null) {
         continue;
       }
+      boolean allNew = union.isEmpty();
       for (int p = set.next(SetValue.NONE, now); p != SetValue.NONE; p = set.next(p, now)) {
-        union.add(set.member(p, view));
+        if (allNew) {
+          union.addNew(set.member(p, view));
+        } else {
+          union.add(set.member(p, view));
+        }
       }
     }
     return union;
