@@ -40,12 +40,10 @@ final class ZRangeStore implements Command {
     SortedSetValue source = call.find(2, SortedSetValue.TYPE);
     SortedSetCursor c = source == null ? null : query.select(source);
     int from = c == null ? 0 : c.lowestRank();
-    SortedSetBuilder result = new SortedSetBuilder(c == null ? 0 : c.remaining());
-    while (c != null && c.next()) {
-      result.add(c.member(), c.score());
-    }
-
-    SortedSetValue stored = result.build(call.limits());
+    SortedSetValue stored =
+        source == null || c == null
+            ? new SortedSetValue(call.limits())
+            : SortedSetBuilder.copyOf(source, from, from + c.remaining(), call.limits());
     if (source != null && call.propagation().isPropagated() && query.isAmbiguous(source)) {
       propagateRanks(call, from, stored.size());
     }

@@ -27,7 +27,8 @@ final class IndexedSortedSet extends SortedSetEncoding {
   }
 
   /**
-   * Creates a set from a table's records. {@link #append} must then add each to the tree, in order.
+   * Creates a set from a table's records. {@link #appendToTree} must then add each to the tree, in
+   * order.
    */
   IndexedSortedSet(RecordTable table) {
     this.table = table;
@@ -75,25 +76,20 @@ final class IndexedSortedSet extends SortedSetEncoding {
     IndexedSortedSet copy = new IndexedSortedSet(size());
     SortedSetTree.TreeCursor c = range(0, size(), false);
     while (c.next()) {
-      copy.insert(c.record().clone());
+      copy.append(c.record().clone());
     }
     return copy;
   }
 
-  /** Adds the record of a new member. */
-  void insert(byte[] record) {
-    int at = PackedRecord.keyOffset(record);
-    insert(record, Hashing.hash(record, at, PackedRecord.keyLength(record)));
-  }
-
-  private void insert(byte[] record, long hash) {
-    table.insert(record, hash);
-    append(record);
+  /** Adds the record of a new member, which is greater than all others. */
+  void append(byte[] record) {
+    table.insert(record, RecordTable.hashOf(record));
+    appendToTree(record);
   }
 
   /** Appends a record of the table to the tree. */
-  void append(byte[] record) {
-    tree.insert(score(record), record);
+  void appendToTree(byte[] record) {
+    tree.append(score(record), record);
     recordBytes += PackedRecord.heapBytes(record);
   }
 
@@ -121,7 +117,10 @@ final class IndexedSortedSet extends SortedSetEncoding {
       if ((conditions & SortedSetValue.ONLY_KNOWN) != 0) {
         return SortedSetValue.UNCHANGED;
       }
-      insert(record(member, score), hash);
+      byte[] record = record(member, score);
+      table.insert(record, hash);
+      tree.insert(score, record);
+      recordBytes += PackedRecord.heapBytes(record);
       return SortedSetValue.ADDED;
     }
     double old = score(r);

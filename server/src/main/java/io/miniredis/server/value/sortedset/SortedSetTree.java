@@ -73,6 +73,22 @@ final class SortedSetTree {
     size++;
   }
 
+  /** Adds an element that is greater than all others, without comparisons. */
+  void append(double score, byte[] record) {
+    makeRoomAtRoot();
+    SortedSetNode node = root;
+    while (node instanceof Inner inner) {
+      if (inner.child(inner.n - 1).n == SortedSetNode.CAPACITY) {
+        split(inner, inner.n - 1, /* append= */ true, score, record);
+      }
+      inner.counts[inner.n - 1]++;
+      node = inner.child(inner.n - 1);
+    }
+    node.scores[node.n] = score;
+    node.records[node.n++] = record;
+    size++;
+  }
+
   /** Returns the child to descend into. A new least element replaces the first child's. */
   private static int enter(Inner inner, int upTo, double score, byte[] record) {
     if (upTo > 0) {

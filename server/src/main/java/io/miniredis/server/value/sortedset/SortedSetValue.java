@@ -183,7 +183,7 @@ public final class SortedSetValue extends Value {
     IndexedSortedSet indexed = new IndexedSortedSet(packed.size() + more);
     SortedSetCursor c = packed.range(0, packed.size(), false);
     while (c.next()) {
-      indexed.insert(IndexedSortedSet.record(c.member(), c.score()));
+      indexed.append(IndexedSortedSet.record(c.member(), c.score()));
     }
     return indexed;
   }

@@ -2,6 +2,7 @@ package io.miniredis.server.value.sortedset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.testing.SeededRandom;
 import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
@@ -305,6 +306,24 @@ class SortedSetValueTest {
       SortedSetInvariants.check(built);
       assertThat(built.encoding()).isEqualTo(set.encoding());
       assertThat(read(built.all())).isEqualTo(read(set.all()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 128, 129, 4_096, 4_097, 9_000})
+    void aCopyOfRanksIsTheSetThatInsertionsBuild(int count) {
+      Random random = SeededRandom.random("SortedSetValueTest");
+      for (int i = 0; i < 10_000; i++) {
+        put("m" + i, random.nextInt(50));
+      }
+      int from = random.nextInt(1_000);
+      SortedSetValue inserted = new SortedSetValue(limits);
+      for (SortedSetCursor c = set.ranks(from, from + count, false); c.next(); ) {
+        inserted.put(c.member(), c.score(), 0);
+      }
+      SortedSetValue copy = SortedSetBuilder.copyOf(set, from, from + count, limits);
+      SortedSetInvariants.check(copy);
+      assertThat(copy.encoding()).isEqualTo(inserted.encoding());
+      assertThat(read(copy.all())).isEqualTo(read(inserted.all()));
     }
 
     @Test
