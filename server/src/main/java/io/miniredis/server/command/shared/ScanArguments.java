@@ -22,7 +22,7 @@ public final class ScanArguments {
   private @Nullable Slice pattern;
   private long count = DEFAULT_COUNT;
   private boolean noValues;
-  private @Nullable Slice type;
+  private @Nullable String type;
 
   private ScanArguments() {}
 
@@ -74,7 +74,7 @@ public final class ScanArguments {
       } else if (options.option("MATCH")) {
         a.pattern = call.arg(options.value());
       } else if (group == CommandGroup.GENERIC && options.option("TYPE")) {
-        a.type = call.arg(options.value());
+        a.type = call.arg(options.value()).toString();
       } else if (options.accept("NOVALUES")) {
         if (group != CommandGroup.HASH) {
           throw NOVALUES;
@@ -111,8 +111,7 @@ public final class ScanArguments {
    * @param name as the command TYPE replies
    */
   public boolean wantsType(String name) {
-    Slice t = type;
-    return t == null || t.toString().equalsIgnoreCase(name);
+    return type == null || type.equalsIgnoreCase(name);
   }
 
   /** A cursor in a reply: a bulk of its digits. */

@@ -258,6 +258,9 @@ public final class KeyTable {
     int filled; // full and removed slots; there is always an empty one, where probes end
     private final byte[][] segments;
 
+    @SuppressWarnings("UnusedVariable") // written only: it keeps the reads from being left out
+    private int touched;
+
     /** Allocates slots for the given number of keys. */
     Slots(int keys) {
       groups = groupsFor(keys);
@@ -309,10 +312,15 @@ public final class KeyTable {
 
     /** Visits the keys that have the same home group as a hash. */
     void visit(KeyRecords records, long hash, IntConsumer visitor) {
-      for (int group = home(hash); group >= 0; group = probedAfter(group)) {
+      int home = home(hash);
+      boolean hasGuests = probedAfter(home(home - 1)) >= 0;
+      for (int group = home; group >= 0; group = probedAfter(group)) {
+        for (long full = tags(group) & HIGHS; full != 0; full &= full - 1) {
+          touched += records.touch(address(group, full)); // overlaps the cache misses
+        }
         for (long full = tags(group) & HIGHS; full != 0; full &= full - 1) {
           int address = address(group, full);
-          if (home(records.hash(address)) == home(hash)) {
+          if ((group == home && !hasGuests) || home(records.hash(address)) == home) {
             visitor.accept(address);
           }
         }

@@ -108,8 +108,7 @@ final class RecordSlots {
   /** Frees a slot. Leaves a tombstone only if probes pass this group. */
   void free(int i) {
     slots[i] = null;
-    long tags8 = (long) LONG_LE.get(tags, i & -GROUP);
-    if (((tags8 - ONES) & ~tags8 & HIGHS) != 0) {
+    if (!isPassed(i / GROUP)) {
       tags[i] = EMPTY;
       filled--;
     } else {
@@ -123,22 +122,28 @@ final class RecordSlots {
 
   /** Visits the elements whose home is this group. */
   void visit(int home, Consumer<Object> visitor) {
+    boolean hasGuests = isPassed((home - 1) & groupMask);
     int group = home;
     for (int probes = 0; probes <= groupMask; probes++) {
-      boolean stop = false;
+      boolean allAtHome = group == home && !hasGuests;
       prefetch(group * GROUP, (group + 1) * GROUP);
       for (int i = group * GROUP; i < (group + 1) * GROUP; i++) {
-        stop |= tags[i] == EMPTY;
         Object o = slots[i];
-        if (o != null && ((int) RecordTable.hashOf(o) & groupMask) == home) {
+        if (o != null && (allAtHome || ((int) RecordTable.hashOf(o) & groupMask) == home)) {
           visitor.accept(o);
         }
       }
-      if (stop) {
+      if (!isPassed(group)) {
         return;
       }
       group = (group + 1) & groupMask;
     }
+  }
+
+  /** Whether probes continue after a group, as it has no empty slot. */
+  private boolean isPassed(int group) {
+    long tags8 = (long) LONG_LE.get(tags, group * GROUP);
+    return ((tags8 - ONES) & ~tags8 & HIGHS) == 0;
   }
 
   /**
