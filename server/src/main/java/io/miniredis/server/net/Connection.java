@@ -115,6 +115,8 @@ final class Connection extends ChannelInboundHandlerAdapter
   private static final long HALF_CLOSED_MILLIS = 1000;
 
   final Channel channel;
+  private @Nullable String remoteAddress; // formatted on first use, by any thread
+  private @Nullable String localAddress;
   private final Engine engine;
   private final LoopBinding binding;
   final Session session;
@@ -834,7 +836,12 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public String remoteAddress() {
-    return SocketAddresses.peer(channel);
+    String text = remoteAddress;
+    if (text == null) {
+      text = SocketAddresses.peer(channel);
+      remoteAddress = text;
+    }
+    return text;
   }
 
   @Override
@@ -844,7 +851,12 @@ final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public String localAddress() {
-    return SocketAddresses.own(channel);
+    String text = localAddress;
+    if (text == null) {
+      text = SocketAddresses.own(channel);
+      localAddress = text;
+    }
+    return text;
   }
 
   @Override

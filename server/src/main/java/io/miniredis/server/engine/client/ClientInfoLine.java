@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
  * other event loops' clients may be a moment old.
  */
 public final class ClientInfoLine {
-  private final StringBuilder text = new StringBuilder();
+  private static final int USUAL_LENGTH = 512;
+
+  private final StringBuilder text = new StringBuilder(USUAL_LENGTH);
 
   /** The line of a client whose command is not running. */
   public ClientInfoLine(Session session, long now) {
