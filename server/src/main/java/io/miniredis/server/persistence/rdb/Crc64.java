@@ -27,6 +27,10 @@ public final class Crc64 {
       crc = slice(crc ^ (long) LONG_LE.get(a, at), Long.BYTES * BYTE_VALUES) ^ second;
     }
 
+    if (end - at >= Long.BYTES) {
+      crc = slice(crc ^ (long) LONG_LE.get(a, at), 0);
+      at += Long.BYTES;
+    }
     for (; at < end; at++) {
       crc = TABLE[(int) (crc ^ a[at]) & 0xff] ^ crc >>> 8;
     }

@@ -16,12 +16,14 @@ import org.jspecify.annotations.Nullable;
 public final class ValueReader {
   private final ValueLimits limits;
   private final boolean isStrict;
-  private final HashTemplateDecoder templates;
-  private ListDecoder lists;
-  private SetDecoder sets;
-  private SortedSetDecoder sortedSets;
-  private HashDecoder hashes;
-  private StreamDecoder streams;
+
+  // Created on first use, since RESTORE needs one at most.
+  private @Nullable HashTemplateDecoder templates;
+  private @Nullable ListDecoder lists;
+  private @Nullable SetDecoder sets;
+  private @Nullable SortedSetDecoder sortedSets;
+  private @Nullable HashDecoder hashes;
+  private @Nullable StreamDecoder streams;
 
   public ValueReader(ValueLimits limits) {
     this(limits, false);
@@ -33,17 +35,15 @@ public final class ValueReader {
   public ValueReader(ValueLimits limits, boolean isStrict) {
     this.limits = limits;
     this.isStrict = isStrict;
-    templates = new HashTemplateDecoder(limits);
-    dropBuffers();
   }
 
   /** Releases the strings that were read last, which may be large. */
   void dropBuffers() {
-    lists = new ListDecoder(limits);
-    sets = new SetDecoder(limits);
-    sortedSets = new SortedSetDecoder(limits);
-    hashes = new HashDecoder(limits, isStrict);
-    streams = new StreamDecoder(limits);
+    lists = null;
+    sets = null;
+    sortedSets = null;
+    hashes = null;
+    streams = null;
   }
 
   /** Reads the type in a DUMP payload, which attributes of the key may precede. */
@@ -76,29 +76,29 @@ public final class ValueReader {
         yield null;
       }
       case RdbType.LIST, RdbType.LIST_ZIPLIST, RdbType.LIST_QUICKLIST, RdbType.LIST_QUICKLIST_2 ->
-          lists.read(type, in);
+          lists().read(type, in);
       case RdbType.SET,
           RdbType.SET_INTSET,
           RdbType.SET_LISTPACK,
           RdbType.SET_WITH_TTL,
           RdbType.SET_LISTPACK_WITH_TTL ->
-          sets.read(type, in);
+          sets().read(type, in);
       case RdbType.ZSET_TEXT, RdbType.ZSET, RdbType.ZSET_ZIPLIST, RdbType.ZSET_LISTPACK ->
-          sortedSets.read(type, in);
+          sortedSets().read(type, in);
       case RdbType.HASH, RdbType.HASH_ZIPMAP, RdbType.HASH_ZIPLIST, RdbType.HASH_LISTPACK ->
-          hashes.read(type, in);
+          hashes().read(type, in);
       case RdbType.HASH_WITH_TTL_PRE_GA,
           RdbType.HASH_LISTPACK_WITH_TTL_PRE_GA,
           RdbType.HASH_WITH_TTL,
           RdbType.HASH_LISTPACK_WITH_TTL ->
-          hashes.readTimed(type, in);
+          hashes().readTimed(type, in);
       case RdbType.HASH_TEMPLATE,
           RdbType.HASH_TEMPLATE_REFERENCE,
           RdbType.HASH_TEMPLATE_LISTPACK,
           RdbType.HASH_TEMPLATE_LISTPACK_REFERENCE ->
-          templates.read(type, in);
+          templates().read(type, in);
       case RdbType.STREAM, RdbType.STREAM_2, RdbType.STREAM_3, RdbType.STREAM_4, RdbType.STREAM_5 ->
-          streams.read(type, in);
+          streams().read(type, in);
       case RdbType.ARRAY -> ArrayCodec.read(in);
       case RdbType.MODULE_PRE_GA ->
           throw in.corrupt("a module's value in the format of a release candidate (type 6)");
@@ -109,14 +109,14 @@ public final class ValueReader {
 
   private Value readOfValkey(int type, RdbInput in) throws IOException {
     if (type == RdbType.HASH_WITH_TTL_OF_VALKEY) {
-      return hashes.readTimedOfValkey(in);
+      return hashes().readTimedOfValkey(in);
     }
     throw UnsupportedValues.skipOfValkey(type, in);
   }
 
   /** Reads a hash template, which later hashes of the file refer to. */
   void readTemplate(RdbInput in) throws IOException {
-    templates.readTemplate(in);
+    templates().readTemplate(in);
   }
 
   private static Value readModule(RdbInput in) throws IOException {
@@ -132,5 +132,47 @@ public final class ValueReader {
     Value value = type.reader().read(decoder);
     decoder.end();
     return value;
+  }
+
+  private HashTemplateDecoder templates() {
+    if (templates == null) {
+      templates = new HashTemplateDecoder(limits);
+    }
+    return templates;
+  }
+
+  private ListDecoder lists() {
+    if (lists == null) {
+      lists = new ListDecoder(limits);
+    }
+    return lists;
+  }
+
+  private SetDecoder sets() {
+    if (sets == null) {
+      sets = new SetDecoder(limits);
+    }
+    return sets;
+  }
+
+  private SortedSetDecoder sortedSets() {
+    if (sortedSets == null) {
+      sortedSets = new SortedSetDecoder(limits);
+    }
+    return sortedSets;
+  }
+
+  private HashDecoder hashes() {
+    if (hashes == null) {
+      hashes = new HashDecoder(limits, isStrict);
+    }
+    return hashes;
+  }
+
+  private StreamDecoder streams() {
+    if (streams == null) {
+      streams = new StreamDecoder(limits);
+    }
+    return streams;
   }
 }
