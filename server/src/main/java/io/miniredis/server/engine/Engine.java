@@ -709,14 +709,23 @@ public final class Engine {
   /** The latency histogram of a command over all event loops; null if it has none. */
   public @Nullable LatencyHistogram latencies(int commandId) {
     LatencyHistogram sum = null;
+    for (LatencyHistogram part : latencyParts(commandId)) {
+      sum = sum == null ? new LatencyHistogram() : sum;
+      sum.add(part);
+    }
+    return sum;
+  }
+
+  /** The histograms that {@link #latencies} adds up. */
+  public LatencyHistogram[] latencyParts(int commandId) {
+    List<LatencyHistogram> parts = new ArrayList<>();
     for (CommandStats each : statsParts()) {
       LatencyHistogram part = each.latencies(commandId);
       if (part != null) {
-        sum = sum == null ? new LatencyHistogram() : sum;
-        sum.add(part);
+        parts.add(part);
       }
     }
-    return sum;
+    return parts.toArray(new LatencyHistogram[0]);
   }
 
   /** Resets all counters (CONFIG RESETSTAT). */

@@ -14,10 +14,13 @@ public final class LatencyHistogram {
   static final long MAX_NANOS = 1_000_000_000;
 
   private static final int SUB_BITS = 6;
+  private static final int RUNS = (index(MAX_NANOS) >>> SUB_BITS) + 1;
   private static final int FIRST_ROOM = 512; // up to 14 microseconds
 
   private long[] counts = new long[FIRST_ROOM];
-  private long total;
+
+  /** The sums of runs of buckets, so that a percentile reads the buckets of one run only. */
+  private final long[] runs = new long[RUNS];
 
   /** Records a duration in nanoseconds. */
   public void count(long nanos) {
@@ -31,7 +34,7 @@ public final class LatencyHistogram {
       counts = Arrays.copyOf(counts, i + (2 << SUB_BITS)); // room for four times as long
     }
     counts[i] += times;
-    total += times;
+    runs[i >>> SUB_BITS] += times;
   }
 
   /** Adds the counts of another histogram. */
@@ -40,15 +43,19 @@ public final class LatencyHistogram {
     if (more.length > counts.length) {
       counts = Arrays.copyOf(counts, more.length);
     }
-    for (int i = 0; i < more.length; i++) {
+    for (int i = 0, end = Math.min(more.length, RUNS << SUB_BITS); i < end; i++) {
       long count = more[i];
       counts[i] += count;
-      total += count;
+      runs[i >>> SUB_BITS] += count;
     }
   }
 
   /** The number of recorded durations. */
   public long total() {
+    long total = 0;
+    for (long run : runs) {
+      total += run;
+    }
     return total;
   }
 
@@ -59,15 +66,43 @@ public final class LatencyHistogram {
    * @param percent from 0 to 100
    */
   public long percentile(double percent) {
-    long wanted = Math.max(1, (long) (percent / 100 * total() + 0.5));
-    long seen = 0;
-    for (int i = 0; i < counts.length; i++) {
-      seen += counts[i];
-      if (seen >= wanted) {
-        return last(i);
+    return percentile(new LatencyHistogram[] {this}, percent);
+  }
+
+  /** As {@link #percentile(double)}, of the sum of histograms. */
+  public static long percentile(LatencyHistogram[] parts, double percent) {
+    long total = 0;
+    for (LatencyHistogram part : parts) {
+      total += part.total();
+    }
+    long missing = Math.max(1, (long) (percent / 100 * total + 0.5));
+    for (int run = 0; run < RUNS; run++) {
+      long count = 0;
+      for (LatencyHistogram part : parts) {
+        count += part.runs[run];
       }
+      if (count >= missing) {
+        return last(bucketOf(parts, run, missing));
+      }
+      missing -= count;
     }
     return 0;
+  }
+
+  /** The bucket that has the duration with this rank in a run, counted from 1. */
+  private static int bucketOf(LatencyHistogram[] parts, int run, long rank) {
+    int last = (run + 1 << SUB_BITS) - 1;
+    long seen = 0;
+    for (int i = run << SUB_BITS; i < last; i++) {
+      for (LatencyHistogram part : parts) {
+        long[] counts = part.counts;
+        seen += i < counts.length ? counts[i] : 0;
+      }
+      if (seen >= rank) {
+        return i;
+      }
+    }
+    return last;
   }
 
   /** The number of durations in the bucket of {@code nanos} and all lower ones. */

@@ -2,6 +2,7 @@ package io.miniredis.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.testing.SeededRandom;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -73,5 +74,23 @@ class LatencyHistogramTest {
     assertThat(histogram.upTo(100)).isEqualTo(1);
     assertThat(histogram.upTo(1024)).isEqualTo(2);
     assertThat(histogram.upTo(1L << 40)).isEqualTo(3);
+  }
+
+  @Test
+  void aPercentileOfSeveralIsThatOfAllTheirDurations() {
+    Random random = SeededRandom.random("LatencyHistogramTest");
+    LatencyHistogram[] parts = {new LatencyHistogram(), new LatencyHistogram()};
+    long[] all = new long[1000];
+    for (int i = 0; i < all.length; i++) {
+      int part = random.nextInt(parts.length);
+      all[i] = random.nextInt(2 << random.nextInt(part == 0 ? 12 : 30));
+      parts[part].count(all[i]);
+    }
+    Arrays.sort(all);
+    for (int rank = 1; rank <= all.length; rank++) {
+      LatencyHistogram alone = new LatencyHistogram();
+      alone.count(all[rank - 1]);
+      assertThat(LatencyHistogram.percentile(parts, rank / 10.0)).isEqualTo(alone.percentile(100));
+    }
   }
 }

@@ -7,7 +7,7 @@ import io.miniredis.server.engine.stats.CommandStats;
 import io.miniredis.server.engine.stats.SlowCommandRecorder;
 import io.miniredis.server.metrics.LatencyHistogram;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.StringJoiner;
 
 /** INFO commandstats, errorstats and latencystats: calls, failures and latency of commands. */
 final class InfoCommandStats {
@@ -67,20 +67,23 @@ final class InfoCommandStats {
 
   static void writeLatencies(InfoText text, Engine engine) {
     List<String> percentiles = engine.config().get(Settings.LATENCY_TRACKING_INFO_PERCENTILES);
+    double[] percents = percentiles.stream().mapToDouble(Double::parseDouble).toArray();
     CommandStats stats = engine.commandStats();
     text.section("Latencystats");
     for (CommandTable.Row row : engine.commands().builtRows()) {
-      LatencyHistogram latencies = stats.calls(row.id()) == 0 ? null : engine.latencies(row.id());
-      if (latencies != null) {
-        text.put("latency_percentiles_usec_" + row.spec().fullName(), text(latencies, percentiles));
+      if (stats.calls(row.id()) == 0) {
+        continue;
+      }
+      LatencyHistogram[] parts = engine.latencyParts(row.id());
+      if (parts.length > 0) {
+        StringJoiner line = new StringJoiner(",");
+        for (int i = 0; i < percents.length; i++) {
+          long nanos = LatencyHistogram.percentile(parts, percents[i]);
+          line.add("p" + percentiles.get(i) + "=" + micros(nanos));
+        }
+        text.put("latency_percentiles_usec_" + row.spec().fullName(), line.toString());
       }
     }
-  }
-
-  private static String text(LatencyHistogram latencies, List<String> percentiles) {
-    return percentiles.stream()
-        .map(p -> "p" + p + "=" + micros(latencies.percentile(Double.parseDouble(p))))
-        .collect(Collectors.joining(","));
   }
 
   private static String micros(long nanos) {
