@@ -6,7 +6,7 @@ import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
-import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.bytes.Listpack;
 import io.miniredis.server.value.list.ListCursor;
 import io.miniredis.server.value.list.ListEnd;
 import io.miniredis.server.value.list.ListValue;
@@ -80,8 +80,7 @@ final class LPos implements Command {
 
   private static void search(Call call, ListValue list, long rank, long count, long maxLength) {
     ReplyWriter reply = call.reply();
-    Slice wanted = call.arg(2);
-    Slice element = call.scratch();
+    Listpack.Matcher wanted = new Listpack.Matcher(call.arg(2));
     boolean forward = rank > 0;
     long size = list.size();
     ListCursor cursor =
@@ -89,8 +88,13 @@ final class LPos implements Command {
     long skipped = Math.abs(rank) - 1;
     long found = 0;
     long array = count == NO_COUNT ? 0 : reply.beginArray();
-    for (long i = 0; i < maxLength && cursor.next(element); i++) {
-      if (!element.contentEquals(wanted) || skipped-- > 0) {
+    for (long i = 0; ; i++) {
+      long passed = cursor.find(wanted, maxLength - i);
+      if (passed < 0) {
+        break;
+      }
+      i += passed;
+      if (skipped-- > 0) {
         continue;
       }
       reply.integer(forward ? i : size - 1 - i);

@@ -156,6 +156,10 @@ public final class Listpack {
 
   /** The index after an element. */
   public static int next(byte[] a, int at) {
+    int length = (a[at] & 0xff) ^ SHORT_TEXT; // below 64 for a short text only
+    if (length < 1 << 6) {
+      return at + length + 2;
+    }
     int body = bodySize(a, at);
     return at + body + backLengthOf(body);
   }
@@ -225,5 +229,24 @@ public final class Listpack {
     }
     int head = headAt(a, at);
     return text.contentEquals(a, at + head, bodySize(a, at) - head);
+  }
+
+  /** A text to search for. It is parsed once, and not for each element that is a number. */
+  public static final class Matcher {
+    private final Slice text;
+    private final boolean isLong;
+    private final long number;
+
+    /** The text must not change while the matcher is in use. */
+    public Matcher(Slice text) {
+      this.text = text;
+      isLong = text.isLong();
+      number = text.asLong();
+    }
+
+    /** As {@link #contentEquals}. */
+    public boolean matches(byte[] a, int at) {
+      return isNumber(a, at) ? isLong && number(a, at) == number : contentEquals(a, at, text);
+    }
   }
 }

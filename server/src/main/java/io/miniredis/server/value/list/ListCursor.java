@@ -22,6 +22,31 @@ public final class ListCursor {
     return forward ? nextForward(into) : nextBackward(into);
   }
 
+  /**
+   * Moves past the next element that matches, among the next {@code max} ones.
+   *
+   * @return the number of elements before it, or -1 if there is none; the cursor is invalid then
+   */
+  public long find(Listpack.Matcher wanted, long max) {
+    long passed = 0;
+    do {
+      byte[] bytes = node.bytes;
+      int end = forward ? node.to : node.from;
+      for (int p = position; p != end; passed++) {
+        if (passed == max) {
+          return -1;
+        }
+        int element = forward ? p : Listpack.previous(bytes, p);
+        p = forward ? Listpack.next(bytes, p) : element;
+        if (wanted.matches(bytes, element)) {
+          position = p;
+          return passed;
+        }
+      }
+    } while (enter(forward ? node.next : node.prev));
+    return -1;
+  }
+
   private boolean nextForward(Slice into) {
     if (position == node.to && !enter(node.next)) {
       return false;

@@ -310,10 +310,11 @@ public final class ListValue extends Value {
    */
   public boolean insert(ListEnd side, Slice pivot, Slice element) {
     announce(element.length(), 1);
+    Listpack.Matcher wanted = new Listpack.Matcher(pivot);
     for (QuicklistNode node = head; node != null; node = node.next) {
       int index = 0;
       for (int p = node.from; p < node.to; p = node.next(p), index++) {
-        if (node.contentEquals(p, pivot)) {
+        if (node.matches(p, wanted)) {
           if (side == ListEnd.LEFT) {
             insertSplitting(node, p, index, element);
           } else {
@@ -334,6 +335,7 @@ public final class ListValue extends Value {
    */
   public long remove(ListEnd begin, Slice element, long max) {
     boolean forward = begin == ListEnd.LEFT;
+    Listpack.Matcher wanted = new Listpack.Matcher(element);
     long removed = 0;
     found = null;
     QuicklistNode node = forward ? head : tail;
@@ -341,8 +343,8 @@ public final class ListValue extends Value {
       QuicklistNode following = forward ? node.next : node.prev;
       long n =
           forward
-              ? node.removeEqual(element, max - removed)
-              : node.removeEqualFromEnd(element, max - removed);
+              ? node.removeEqual(wanted, max - removed)
+              : node.removeEqualFromEnd(wanted, max - removed);
       if (n > 0) {
         removed += n;
         if (node.count == 0) {

@@ -62,8 +62,8 @@ final class QuicklistNode {
     return into;
   }
 
-  boolean contentEquals(int position, Slice other) {
-    return Listpack.contentEquals(bytes, position, other);
+  boolean matches(int position, Listpack.Matcher wanted) {
+    return wanted.matches(bytes, position);
   }
 
   /** The position of the element with an index in this node. */
@@ -148,13 +148,13 @@ final class QuicklistNode {
    * Removes up to {@code max} elements that equal the given one, from the first on. Returns their
    * number.
    */
-  long removeEqual(Slice element, long max) {
+  long removeEqual(Listpack.Matcher element, long max) {
     int removed = 0;
     int write = from;
     int kept = from; // start of kept elements that are not moved yet
     for (int p = from; p < to && removed < max; ) {
       int end = next(p);
-      if (contentEquals(p, element)) {
+      if (matches(p, element)) {
         unshare();
         System.arraycopy(bytes, kept, bytes, write, p - kept);
         write += p - kept;
@@ -175,13 +175,13 @@ final class QuicklistNode {
    * Removes up to {@code max} elements that equal the given one, from the last on. Returns their
    * number.
    */
-  long removeEqualFromEnd(Slice element, long max) {
+  long removeEqualFromEnd(Listpack.Matcher element, long max) {
     int removed = 0;
     int write = to;
     int kept = to;
     for (int p = to; p > from && removed < max; ) {
       int start = previous(p);
-      if (contentEquals(start, element)) {
+      if (matches(start, element)) {
         unshare();
         write -= kept - p;
         System.arraycopy(bytes, p, bytes, write, kept - p);

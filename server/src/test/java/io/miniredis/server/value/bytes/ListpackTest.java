@@ -69,6 +69,8 @@ class ListpackTest {
     assertThat(Listpack.previous(a, a.length)).isEqualTo(2);
     assertThat(Listpack.contentEquals(a, 2, Slice.of(text))).isTrue();
     assertThat(Listpack.contentEquals(a, 2, Slice.of("0" + text))).isFalse();
+    assertThat(new Listpack.Matcher(Slice.of(text)).matches(a, 2)).isTrue();
+    assertThat(new Listpack.Matcher(Slice.of("0" + text)).matches(a, 2)).isFalse();
     return size;
   }
 }
