@@ -8,6 +8,7 @@ from .resp import Connection
 
 TIMEOUT_SECONDS = 300  # for a load, or beyond the length of a run
 LENGTH_OPTIONS = ("--test-time", "-n", "--requests", "--run-count", "-x")
+PRELOAD_PIPELINE = ("--pipeline", "50")  # most workloads have it; it gives the others the same data sooner
 COMPLAINT = re.compile(r"(error response: |Connection error|connection dropped)[ -~]{0,100}")
 
 
@@ -22,11 +23,16 @@ class Workload(typing.NamedTuple):
     name: str
     data: Data
     arguments: tuple  # of memtier_benchmark, without those for the length of the run
+    memory: int  # the bytes that the suite asks for its server
+
+    @property
+    def runs_scripts(self):
+        return any(re.match(r"(--command=)?\s*(EVAL|FCALL)", word, re.I) for word in self.arguments)
 
 
 def workload_files(checkout):
     """The files of the suite, by the name of their workload."""
-    files = sorted(pathlib.Path(checkout).glob("*/test-suites/*.yml"))
+    files = sorted(pathlib.Path(checkout).glob("*/test-suites/memtier_benchmark-*.yml"))
     if not files:
         raise Failure(f"{checkout} has no workloads: --spec must name a checkout of redis/redis-benchmarks-specification")
     return {file.stem.removeprefix("memtier_benchmark-"): file for file in files}
@@ -42,11 +48,13 @@ def read_workload(name, file):
     if "init_lua" in server:
         commands.append(["EVAL", server["init_lua"], 0])
     settings = [(key, str(value)) for key, value in server["configuration-parameters"].items() if key != "save"]
-    preload = split(server["preload_tool"]["arguments"]) if "preload_tool" in server else ()
+    preload = (*split(server["preload_tool"]["arguments"]), *PRELOAD_PIPELINE) if "preload_tool" in server else ()
     words = split(client["arguments"])
     arguments = [word for previous, word in zip(("", *words), words)
                  if word.split("=")[0] not in LENGTH_OPTIONS and previous not in LENGTH_OPTIONS]
-    return Workload(name, Data(tuple(settings), preload, tuple(tuple(map(str, c)) for c in commands)), tuple(arguments))
+    data = Data(tuple(settings), preload, tuple(tuple(map(str, words)) for words in commands))
+    amount, unit = re.match(r"([\d.]+)([mg])", server["resources"]["requests"]["memory"].lower()).groups()
+    return Workload(name, data, tuple(arguments), int(float(amount) * (1 << {"m": 20, "g": 30}[unit])))
 
 
 def split(arguments):
@@ -64,7 +72,7 @@ def load(program, server, data):
 
 
 def run(program, server, arguments, seconds=0):
-    """Returns the number of operations, and their p99 in milliseconds. Fails if any of them has failed."""
+    """Returns the number of replies in time, and their p99 in milliseconds. Fails if any command has failed."""
     with tempfile.TemporaryDirectory() as folder:
         log, report = pathlib.Path(folder, "log"), pathlib.Path(folder, "report")
         words = [program, "-s", "127.0.0.1", "-p", server.port, "--json-out-file", report, *arguments,

@@ -12,7 +12,7 @@ garbage collection, but without the threads of the JIT compiler. If Mini-Redis a
 A workload is not measured on a server that answers any of its commands with an error. Each result is saved at once, so
 --resume can complete a run that was interrupted. It also tries again what has failed on Mini-Redis or Redis.
 """
-import concurrent.futures, contextlib, functools, json, pathlib, re, shutil, statistics, time
+import concurrent.futures, contextlib, functools, json, os, pathlib, re, shutil, statistics, time
 
 from harness import BEFORE, OURS, REDIS, RESULTS, VALKEY, Failure, memtier
 from harness.builds import programs, valkey_version
@@ -29,6 +29,7 @@ OPTIONS = {
 }
 OUTLIER_FACTOR, OUTLIER_ROUNDS = 1.3, 3
 MAX_WARM_UPS, IDLE_COMPILER = 6, 0.15  # the latter is a share of the server's CPU time
+USABLE_MEMORY = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") * 2 // 3
 UNIT = ", ns"
 CHART = RatioChart("CPU time per operation, Redis = 1 (less is better)", "workloads, sorted for each server",
                    lambda figures: {server: ratios(figures, server).values() for server in (OURS, VALKEY)})
@@ -128,6 +129,8 @@ class Bench:
         """Returns the row of a workload. A server that fails has an error in it, and no figures."""
         row = {"name": workload.name, "ns": {}, "p99 ms": {}, "errors": {}}
         self.errors = row["errors"]
+        if workload.data.preload and workload.memory * len(self.servers) > USABLE_MEMORY:
+            self.errors[VALKEY] = "left out, because this machine lacks the memory for another copy of the data"
         with contextlib.ExitStack() as settings:
             self.on_each(self.servers, functools.partial(self.load, workload.data, settings))
             before = self.changes()
@@ -188,9 +191,14 @@ class Bench:
 
     def take_turns(self, workload, row, servers, rounds):
         def timed(server):
+            commands = int(server.info("total_commands_processed")) + 1  # with this INFO
             begin = server.cpu() - server.compiler_cpu()
-            operations, p99 = self.run(workload, server)
-            row["ns"].setdefault(server.name, []).append((server.cpu() - server.compiler_cpu() - begin) * 1e9 / operations)
+            replies, p99 = self.run(workload, server)
+            seconds = server.cpu() - server.compiler_cpu() - begin
+            # The client's count omits the end of each last pipeline, which may be most of a slow workload.
+            # The server's count includes the commands that scripts call.
+            operations = replies if workload.runs_scripts else int(server.info("total_commands_processed")) - commands
+            row["ns"].setdefault(server.name, []).append(seconds * 1e9 / operations)
             row["p99 ms"].setdefault(server.name, []).append(p99)
 
         for _ in range(rounds):
