@@ -829,7 +829,7 @@ public final class ClusterNode {
   private void tick() {
     member.flush();
     clocks.tick();
-    users.tick(); // before this node asks for news, so that it notices having been suspended
+    users.tick();
     router.tick();
     readIndex.tick();
     heartbeats.tick();

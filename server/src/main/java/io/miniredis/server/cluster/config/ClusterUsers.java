@@ -96,7 +96,7 @@ public final class ClusterUsers {
   }
 
   public void tick() {
-    enforced.checkContact(/* hasCaughtUp= */ false);
+    enforced.updateLease(/* awaitsUsers= */ sourceOfNews() != null);
     boolean awaitsShard = !areKnown() && !enforced.users().version().equals(ConfigVersion.NONE);
     int waited = awaitsShard ? Math.min(waitedTicks + 1, MAX_WAIT_TICKS + 1) : 0;
     waitedTicks = waited;
@@ -163,13 +163,12 @@ public final class ClusterUsers {
 
   /** Enforces the newest users that this node has heard of, if it can get them. */
   public CompletableFuture<Void> catchUp() {
-    boolean wasInTouch = enforced.isInTouch();
     return enforced
         .catchUp()
         .thenCompose(
             done -> {
               GroupInfo source = sourceOfNews();
-              enforced.checkContact(wasInTouch && source == null);
+              enforced.updateLease(/* awaitsUsers= */ source != null);
               if (source == null || source.usersVersion().equals(refused)) {
                 return Futures.done();
               }

@@ -9,6 +9,7 @@ import io.miniredis.server.cluster.gossip.ClusterView;
 import io.miniredis.server.cluster.gossip.Heartbeats;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReadIndex;
+import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ConfigTable;
 import io.miniredis.server.cluster.topology.ConfigVersion;
 import io.miniredis.server.cluster.topology.GroupInfo;
@@ -21,6 +22,7 @@ import io.miniredis.server.settings.ConfigException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +50,7 @@ public final class EnforcedConfig {
   private volatile ConfigTable enforcedUsers = ConfigTable.NONE;
   private volatile ConfigTable enforcedSettings = ConfigTable.NONE;
   private volatile @Nullable Session spared;
-  private volatile boolean wasBehind;
+  private volatile long currentUntilNanos;
 
   /**
    * @param onChange must not block
@@ -74,6 +76,7 @@ public final class EnforcedConfig {
     this.users = users;
     this.access = access;
     this.config = config;
+    currentUntilNanos = loop.nanos();
     users.ignoreRequirepass();
   }
 
@@ -91,31 +94,41 @@ public final class EnforcedConfig {
     spared = client;
   }
 
-  /** Whether this node hears of changes of users in time: from its leader, and from their home. */
-  boolean isInTouch() {
-    GroupInfo home = view.hasSlots() ? view.topology().owner(ClusterUsers.HOME_SLOT) : null;
-    return readIndex.isCaughtUp()
-        && (home == null
-            || home.members().contains(view.self())
-            || home.members().stream().anyMatch(heartbeats::isInTouchWith));
-  }
-
-  /** Whether this node was out of touch, and may not yet enforce what it has missed. */
+  /**
+   * Whether a revocation may have been confirmed without this node. Its reply waits as long as a
+   * node counts as caught up, so this node holds a lease of that length on the users that it
+   * enforces.
+   */
   public boolean wasBehind() {
-    return wasBehind;
+    return currentUntilNanos - loop.nanos() <= 0 || !readIndex.isCaughtUp();
   }
 
   /**
-   * Updates {@link #wasBehind}.
+   * Renews the lease if this node enforces all that it has heard of, and ends it if the node is out
+   * of touch. For the control loop.
    *
-   * @param hasCaughtUp whether this node enforces all that it has heard of while in touch
+   * @param awaitsUsers whether another node has newer users
    */
-  void checkContact(boolean hasCaughtUp) {
-    if (!isInTouch()) {
-      wasBehind = true;
-    } else if (hasCaughtUp) {
-      wasBehind = false;
+  void updateLease(boolean awaitsUsers) {
+    long now = loop.nanos();
+    long length = newsCurrentNanos();
+    if (length == 0 || !(awaitsUsers || isOutOfDate())) {
+      currentUntilNanos = now + length;
     }
+  }
+
+  /** Changes of users come from this node's leader, and from the shard that orders them. */
+  private long newsCurrentNanos() {
+    long ofLeader = TimeUnit.MILLISECONDS.toNanos(readIndex.caughtUpMillis());
+    GroupInfo home = view.hasSlots() ? view.topology().owner(ClusterUsers.HOME_SLOT) : null;
+    if (home == null || home.members().contains(view.self())) {
+      return ofLeader;
+    }
+    long ofHome = 0;
+    for (NodeAddress node : home.members()) {
+      ofHome = Math.max(ofHome, heartbeats.newsCurrentNanos(node));
+    }
+    return Math.min(ofLeader, ofHome);
   }
 
   /** Whether {@link #update} has something to do. */
@@ -213,8 +226,7 @@ public final class EnforcedConfig {
   private void change(@Nullable User user, String line, boolean wasOfFiles) {
     try {
       boolean endsClients =
-          user != null
-              && (wasOfFiles || ((wasBehind || !isInTouch()) && revokes(user, users.parse(line))));
+          user != null && (wasOfFiles || (wasBehind() && revokes(user, users.parse(line))));
       User changed = users.adopt(line);
       if (endsClients) {
         access.endOtherClientsOf(changed, spared);

@@ -64,15 +64,20 @@ public final class Heartbeats {
       long answeredNanos,
       long lagBytes) {}
 
+  /** The moment at which a heartbeat was sent, and this node's replication offset then. */
+  private record Sent(long nanos, ClockSkew.Start start, long offset) {}
+
   private static final class Peer {
     volatile Contact contact;
     long sentNanos;
+    long currentUntilNanos;
     int unanswered;
     @Nullable String incompatibility; // why this node cannot join that one
 
     Peer(long millis, long nanos) {
       contact = new Contact(new Link(true, millis, 0, 0), null, null, nanos, 0);
       sentNanos = nanos - INTERVAL_NANOS;
+      currentUntilNanos = nanos;
     }
   }
 
@@ -142,13 +147,13 @@ public final class Heartbeats {
         : new Link(true, 0, 0, other.equals(view.self()) ? member.offset() : 0);
   }
 
-  /** Whether a node has answered the last heartbeat, and the next one is not seconds late. */
-  public boolean isInTouchWith(NodeAddress other) {
+  /**
+   * How much longer the news from a node counts as current, or 0: as long as that node was going to
+   * count as caught up with its group. For the control loop.
+   */
+  public long newsCurrentNanos(NodeAddress other) {
     Peer peer = peers.get(other);
-    return peer != null
-        && peer.contact.link.connected
-        && loop.nanos() - peer.contact.answeredNanos
-            < intervalNanos() - INTERVAL_NANOS + ReadIndex.MAX_LAG_NANOS;
+    return peer == null ? 0 : Math.max(0, peer.currentUntilNanos - loop.nanos());
   }
 
   /**
@@ -222,7 +227,7 @@ public final class Heartbeats {
         clocks.systemMillis(),
         clocks.jumps(),
         clocks.isConfirmed(),
-        readIndex.isCaughtUp(),
+        readIndex.caughtUpMillis(),
         member.alarms().active().keySet().stream().map(Alarm::toString).toList(),
         filesId.getAsLong());
   }
@@ -319,27 +324,24 @@ public final class Heartbeats {
   private CompletableFuture<Boolean> send(NodeAddress address, Peer peer, long timeoutMillis) {
     peer.sentNanos = loop.nanos();
     peer.unanswered++;
-    long ownOffset = member.offset();
-    ClockSkew.Start start = clocks.start();
+    Sent sent = new Sent(peer.sentNanos, clocks.start(), member.offset());
     return rpc.send(address, ClusterRpc.Request.HEARTBEAT, gossip.metadata()::write)
         .handleAsync(
             (in, failure) -> {
               peer.unanswered--;
-              boolean understood =
-                  failure == null && isUnderstood(address, peer, in, start, ownOffset);
+              boolean understood = failure == null && isUnderstood(address, peer, in, sent);
               if (!understood) {
                 clocks.missed(address);
-                missed(address, peer, timeoutMillis, ownOffset);
+                missed(address, peer, timeoutMillis, sent.offset);
               }
               return understood;
             },
             loop);
   }
 
-  private boolean isUnderstood(
-      NodeAddress address, Peer peer, WireReader in, ClockSkew.Start start, long ownOffset) {
+  private boolean isUnderstood(NodeAddress address, Peer peer, WireReader in, Sent sent) {
     try {
-      answered(address, peer, in, start, ownOffset);
+      answered(address, peer, in, sent);
       peer.incompatibility = null;
       return true;
     } catch (IncompatibleVersionException e) {
@@ -362,15 +364,21 @@ public final class Heartbeats {
             () -> member.alarms().clear(Alarm.INCOMPATIBLE_VERSION));
   }
 
-  private void answered(
-      NodeAddress address, Peer peer, WireReader in, ClockSkew.Start start, long ownOffset) {
+  private void answered(NodeAddress address, Peer peer, WireReader in, Sent sent) {
     gossip.learnFromPeer(ClusterMetadata.read(in));
     Link link = new Link(true, peer.contact.link.createdMillis, clock.millis(), in.number());
     Announcement announcement = Announcement.read(in);
     MemberReport report = MemberReport.read(in);
     peer.contact =
-        new Contact(link, announcement, report, loop.nanos(), Math.max(0, ownOffset - link.offset));
-    clocks.answered(address, start, report);
+        new Contact(
+            link, announcement, report, loop.nanos(), Math.max(0, sent.offset - link.offset));
+    if (report.caughtUpMillis() > 0) {
+      peer.currentUntilNanos =
+          sent.nanos
+              + TimeUnit.MILLISECONDS.toNanos(report.caughtUpMillis())
+              + Math.max(0, intervalNanos() - INTERVAL_NANOS);
+    }
+    clocks.answered(address, sent.start, report);
     gossip.markFailed(address, false);
   }
 

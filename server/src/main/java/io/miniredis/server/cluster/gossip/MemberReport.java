@@ -14,7 +14,7 @@ import java.util.List;
  * @param timeMillis the clock of its machine, since the epoch
  * @param clockJumps how often that clock has jumped since the start of the node
  * @param clockConfirmed see {@link ClockSkew}
- * @param caughtUp whether it leads, or has had all writes of its leader within the last seconds
+ * @param caughtUpMillis how much longer it counts as caught up with its group; 0 if it does not
  * @param alarms the names of its active alarms; a newer node may have some that this one lacks
  * @param filesId changes with the users and settings in its files
  */
@@ -25,7 +25,7 @@ public record MemberReport(
     long timeMillis,
     long clockJumps,
     boolean clockConfirmed,
-    boolean caughtUp,
+    long caughtUpMillis,
     List<String> alarms,
     long filesId) {
   void write(WireWriter out) {
@@ -33,7 +33,7 @@ public record MemberReport(
     out.number(timeMillis)
         .number(clockJumps)
         .flag(clockConfirmed)
-        .flag(caughtUp)
+        .number(caughtUpMillis)
         .list(alarms, out::text)
         .number(filesId);
   }
@@ -46,7 +46,7 @@ public record MemberReport(
         in.number(),
         in.number(),
         in.flag(),
-        in.flag(),
+        in.number(),
         in.list(in::text),
         in.number());
   }

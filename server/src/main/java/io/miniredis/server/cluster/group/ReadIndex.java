@@ -113,6 +113,12 @@ public final class ReadIndex {
     return member.serving() != null || (hasPassedWithin(MAX_LAG_NANOS) && isMember());
   }
 
+  /** How much longer this node {@link #isCaughtUp} if it hears nothing more; 0 if it is not. */
+  public long caughtUpMillis() {
+    long most = TimeUnit.NANOSECONDS.toMillis(MAX_LAG_NANOS);
+    return isCaughtUp() ? Math.max(0, most - lagMillis()) : 0;
+  }
+
   /** A node learns of its removal from gossip, or else from the log once it is added again. */
   private boolean isMember() {
     return member.members().contains(self) && !member.alarms().isActive(Alarm.REMOVED);

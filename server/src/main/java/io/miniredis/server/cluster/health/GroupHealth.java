@@ -122,7 +122,7 @@ public final class GroupHealth {
     return member.leader() != null
         && heartbeats.link(node).connected()
         && report != null
-        && report.caughtUp()
+        && report.caughtUpMillis() > 0
         && report.alarms().isEmpty();
   }
 }

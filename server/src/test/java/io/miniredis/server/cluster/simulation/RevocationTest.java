@@ -2,8 +2,12 @@ package io.miniredis.server.cluster.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.cluster.simulation.Simulation.Shape;
+import io.miniredis.server.cluster.spi.NodeAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nobody who signs in with a password after its revocation was confirmed stays connected. */
 class RevocationTest {
@@ -29,6 +33,50 @@ class RevocationTest {
           assertThat(sender.call(REVOKE)).isEqualTo(OK);
 
           assertThat(slow.server().cluster().isCaughtUp()).isFalse();
+        });
+  }
+
+  /** The other shard reaches only one follower of the shard with slot 0. */
+  @ParameterizedTest(name = "the follower lags: {0}")
+  @ValueSource(booleans = {true, false})
+  void aShardThatLearnsOfARevocationLateDisconnectsWhoeverUsedThePassword(boolean lags) {
+    Scenario.play(
+        Shape.cluster(2, 3),
+        simulation -> {
+          SimulatedNode home = simulation.leader();
+          List<NodeAddress> contact = List.of(simulation.follower().address);
+          List<NodeAddress> rest =
+              home.group.members().stream().filter(it -> !contact.contains(it)).toList();
+          SimulatedGroup shard = simulation.groups.getLast();
+          assertThat(home.call(ADD)).isEqualTo(OK);
+          simulation.runFor(2000);
+          Runnable heal =
+              simulation.network.partition(rest, lags ? simulation.allBut(rest) : shard.members());
+
+          assertThat(home.call(REVOKE)).isEqualTo(OK);
+          SimulatedClient intruder = simulation.leader(shard).connect();
+          assertThat(intruder.call("AUTH app old")).isEqualTo(OK);
+          heal.run();
+
+          simulation.runUntil("the intruder is disconnected", () -> !intruder.isOpen());
+        });
+  }
+
+  @Test
+  void aClientOfAnotherShardStaysConnectedAfterAFailoverOfTheShardWithSlot0() {
+    Scenario.play(
+        Shape.cluster(2, 3),
+        simulation -> {
+          assertThat(simulation.leader().call(ADD)).isEqualTo(OK);
+          simulation.runFor(2000);
+          SimulatedClient client =
+              simulation.followers(simulation.groups.getLast()).getFirst().connect();
+          assertThat(client.call("AUTH app old")).isEqualTo(OK);
+          assertThat(simulation.follower().call("CLUSTER FAILOVER")).isEqualTo(OK);
+
+          assertThat(simulation.leader().call(REVOKE)).isEqualTo(OK);
+
+          assertThat(client.call("PING")).isEqualTo("+PONG");
         });
   }
 
