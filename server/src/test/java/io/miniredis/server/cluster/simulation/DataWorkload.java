@@ -20,6 +20,7 @@ final class DataWorkload {
   private static final Pattern REFUSAL =
       Pattern.compile("-(MOVED|READONLY|MASTERDOWN|CLUSTERDOWN|LOADING|TRYAGAIN|UNBLOCKED) .*");
   private static final int MAX_REDIRECTIONS = 2;
+  private static final int BALLAST_KEYS = 2000;
   private static final String LARGE = "x".repeat(300_000); // more than one entry of the log
 
   /** A key. In a replication group it has a database; in a cluster, a slot that may move. */
@@ -59,6 +60,18 @@ final class DataWorkload {
     String key = simulation.keyOf(member.group, "imported");
     member.restartWithFile(key, "1");
     imported.add(key);
+  }
+
+  /** Gives a shard so many keys that a scan for a slot takes several steps. They never move. */
+  void addBallast(SimulatedGroup shard) {
+    if (shard.lastElected() != null) {
+      String tag = simulation.keyOf(shard, "ballast");
+      StringBuilder command = new StringBuilder("MSET");
+      for (int i = 0; i < BALLAST_KEYS; i++) {
+        command.append(" {").append(tag).append('}').append(i).append(" 1");
+      }
+      simulation.leader(shard).send(command.toString(), reply -> {});
+    }
   }
 
   static int slot(String key) {

@@ -32,6 +32,9 @@ final class Faults {
     CORRUPTION
   }
 
+  /** Longer than the timeouts of commands and of the bus. */
+  static final int LONGEST_MILLIS = 8000;
+
   private static final int MAX_SKEW_MILLIS = 1000;
 
   private final Simulation simulation;
@@ -45,8 +48,9 @@ final class Faults {
 
   /** Injects a fault at a node, or around it, for a random time. */
   void inject(Kind kind, SimulatedNode node) {
-    // shorter than a heartbeat, about an election, or longer than the timeouts of commands
-    inject(kind, node, simulation.random.nextInt(simulation.anyOf(List.of(100, 2500, 2500, 8000))));
+    // shorter than a heartbeat, about an election, or long
+    int most = simulation.anyOf(List.of(100, 2500, 2500, LONGEST_MILLIS));
+    inject(kind, node, simulation.random.nextInt(most));
   }
 
   void inject(Kind kind, SimulatedNode node, int millis) {

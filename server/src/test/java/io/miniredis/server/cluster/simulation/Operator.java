@@ -15,6 +15,7 @@ final class Operator {
   static final int MIN_MEMBERS = 3;
 
   private static final String OK = "+OK";
+  private static final int MOVE_MILLIS = 500;
 
   private final Simulation simulation;
   private final DataWorkload data;
@@ -68,8 +69,30 @@ final class Operator {
                 (simulation.groups.indexOf(wanted) + 1) % simulation.groups.size())
             : wanted;
     if (target.lastElected() != null) {
-      send(simulation.leader(target), "CLUSTER MIGRATION IMPORT " + slot + " " + slot, ok -> {});
+      SimulatedNode importer = simulation.leader(target);
+      send(
+          importer,
+          "CLUSTER MIGRATION IMPORT " + slot + " " + slot,
+          ok -> {
+            if (ok && simulation.oneIn(3)) {
+              moveBack(slot, importer.group, simulation.now() + MOVE_MILLIS);
+            }
+          });
     }
+  }
+
+  /** The source imports a slot again while it is still deleting its keys. */
+  private void moveBack(int slot, SimulatedGroup owner, long deadline) {
+    if (isDone || simulation.now() > deadline) {
+      return;
+    }
+    for (SimulatedNode node : simulation.nodes) {
+      if (!node.group.equals(owner) && node.leads() && node.hides(slot)) {
+        move(slot, node.group);
+        return;
+      }
+    }
+    simulation.after(2, () -> moveBack(slot, owner, deadline));
   }
 
   /** Adds a node that is no member, or removes any member, the leader included. */

@@ -105,6 +105,9 @@ final class RandomRun {
     if (simulation.oneIn(2)) {
       faults.inject(Faults.Kind.CRASH, simulation.anyOf(simulation.members(group)));
     }
+    if (simulation.shape.hasSlots() && simulation.oneIn(10)) {
+      soon(FAULTS_MILLIS / 2, () -> data.addBallast(group));
+    }
   }
 
   /**
@@ -116,9 +119,13 @@ final class RandomRun {
     }
     boolean movesSlots = EntryKinds.isState(entry) && leader.isHandingOverSlots();
     if (simulation.oneIn(movesSlots ? 4 : 40)) {
-      faults.inject(
-          movesSlots && simulation.oneIn(2) ? Faults.Kind.ISOLATE_SHARD : Faults.Kind.LOST_QUORUM,
-          leader);
+      if (movesSlots && simulation.oneIn(4)) { // until the other shard takes this one for failed
+        faults.inject(Faults.Kind.ISOLATE_SHARD, leader, Faults.LONGEST_MILLIS);
+      } else {
+        faults.inject(
+            movesSlots && simulation.oneIn(3) ? Faults.Kind.ISOLATE_SHARD : Faults.Kind.LOST_QUORUM,
+            leader);
+      }
       burst();
       for (SimulatedGroup group : simulation.groups) { // both sides change the users meanwhile
         soon(200, () -> config.step(simulation.anyOf(simulation.members(group))));

@@ -197,10 +197,23 @@ final class Recovery {
   private void restartAll() {
     List<SimulatedNode> running =
         simulation.nodes.stream().filter(SimulatedNode::isRunning).toList();
+    requireMajorityKept(simulation.anyOf(simulation.groups));
     running.forEach(SimulatedNode::crash);
     running.forEach(SimulatedNode::start);
     config.verify();
     awaitHealthy();
+  }
+
+  /** A group of three or five cannot remove a member that runs while all it can spare are down. */
+  private void requireMajorityKept(SimulatedGroup group) {
+    List<SimulatedNode> followers = simulation.followers(group);
+    if (followers.size() == 2 || followers.size() == 4) {
+      followers.subList(0, followers.size() / 2).forEach(SimulatedNode::crash);
+      String reply = simulation.leader(group).call(Operator.forget(followers.getLast()));
+      simulation.require(
+          reply.contains("would cost the majority, since"),
+          () -> "a removal that costs the majority has answered " + reply);
+    }
   }
 
   private void requireAgreement(List<SimulatedNode> nodes, String command) {

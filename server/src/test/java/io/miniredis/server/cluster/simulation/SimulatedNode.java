@@ -190,6 +190,11 @@ final class SimulatedNode {
         && requireNonNull(server.engine.cluster()).refusal(slot, Access.WRITE, false) == null;
   }
 
+  /** Whether it has keys of another shard's slot, which it is importing or has yet to delete. */
+  boolean hides(int slot) {
+    return server().cluster.hiddenSlots().contains(slot);
+  }
+
   /** Whether a slot is changing its owner, to or from this leader. */
   boolean isHandingOverSlots() {
     return server().cluster.migrations().stream()
