@@ -32,7 +32,7 @@ final class Seeds {
         failures++;
         System.out.println(describe(seed, e));
       }
-      if ((seed - first + 1) % 500 == 0) {
+      if ((seed - first + 1) % 100 == 0) {
         System.out.println("Up to seed " + seed + ": " + seeds);
       }
     }
