@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -169,11 +169,11 @@ public final class ConfigEditor {
   }
 
   private CompletableFuture<Outcome> commit(ConfigChange change, @Nullable FilesRule rule) {
-    AtomicBoolean hasBegun = new AtomicBoolean();
+    AtomicReference<@Nullable Leadership> begunIn = new AtomicReference<>();
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     Consumer<GroupState> edit =
         state -> {
-          hasBegun.set(true);
+          begunIn.set(member.serving());
           if (rule != null) {
             applyFiles(rule, state);
           }
@@ -182,11 +182,27 @@ public final class ConfigEditor {
           Map<String, String> after = state.users.lines();
           outcome.complete(new Outcome(before.size() - after.size(), revokes(before, after)));
         };
-    return Futures.recover(
+    return Futures.recoverWith(
         () -> users.catchUp().thenCompose(done -> edit(edit)).thenCompose(done -> outcome),
         error -> {
-          throw hasBegun.get() ? error : NOT_NOW;
+          Leadership leadership = begunIn.get();
+          if (leadership == null) {
+            throw NOT_NOW;
+          }
+          return outcome.isDone()
+              ? CompletableFuture.failedFuture(error)
+              : refuse(error, leadership);
         });
+  }
+
+  /** A refusal reads the state, and that of a deposed leader may be stale. */
+  private CompletableFuture<Outcome> refuse(CommandError refusal, Leadership leadership) {
+    return member
+        .commit(leadership, () -> {})
+        .handle(
+            (confirmed, failure) -> {
+              throw failure == null ? refusal : NOT_NOW;
+            });
   }
 
   /** The clients of a deleted user are disconnected in any case. */

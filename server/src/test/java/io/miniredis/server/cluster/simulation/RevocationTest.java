@@ -81,6 +81,26 @@ class RevocationTest {
   }
 
   @Test
+  void aDeposedLeaderDoesNotDenyThatAPasswordExists() {
+    Scenario.play(
+        simulation -> {
+          SimulatedNode deposed = simulation.leader();
+          SimulatedNode successor = simulation.follower();
+          simulation.runFor(200);
+          Runnable heal = simulation.isolate(deposed);
+          successor.server().log().forceElection();
+          simulation.runUntil("the successor serves", successor::leads);
+          successor.connect().begin(ADD);
+          simulation.runUntil(
+              "it has the user", () -> successor.server().engine().users().find("app") != null);
+          assertThat(deposed.leads()).isTrue();
+          simulation.after(100, heal);
+
+          assertThat(deposed.call(REVOKE)).isIn(OK, SimulatedClient.CLOSED);
+        });
+  }
+
+  @Test
   void otherChangesDoNotWaitForANodeThatIsDown() {
     Scenario.play(
         simulation -> {
