@@ -23,6 +23,7 @@ import io.miniredis.server.value.string.HyperLogLog;
 import io.miniredis.server.value.string.HyperLogLogUnion;
 import io.miniredis.server.value.string.StringValue;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** The HyperLogLog commands. */
@@ -35,6 +36,7 @@ public final class HyperLogLogCommands {
 
   private final Config config;
   private final ServerConditions conditions;
+  private final AtomicReference<@Nullable HyperLogLogUnion> spareUnion = new AtomicReference<>();
 
   private HyperLogLogCommands(Config config, ServerConditions conditions) {
     this.config = config;
@@ -143,7 +145,7 @@ public final class HyperLogLogCommands {
    * corrupt.
    */
   void count(Call call) {
-    call.reply().integer(call.argc() == 2 ? one(call) : union(call).estimate());
+    call.reply().integer(call.argc() == 2 ? one(call) : several(call));
   }
 
   private long one(Call call) {
@@ -163,9 +165,18 @@ public final class HyperLogLogCommands {
     return estimate;
   }
 
-  /** The union of all keys. */
-  private static HyperLogLogUnion union(Call call) {
-    HyperLogLogUnion union = new HyperLogLogUnion();
+  private long several(Call call) {
+    HyperLogLogUnion union = union(call);
+    long estimate = union.estimate();
+    spareUnion.set(union);
+    return estimate;
+  }
+
+  /** The union of all keys, which the caller leaves as the {@link #spareUnion}. */
+  private HyperLogLogUnion union(Call call) {
+    HyperLogLogUnion spare = spareUnion.getAndSet(null);
+    HyperLogLogUnion union = spare == null ? new HyperLogLogUnion() : spare;
+    union.clear();
     for (int i = 1; i < call.argc(); i++) {
       Slice hll = find(call, i);
       if (hll != null) {
@@ -191,6 +202,7 @@ public final class HyperLogLogCommands {
   void merge(Call call) {
     HyperLogLogUnion union = union(call);
     union.storeIn(findOrCreate(call, 1), maxSparse(config));
+    spareUnion.set(union);
     call.changed(1, EVENT);
     call.reply().simple(SharedReplies.OK);
   }

@@ -8,12 +8,13 @@ import static io.miniredis.server.value.string.HyperLogLog.REGISTERS;
 import static io.miniredis.server.value.string.HyperLogLog.REGISTER_BITS;
 
 import io.miniredis.server.value.bytes.Slice;
+import java.util.Arrays;
 
 /**
  * The union of {@link HyperLogLog}s: the maximum of each register.
  *
  * <p>The registers stay packed as in the dense encoding, eight in the low six bytes of a word, and
- * a few operations on two words compare all eight.
+ * a few operations on two words compare all eight. An instance has 48 KiB, and can be reused.
  */
 public final class HyperLogLogUnion {
   private static final int PER_WORD = 8;
@@ -24,22 +25,45 @@ public final class HyperLogLogUnion {
   private static final long HIGHS = 0x820820820820L;
 
   private final long[] words = new long[REGISTERS / PER_WORD];
+  private final long[] added = new long[REGISTERS / PER_WORD];
+  private final int[] pairs = new int[VALUES * VALUES]; // all 0 between estimates
+  private boolean isEmpty = true;
   private boolean anyDense;
+
+  /** Makes the union empty. */
+  public void clear() {
+    Arrays.fill(words, 0);
+    isEmpty = true;
+    anyDense = false;
+  }
 
   /** Adds a HyperLogLog. Returns false if its registers are corrupt. */
   public boolean add(Slice hll) {
+    boolean isFirst = isEmpty;
+    isEmpty = false;
     if (!HyperLogLog.isDense(hll)) {
       return SparseRegisters.forEach(hll, this::raise);
     }
     anyDense = true;
-    byte[] a = hll.array();
-    int unused = Long.BYTES - WORD_BYTES; // read before a word, since the last one ends the array
-    int from = hll.offset() + HEADER - unused;
-    for (int i = 0; i < REGISTERS / PER_WORD; i++) {
-      long word = (long) LONG_LE.get(a, from + i * WORD_BYTES) >>> unused * Byte.SIZE;
-      words[i] = max(words[i], word);
+    read(hll.array(), hll.offset() + HEADER, isFirst ? words : added);
+    if (!isFirst) {
+      raiseAll(words, added);
     }
     return true;
+  }
+
+  private static void read(byte[] a, int from, long[] words) {
+    int unused = Long.BYTES - WORD_BYTES; // read before a word, since the last one ends the array
+    for (int i = 0; i < REGISTERS / PER_WORD; i++) {
+      words[i] = (long) LONG_LE.get(a, from - unused + i * WORD_BYTES) >>> unused * Byte.SIZE;
+    }
+  }
+
+  /** The JIT vectorizes this loop, but not one that also reads words of six bytes. */
+  private static void raiseAll(long[] words, long[] others) {
+    for (int i = 0; i < REGISTERS / PER_WORD; i++) {
+      words[i] = max(words[i], others[i]);
+    }
   }
 
   private void raise(int register, int value) {
@@ -57,9 +81,8 @@ public final class HyperLogLogUnion {
 
   /** Estimates the number of distinct elements. */
   public long estimate() {
-    int[] pairs = new int[VALUES * VALUES]; // counting two registers at once halves the work
-    int mask = pairs.length - 1;
-    for (long word : words) {
+    int mask = VALUES * VALUES - 1;
+    for (long word : words) { // counting two registers at once halves the work
       pairs[(int) word & mask]++;
       pairs[(int) (word >>> 2 * REGISTER_BITS) & mask]++;
       pairs[(int) (word >>> 4 * REGISTER_BITS) & mask]++;
@@ -70,6 +93,7 @@ public final class HyperLogLogUnion {
       if (pairs[pair] != 0) {
         histogram[pair % VALUES] += pairs[pair];
         histogram[pair / VALUES] += pairs[pair];
+        pairs[pair] = 0;
       }
     }
     return CardinalityEstimator.estimate(histogram, REGISTERS);

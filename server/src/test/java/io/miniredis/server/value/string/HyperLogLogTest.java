@@ -103,9 +103,10 @@ class HyperLogLogTest {
   @Test
   void aUnionHasTheMaximumOfEachRegister() {
     Random random = SeededRandom.random("HyperLogLogTest");
+    HyperLogLogUnion union = new HyperLogLogUnion();
     for (int round = 0; round < 40; round++) {
       byte[] model = new byte[HyperLogLog.REGISTERS];
-      HyperLogLogUnion union = new HyperLogLogUnion();
+      union.clear();
       StringValue target = HyperLogLog.create();
       boolean anyDense = false;
       for (int sources = 1 + random.nextInt(3); sources > 0; sources--) {
