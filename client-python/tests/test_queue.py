@@ -124,6 +124,28 @@ async def test_a_get_that_is_cancelled_at_any_point_loses_no_job(server, mini_re
         assert (job.payload, job.deliveries) == ("first", 1)
 
 
+async def test_a_cancelled_task_can_drain_the_queue_before_it_ends(server):
+    queue = server.queue()
+    await queue.put(1)
+    await queue.put(2)
+    drained = []
+
+    async def consume():
+        try:
+            await asyncio.Event().wait()
+        except asyncio.CancelledError:
+            for get in (queue.get, queue.get_nowait):
+                drained.append(await get())
+                queue.task_done()
+            raise
+
+    consumer = asyncio.create_task(consume())
+    await asyncio.sleep(0)
+    await cancel(consumer)
+    assert drained == [1, 2]
+    await queue.join()
+
+
 async def test_a_job_on_its_way_to_a_cancelled_get_returns(server, mini_redis):
     mini_redis.clock.freeze()
     queue = server.queue()

@@ -65,7 +65,8 @@ class Queue(Generic[T]):
         self._altered = False
         self._declared = -1  # the generation of the link whose server has the options
         self._held: dict[Job[T], None] = {}  # in the order of their delivery
-        self._owned: dict[asyncio.Task[Any], deque[Job[T]]] = {}
+        # With each job, the exception that its task was already handling when it called get.
+        self._owned: dict[asyncio.Task[Any], deque[tuple[Job[T], BaseException | None]]] = {}
         self._refusal: Exception | None = None  # of an acknowledgement
         self._unawaited: list[_Sending] = []  # those that have failed
 
@@ -130,11 +131,11 @@ class Queue(Generic[T]):
         If that task ends first, the job returns to the queue.
         """
         # No coroutine function, since wait_for and create_task run the coroutine in another task.
-        return self._own(self.get_job, _calling_task())
+        return self._own(self.get_job, _calling_task(), sys.exception())
 
     def get_nowait(self) -> Coroutine[Any, Any, T]:
         """Like `get`, but raises QueueEmpty if no job is ready."""
-        return self._own(self._get_job_nowait, _calling_task())
+        return self._own(self._get_job_nowait, _calling_task(), sys.exception())
 
     async def get_job(self) -> Job[T]:
         """Waits for a job, which belongs to no task: end it by `with job:` or by its methods."""
@@ -147,18 +148,18 @@ class Queue(Generic[T]):
     def task_done(self) -> None:
         """Acknowledges the oldest job that the calling task got. `join` waits until that is sent.
 
-        In a `finally` block of a task that is being cancelled, it returns the job to the queue.
+        In a `finally` block, it returns the job to the queue if the task was cancelled after `get`.
         """
-        job = self._take_owned("task_done")
+        job, earlier = self._take_owned("task_done")
         error = sys.exception()
-        if error is not None and is_interruption(error):
+        if error is not None and error is not earlier and is_interruption(error):
             job.release()
         else:
             job.done()
 
     def task_failed(self, error: BaseException | str) -> None:
         """In place of `task_done`: the job is retried with backoff, until it is dead."""
-        self._take_owned("task_failed").fail(error)
+        self._take_owned("task_failed")[0].fail(error)
 
     async def join(self) -> None:
         """Waits until all jobs of the queue are finished, also those of other programs."""
@@ -368,7 +369,12 @@ class Queue(Generic[T]):
             pass
         return jobs[0]
 
-    async def _own(self, get: Callable[[], Awaitable[Job[T]]], task: asyncio.Task[Any] | None) -> T:
+    async def _own(
+        self,
+        get: Callable[[], Awaitable[Job[T]]],
+        task: asyncio.Task[Any] | None,
+        handling: BaseException | None,
+    ) -> T:
         job = await get()
         if task is None or task.done():
             task = asyncio.current_task()
@@ -376,10 +382,10 @@ class Queue(Generic[T]):
         if task not in self._owned:
             self._owned[task] = deque()
             task.add_done_callback(self._owner_ended)
-        self._owned[task].append(job)
+        self._owned[task].append((job, handling))
         return job.payload
 
-    def _take_owned(self, method: str) -> Job[T]:
+    def _take_owned(self, method: str) -> tuple[Job[T], BaseException | None]:
         task = _calling_task()
         if task is None or not self._owned.get(task):
             raise ValueError(
@@ -390,7 +396,7 @@ class Queue(Generic[T]):
 
     def _owner_ended(self, task: asyncio.Task[Any]) -> None:
         # task.exception() would keep asyncio from logging an exception that nobody retrieves.
-        for job in reversed(self._owned.pop(task)):
+        for job, _ in reversed(self._owned.pop(task)):
             if task.cancelled():
                 job.release()
             elif job in self._held:
