@@ -40,6 +40,21 @@ def test_an_outage_refuses_connections(mini_redis):
     assert mini_redis.client().ping()
 
 
+def test_only_a_fault_that_never_fired_fails_the_check(mini_redis):
+    with mini_redis.faults.on("GET").error("ERR broken") as fault:
+        pytest.raises(redis.ResponseError, mini_redis.client().get, "cart")
+    mini_redis.faults.on("DEL").error("ERR broken")
+    mini_redis.faults.on("SET", optional=True).error("ERR broken")
+    assert fault.hits == 1
+    with pytest.raises(AssertionError, match="^The fault on 'DEL' never fired[^\n]*$"):
+        mini_redis.faults.check()
+
+    mini_redis.faults.on("GET").error("ERR broken")
+    pytest.raises(redis.ResponseError, mini_redis.client().get, "cart")
+    mini_redis.reset()
+    mini_redis.faults.check()
+
+
 def test_the_journal(mini_redis):
     mini_redis.client(client_name="shop").set("käse", 1)
     [entry] = mini_redis.journal.client("shop").entries("SET k*")

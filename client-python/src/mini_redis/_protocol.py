@@ -7,6 +7,7 @@ import random
 import time
 from collections.abc import Mapping
 from contextvars import ContextVar
+from datetime import timedelta
 from typing import Any, Literal, TypedDict
 
 from redis import exceptions
@@ -68,8 +69,9 @@ class QueueOptions(TypedDict, total=False):
     idle: float
 
 
-def millis(seconds: float) -> int:
-    """Rounds up, since 0 would disable most options."""
+def millis(duration: float | timedelta) -> int:
+    """A number means seconds. Rounds up, since 0 would disable most options."""
+    seconds = duration.total_seconds() if isinstance(duration, timedelta) else duration
     return math.ceil(round(seconds * 1000, 6))
 
 

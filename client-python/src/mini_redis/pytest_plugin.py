@@ -32,17 +32,18 @@ def mini_redis_server(pytestconfig: pytest.Config) -> Iterator[MiniRedis]:
 def mini_redis(mini_redis_server: MiniRedis, request: pytest.FixtureRequest) -> Iterator[MiniRedis]:
     """An empty server with real time. A fault that never fires fails the test."""
     __tracebackhide__ = True
+    with contextlib.suppress(redis.RedisError):  # the reset would end a wider fixture's faults
+        mini_redis_server.faults.check()
     mini_redis_server.reset()
     request.node.stash[_SERVER] = mini_redis_server
     yield mini_redis_server
     try:
-        mini_redis_server.faults.check()
-    except (AssertionError, redis.RedisError):
+        with contextlib.suppress(redis.RedisError):  # the test may have shut the server down
+            mini_redis_server._send("TEST.FAULT", "CLEAR")  # for the fixtures that end later
+            mini_redis_server.faults.check()
+    except AssertionError:
         if request.node.stash.get(_PASSED, False):
             raise
-    finally:
-        with contextlib.suppress(redis.RedisError):  # for the fixtures that end after this one
-            mini_redis_server._send("TEST.FAULT", "CLEAR")
 
 
 @pytest.hookimpl(hookwrapper=True)

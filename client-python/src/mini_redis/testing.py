@@ -38,10 +38,6 @@ def _executable() -> str:
     return found
 
 
-def _millis(time: float | timedelta) -> int:
-    return millis(time.total_seconds() if isinstance(time, timedelta) else time)
-
-
 class MiniRedis:
     """Starts `mini-redis test-server`, with further arguments such as "--requirepass", "secret".
 
@@ -167,7 +163,7 @@ class Clock:
 
     def advance(self, time: float | timedelta) -> datetime:
         """Moves it forward; a number means seconds."""
-        return self._move("ADVANCE", _millis(time))
+        return self._move("ADVANCE", millis(time))
 
     def set(self, moment: datetime) -> datetime:
         """Sets it to a time in the future or the past."""
@@ -186,26 +182,16 @@ class Clock:
 class Fault:
     """An injected fault. It ends with `close`, with its `with` block, or with the next reset."""
 
-    def __init__(self, server: MiniRedis, id: int, must_fire: bool) -> None:
+    def __init__(self, server: MiniRedis, id: int) -> None:
         self._server = server
         self._id = id
-        self._must_fire = must_fire
-        self._last: dict[str, Any] = {}
-        self._refresh()
 
     @property
     def hits(self) -> int:
         """How often it has fired. A test that reads this may also expect 0."""
-        self._must_fire = False
-        return self._refresh()
-
-    def _refresh(self) -> int:
-        faults = map(fields, self._server._send("TEST.FAULT", "LIST"))
-        self._last = next((each for each in faults if each["id"] == self._id), self._last)
-        return int(self._last["hits"])
+        return int(self._server._send("TEST.FAULT", "HITS", self._id))
 
     def close(self) -> None:
-        self._refresh()
         self._server._send("TEST.FAULT", "DEL", self._id)
 
     def __enter__(self) -> Self:
@@ -219,13 +205,12 @@ class Fault:
 class FaultScope:
     """Selected commands. Each method injects a fault into them."""
 
-    _faults: "Faults"
+    _server: MiniRedis
     _words: tuple[Any, ...]
-    _must_fire: bool
 
     def inject(self, *action: str | int) -> Fault:
         """Any action of TEST.FAULT ADD, such as "LOADING", or "CUTREPLY", 3."""
-        return self._faults._add(self._must_fire, "ADD", *self._words, *action)
+        return Fault(self._server, self._server._send("TEST.FAULT", "ADD", *self._words, *action))
 
     def error(self, message: str) -> Fault:
         """Replies with this error, and does not run the command."""
@@ -233,7 +218,7 @@ class FaultScope:
 
     def delay(self, time: float | timedelta) -> Fault:
         """Runs the command later, on the server's clock."""
-        return self.inject("DELAY", _millis(time))
+        return self.inject("DELAY", millis(time))
 
     def drop_reply(self) -> Fault:
         """Runs the command, and never replies."""
@@ -253,7 +238,6 @@ class Faults:
 
     def __init__(self, server: MiniRedis) -> None:
         self._server = server
-        self._added: list[Fault] = []
 
     def on(
         self,
@@ -278,28 +262,18 @@ class Faults:
             SEED=seed,
         )
         words = [word for pair in conditions.items() if pair[1] is not None for word in pair]
-        return FaultScope(
-            self, (",".join(commands), *words), not optional and probability in (None, 1)
-        )
+        if optional:
+            words.append("OPTIONAL")
+        return FaultScope(self._server, (",".join(commands), *words))
 
     def cut_connections(self, client: str = "*") -> int:
         """Closes the connections of clients with such a name, and returns their number."""
         return int(self._server._send("TEST.FAULT", "CUT", "CLIENT", client))
 
     def check(self) -> None:
-        """Raises AssertionError if a fault since the last check never fired."""
+        """Raises AssertionError if a fault since the last check or reset never fired."""
         __tracebackhide__ = True
-        added, self._added = self._added, []
-        for fault in added:
-            if fault._must_fire and not fault._refresh():
-                raise AssertionError(
-                    f"The fault on '{text(fault._last['description'])}' never fired. Compare it with"
-                    " the commands that the client sends, or pass optional=True."
-                )
-
-    def _add(self, must_fire: bool, *words: Any) -> Fault:
-        self._added.append(Fault(self._server, self._server._send("TEST.FAULT", *words), must_fire))
-        return self._added[-1]
+        self._server._send("TEST.FAULT", "ASSERTFIRED")
 
 
 @dataclass(frozen=True)

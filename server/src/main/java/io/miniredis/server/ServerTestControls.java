@@ -2,13 +2,20 @@ package io.miniredis.server;
 
 import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.engine.TestControls;
+import io.miniredis.server.faults.Fault;
+import io.miniredis.server.faults.FaultCheck;
 import io.miniredis.server.faults.Faults;
 import io.miniredis.server.net.faults.FaultTracker;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the TEST.* commands by the methods that a Java test calls. Thread-safe. */
@@ -16,6 +23,9 @@ final class ServerTestControls implements TestControls {
   private final EmbeddedServer server;
   private final boolean hasOwnClock;
   private final Map<String, ServerSnapshot> snapshots = new ConcurrentHashMap<>();
+  private final Map<Long, Fault> addedFaults = new ConcurrentSkipListMap<>();
+  private final AtomicLong lastFaultId = new AtomicLong();
+  private final AtomicReference<OpenCheck> openCheck = new AtomicReference<>(new OpenCheck());
 
   /**
    * @param hasOwnClock false for the nodes of an embedded cluster, which share one
@@ -57,16 +67,41 @@ final class ServerTestControls implements TestControls {
     return server.clock();
   }
 
-  /** No check covers the faults of TEST.FAULT, so nothing keeps them once they are deleted. */
   @Override
   public Faults faults() {
-    return server.faults(new FaultTracker());
+    return server.faults(openCheck.get().tracker);
+  }
+
+  @Override
+  public long addFault(Function<Faults, Fault> fault) {
+    Fault added = fault.apply(faults());
+    long id = lastFaultId.incrementAndGet();
+    addedFaults.put(id, added);
+    return id;
+  }
+
+  @Override
+  public Map<Long, Fault> addedFaults() {
+    return Collections.unmodifiableMap(addedFaults);
+  }
+
+  @Override
+  public void assertFaultsFired() {
+    openCheck.getAndSet(new OpenCheck()).check.close();
+  }
+
+  /** Has its own tracker, so that the checks of Java tests do not cover the faults of clients. */
+  private static final class OpenCheck {
+    final FaultTracker tracker = new FaultTracker();
+    final FaultCheck check = tracker.openCheck();
   }
 
   @Override
   public void reset(Connections connections) {
     requireSingle("reset");
     server.endOutage();
+    openCheck.set(new OpenCheck());
+    addedFaults.clear();
     server.reset(MiniRedis.Connections.valueOf(connections.name()));
   }
 

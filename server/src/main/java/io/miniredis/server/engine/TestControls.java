@@ -1,9 +1,12 @@
 package io.miniredis.server.engine;
 
+import io.miniredis.server.faults.Fault;
 import io.miniredis.server.faults.Faults;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +44,15 @@ public interface TestControls {
   void freezeClock(boolean frozen);
 
   Faults faults();
+
+  /** Sets a fault, and returns its ID. */
+  long addFault(Function<Faults, Fault> fault);
+
+  /** The faults that were added since the last reset, also the closed ones, in the order of ID. */
+  Map<Long, Fault> addedFaults();
+
+  /** Throws an {@link AssertionError} if a fault since the last call or reset has never fired. */
+  void assertFaultsFired();
 
   /** Ends an outage, and returns to the baseline. */
   void reset(Connections connections);

@@ -39,10 +39,12 @@ final class FaultOptions {
         args.accept("PROBABILITY")
             ? probability(args, ConnectScope::probability, ConnectScope::probability)
             : scope -> scope;
+    UnaryOperator<ConnectScope> optional =
+        args.accept("OPTIONAL") ? ConnectScope::optional : scope -> scope;
     if (args.hasNext()) {
       throw CommandError.SYNTAX;
     }
-    return faults -> chance.apply(faults.onConnect().times(count)).refuse();
+    return faults -> optional.apply(chance.apply(faults.onConnect().times(count))).refuse();
   }
 
   /** Reads the arguments of TEST.FAULT ADD. The options may come before or after the action. */
@@ -87,6 +89,9 @@ final class FaultOptions {
     if (args.accept("AFTER")) {
       long skipped = count(args, "AFTER");
       return scope -> scope.after(skipped);
+    }
+    if (args.accept("OPTIONAL")) {
+      return FaultScope::optional;
     }
     return args.accept("PROBABILITY")
         ? probability(args, FaultScope::probability, FaultScope::probability)

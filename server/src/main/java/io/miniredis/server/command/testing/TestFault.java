@@ -2,6 +2,7 @@ package io.miniredis.server.command.testing;
 
 import io.miniredis.server.command.shared.ReplyMap;
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.TestControls;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
@@ -9,15 +10,12 @@ import io.miniredis.server.faults.Fault;
 import io.miniredis.server.faults.Faults;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The subcommands of TEST.FAULT. Each checks {@code enable-test-commands} first. */
 final class TestFault {
   private final TestAccess access;
-  private final Map<Long, Fault> byId = new ConcurrentSkipListMap<>();
-  private final AtomicLong lastId = new AtomicLong();
 
   TestFault(TestAccess access) {
     this.access = access;
@@ -28,8 +26,8 @@ final class TestFault {
               "TEST.FAULT ADD",
               -4,
               "commands [KEY pattern] [CLIENT pattern] [USER username] [TIMES count] [AFTER count]"
-                  + " [PROBABILITY chance [SEED seed]] <DELAY milliseconds | ERROR message | LOADING"
-                  + " | READONLY | MASTERDOWN | DROPCOMMAND | DROPREPLY | CUTBEFORE | CUTAFTER"
+                  + " [PROBABILITY chance [SEED seed]] [OPTIONAL] <DELAY milliseconds | ERROR message"
+                  + " | LOADING | READONLY | MASTERDOWN | DROPCOMMAND | DROPREPLY | CUTBEFORE | CUTAFTER"
                   + " | CUTREPLY bytes | SLOWREPLY bytes milliseconds>")
           .docs("1.0.0", "O(N) for N clients", "Injects a fault into commands.");
 
@@ -39,7 +37,7 @@ final class TestFault {
   }
 
   static final CommandSpec TEST_FAULT_REFUSE =
-      TestAccess.spec("TEST.FAULT REFUSE", -3, "count [PROBABILITY chance [SEED seed]]")
+      TestAccess.spec("TEST.FAULT REFUSE", -3, "count [PROBABILITY chance [SEED seed]] [OPTIONAL]")
           .docs("1.0.0", "O(N) for N clients", "Resets the next connections.");
 
   /** Replies with the id of the new fault. The count keeps a later client from being locked out. */
@@ -50,15 +48,36 @@ final class TestFault {
   private void set(Call call, Function<OptionReader, Function<Faults, Fault>> parser) {
     access.require(call);
     Function<Faults, Fault> fault = parser.apply(call.options(2));
-    long id = access.offload(call, controls -> remember(fault.apply(controls.faults())));
+    long id = access.offload(call, controls -> controls.addFault(fault));
     call.reply().integer(id);
   }
 
-  private long remember(Fault fault) {
-    byId.values().removeIf(Fault::isClosed);
-    long id = lastId.incrementAndGet();
-    byId.put(id, fault);
-    return id;
+  static final CommandSpec TEST_FAULT_ASSERTFIRED =
+      TestAccess.spec("TEST.FAULT ASSERTFIRED", 2, "")
+          .docs("1.0.0", "O(N) for N faults", "Asserts that each fault has fired.");
+
+  void assertFired(Call call) {
+    access.require(call);
+    access.run(call, TestControls::assertFaultsFired);
+  }
+
+  static final CommandSpec TEST_FAULT_HITS =
+      TestAccess.spec("TEST.FAULT HITS", 3, "id")
+          .docs("1.0.0", "O(log N) for N faults", "Returns how often a fault has fired.");
+
+  /** A deleted fault keeps its hits until TEST.RESET. */
+  void hits(Call call) {
+    access.require(call);
+    long id = call.longArg(2);
+    long hits = access.offload(call, controls -> hitsOf(controls.addedFaults().get(id)));
+    call.reply().integer(hits);
+  }
+
+  private static long hitsOf(@Nullable Fault fault) {
+    if (fault == null) {
+      throw new IllegalArgumentException("no such fault since the last TEST.RESET");
+    }
+    return fault.hits();
   }
 
   static final CommandSpec TEST_FAULT_LIST =
@@ -68,8 +87,10 @@ final class TestFault {
   /** Replies with a map for each fault that was not deleted: id, hits and description. */
   void list(Call call) {
     access.require(call);
-    byId.values().removeIf(Fault::isClosed);
-    List<Map.Entry<Long, Fault>> faults = List.copyOf(byId.entrySet());
+    List<Map.Entry<Long, Fault>> faults =
+        access.offload(call, TestControls::addedFaults).entrySet().stream()
+            .filter(fault -> !fault.getValue().isClosed())
+            .toList();
     call.reply().array(faults.size());
     for (Map.Entry<Long, Fault> fault : faults) {
       ReplyMap map = new ReplyMap(call.reply());
@@ -88,12 +109,11 @@ final class TestFault {
   void delete(Call call) {
     access.require(call);
     long id = call.longArg(2);
-    boolean found = access.offload(call, controls -> close(id));
+    boolean found = access.offload(call, controls -> close(controls.addedFaults().get(id)));
     call.reply().integer(found ? 1 : 0);
   }
 
-  private boolean close(long id) {
-    Fault fault = byId.remove(id);
+  private static boolean close(@Nullable Fault fault) {
     if (fault == null || fault.isClosed()) {
       return false;
     }

@@ -39,10 +39,12 @@ public final class TestingCommands {
             "1.0.0",
             "Commands that inject faults, for tests.",
             command(TestFault.TEST_FAULT_ADD, fault::add),
+            command(TestFault.TEST_FAULT_ASSERTFIRED, fault::assertFired),
             command(TestFault.TEST_FAULT_CLEAR, fault::clear),
             command(TestFault.TEST_FAULT_CUT, fault::cut),
             command(TestFault.TEST_FAULT_DEL, fault::delete),
             help(CommandSpec.server("TEST.FAULT HELP", 2, ""), "1.0.0"),
+            command(TestFault.TEST_FAULT_HITS, fault::hits),
             command(TestFault.TEST_FAULT_LIST, fault::list),
             command(TestFault.TEST_FAULT_REFUSE, fault::refuse)),
         container(

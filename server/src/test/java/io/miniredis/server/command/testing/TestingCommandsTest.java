@@ -26,6 +26,8 @@ class TestingCommandsTest {
           "TEST.CLOCK UNFREEZE",
           "TEST.FAULT ADD GET LOADING",
           "TEST.FAULT REFUSE 1",
+          "TEST.FAULT ASSERTFIRED",
+          "TEST.FAULT HITS 1",
           "TEST.FAULT LIST",
           "TEST.FAULT DEL 1",
           "TEST.FAULT CLEAR",
@@ -103,6 +105,39 @@ class TestingCommandsTest {
     assertThat(client.pipeline("TTL k", "TEST.CLOCK UNFREEZE")).containsExactly(":60", "+OK");
     server.advance(Duration.ofSeconds(10));
     assertThat(send(client, "TTL k")).isEqualTo(":50");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ADD GET LOADING, PING, -ASSERTION The fault on 'GET",
+    "ADD GET LOADING, TEST.FAULT DEL 1, -ASSERTION",
+    "ADD GET LOADING, TEST.FAULT CLEAR, -ASSERTION",
+    "REFUSE 1, PING, -ASSERTION",
+    "ADD GET LOADING, GET k, +OK",
+    "ADD GET LOADING, TEST.FAULT HITS 1, +OK",
+    "ADD GET LOADING, TEST.FAULT LIST, +OK",
+    "ADD GET LOADING, TEST.RESET, +OK",
+    "ADD GET OPTIONAL LOADING, PING, +OK",
+    "ADD GET PROBABILITY 0.5 LOADING, PING, +OK",
+    "REFUSE 1 OPTIONAL, PING, +OK"
+  })
+  void aFaultMustFireAndIsReportedOnce(String fault, String command, String verdict) {
+    TestClient client = server.client();
+    assertThat(send(client, "TEST.FAULT " + fault)).isEqualTo(":1");
+    send(client, command);
+
+    assertThat(send(client, "TEST.FAULT ASSERTFIRED")).startsWith(verdict);
+    assertThat(send(client, "TEST.FAULT ASSERTFIRED")).isEqualTo("+OK");
+  }
+
+  @Test
+  void aDeletedFaultKeepsItsHitsUntilTheReset() {
+    TestClient client = server.client();
+    for (String line : List.of("TEST.FAULT ADD GET LOADING", "GET k", "TEST.FAULT DEL 1")) {
+      send(client, line);
+    }
+    assertThat(client.pipeline("TEST.FAULT HITS 1", "TEST.RESET", "TEST.FAULT HITS 1"))
+        .containsExactly(":1", "+OK", "-ERR no such fault since the last TEST.RESET");
   }
 
   @ParameterizedTest
