@@ -300,9 +300,13 @@ public final class ClusterMembership {
   /** A node that seems to be removed may have been added again, so the leader has the last word. */
   private CompletableFuture<Void> forget(String name, boolean isCurrent) {
     String id = idOf(name);
-    if (id.equals(view.self().id()) && exclusion.reason() != null && isForgotten(id)) {
+    if (id.equals(view.self().id()) && isForgotten(id)) {
       GroupInfo former = exclusion.groupWithoutSelf();
-      return former == null ? Futures.done() : changes.request(former, view.self(), false);
+      if (former != null) {
+        return changes.request(former, view.self(), false);
+      } else if (isForgotten(view.state().group.id())) {
+        return Futures.done();
+      }
     }
     requireMember(); // a removed node does not learn at once that another was added again
     Topology topology = view.topology();

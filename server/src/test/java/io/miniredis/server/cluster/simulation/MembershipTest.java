@@ -4,7 +4,11 @@ import static io.miniredis.server.cluster.simulation.Operator.forget;
 import static io.miniredis.server.cluster.simulation.Operator.meet;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.cluster.ClusterNode;
+import io.miniredis.server.cluster.topology.ClusterMetadata;
+import io.miniredis.server.cluster.topology.GroupInfo;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** What a node does that has missed the last change of the members, or was removed by it. */
@@ -93,6 +97,33 @@ class MembershipTest {
           simulation.isolate(node);
 
           assertThat(node.call(forget(node))).startsWith("-CLUSTERDOWN");
+        });
+  }
+
+  @Test
+  void forgetIsNotConfirmedByANodeThatHasJustHeardThatItWasAddedAgain() {
+    Scenario.play(
+        FIVE,
+        simulation -> {
+          SimulatedNode node = removeFollower(simulation);
+          ClusterNode cluster = node.server().cluster();
+          List<String> added = simulation.leader().connect().begin(meet(node));
+          simulation.runUntil("it is a member", () -> node.group.members().contains(node.address));
+          simulation.isolate(node);
+          simulation.runUntil("MEET is answered", () -> !added.isEmpty());
+          GroupInfo news = simulation.leader().server().cluster().topology().own();
+
+          CompletableFuture<Void> reply =
+              cluster
+                  .loop()
+                  .submit(
+                      () -> {
+                        cluster.heartbeats().learn(ClusterMetadata.of(news));
+                        return cluster.membership().forget(node.address.endpoint());
+                      });
+          simulation.runUntil("FORGET is answered", reply::isDone);
+
+          assertThat(reply).isCompletedExceptionally();
         });
   }
 
