@@ -124,6 +124,20 @@ async def test_a_get_that_is_cancelled_at_any_point_loses_no_job(server, mini_re
         assert (job.payload, job.deliveries) == ("first", 1)
 
 
+async def test_a_job_that_times_out_uses_an_attempt(server):
+    queue = server.queue(max_deliveries=1)
+    await queue.put("endless")
+    with pytest.raises(TimeoutError):
+        async with asyncio.timeout(None) as limit:
+            await queue.get()
+            limit.reschedule(0)
+            try:
+                await asyncio.Event().wait()
+            finally:
+                queue.task_done()
+    assert (await queue.info())["dead"] == 1
+
+
 async def test_a_cancelled_task_can_drain_the_queue_before_it_ends(server):
     queue = server.queue()
     await queue.put(1)

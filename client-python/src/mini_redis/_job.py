@@ -77,7 +77,7 @@ class Job(Generic[T]):
             self._end(suspension)
             return True
         if error is not None and is_interruption(error) and not isinstance(error, SystemExit):
-            self.release()
+            self._interrupted(error)
         elif suspension:
             self.fail(DoNotRetry("the handler has caught the BaseException that suspends its job"))
         elif error is None:
@@ -85,6 +85,19 @@ class Job(Generic[T]):
         else:
             self.fail(error)
         return False
+
+    def _interrupted(self, error: BaseException) -> None:
+        """Releases the job, but fails it after asyncio.timeout: it might time out forever."""
+        task = asyncio.current_task() if isinstance(error, asyncio.CancelledError) else None
+
+        async def report() -> None:  # by now, a timeout has withdrawn its cancellation
+            if task is not None and not task.cancelling():
+                await self._report(self._failure(TimeoutError("its task has timed out")))
+            else:
+                await self._report(self._command("Q.FAIL", "RELEASE"))
+
+        if self._drop():
+            self._link.spawn(report, barrier=True)
 
     def _command(self, name: str, *words: Any) -> Command:
         return (name, self._queue.name, self._id, *words, "DELIVERY", self._delivery)

@@ -153,7 +153,7 @@ class Queue(Generic[T]):
         job, earlier = self._take_owned("task_done")
         error = sys.exception()
         if error is not None and error is not earlier and is_interruption(error):
-            job.release()
+            job._interrupted(error)
         else:
             job.done()
 
