@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.simulation;
 
+import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.simulation.Faults.Kind;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /** The end of a {@link RandomRun}: the nodes must recover, do their work again, and agree. */
 final class Recovery {
   private static final String OK = "+OK";
+  private static final String UNDECIDED = "nothing is overwritten";
+  private static final int REPAIR_MILLIS = 30_000;
   private static final int SETTLE_MILLIS = 6000; // late messages and their timeouts are over then
   private static final int FAILOVER_MILLIS = 6000;
 
@@ -28,6 +31,7 @@ final class Recovery {
     faults.end();
     simulation.runFor(SETTLE_MILLIS);
     simulation.awaitNo(this::hangingCommand);
+    awaitRepairs();
     simulation.awaitReady();
     simulation.awaitNo(this::openMigration);
     simulation.awaitNo(this::openSnapshot);
@@ -47,6 +51,30 @@ final class Recovery {
     data.verify();
     requireAgreement();
     simulation.throwFailure();
+  }
+
+  /**
+   * A member keeps its alarm only if no majority agrees with the leader, as when a corrupted leader
+   * has passed its snapshot on. The operator must then decide.
+   */
+  private void awaitRepairs() {
+    long end = simulation.now() + REPAIR_MILLIS;
+    while (simulation.now() < end && simulation.groups.stream().anyMatch(this::hasDiverged)) {
+      simulation.runFor(100);
+    }
+    for (SimulatedGroup group : simulation.groups) {
+      if (hasDiverged(group)) {
+        String difference = difference(group);
+        simulation.require(
+            difference != null && difference.contains(UNDECIDED),
+            () -> "a member of " + simulation.members(group) + " is not repaired: " + difference);
+      }
+    }
+  }
+
+  private boolean hasDiverged(SimulatedGroup group) {
+    return simulation.members(group).stream()
+        .anyMatch(node -> node.server().cluster().alarms().isActive(Alarm.DIVERGED));
   }
 
   private void awaitHealthy() {
@@ -99,7 +127,7 @@ final class Recovery {
   /** A follower is repaired. If a corrupted member has come to lead, the operator must decide. */
   private @Nullable String difference(SimulatedGroup group) {
     String reply = simulation.anyOf(simulation.members(group)).call("CLUSTER VERIFY");
-    if (reply.contains("nothing is overwritten") && faults.hasCorrupted(group)) {
+    if (reply.contains(UNDECIDED) && faults.hasCorrupted(group)) {
       simulation.leader(group).call("SET " + faults.victim(group) + " overwritten");
     }
     return reply.equals(OK) ? null : "CLUSTER VERIFY answers " + reply;
