@@ -214,10 +214,12 @@ final class EmbeddedServer implements MiniRedis {
     }
     network.delayAccepting();
     network.listen(builder.freePort, builder.freeTlsPort);
-    builder.onListening.accept(this);
     startConsole(builder.freeConsolePort, new CountDownLatch(0));
     if (keepsData) {
       network.acceptSoon();
+    }
+    builder.onListening.accept(this);
+    if (keepsData) {
       persistence.start();
     }
   }
