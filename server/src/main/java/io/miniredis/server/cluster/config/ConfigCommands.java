@@ -459,8 +459,9 @@ public final class ConfigCommands {
    * up.
    *
    * <p>A revocation waits that long for every node that does not confirm it, since a node that this
-   * one cannot reach may still reach its leader. Afterwards such a node knows that it was behind,
-   * and disconnects whoever may have used the password after the reply.
+   * one cannot reach may still reach its leader, and for a node that was just removed. Afterwards
+   * such a node knows that it was behind, and disconnects whoever may have used the password after
+   * the reply.
    */
   private CompletableFuture<?> spread(ConfigChange change, boolean revokes) {
     if (change.kind() == Kind.SAVE_FILES) {
@@ -484,6 +485,10 @@ public final class ConfigCommands {
                 () -> answer.isDone() && !(revokes && answer.isCompletedExceptionally()),
                 TimeUnit.NANOSECONDS.toMillis(ReadIndex.MAX_LAG_NANOS)));
       }
+    }
+    long ofRemoved = TimeUnit.NANOSECONDS.toMillis(heartbeats.removedCaughtUpNanos());
+    if (revokes && ofRemoved > 0) {
+      answers.add(loop.delay(ofRemoved));
     }
     return Futures.all(answers);
   }

@@ -95,6 +95,7 @@ public final class Heartbeats {
   private final LongSupplier filesId;
   private final Map<NodeAddress, Peer> peers = new ConcurrentHashMap<>();
   private @Nullable Topology topologyOfPeers;
+  private long removedCaughtUpUntilNanos;
 
   public Heartbeats(
       ClusterView view,
@@ -121,6 +122,7 @@ public final class Heartbeats {
     this.memory = memory;
     this.clocks = clocks;
     this.filesId = filesId;
+    removedCaughtUpUntilNanos = loop.nanos();
     rpc.handle(
         ClusterRpc.Request.HEARTBEAT,
         (in, out) -> {
@@ -304,11 +306,21 @@ public final class Heartbeats {
             });
   }
 
+  /** How much longer a node that was removed may count as caught up, or 0. For the control loop. */
+  public long removedCaughtUpNanos() {
+    boolean isRemovalNew =
+        topologyOfPeers != null && !view.topology().nodes().containsAll(topologyOfPeers.nodes());
+    return isRemovalNew
+        ? ReadIndex.MAX_LAG_NANOS
+        : Math.max(0, removedCaughtUpUntilNanos - loop.nanos());
+  }
+
   private void updatePeers() {
     Topology topology = view.topology();
     if (topology.equals(topologyOfPeers)) {
       return;
     }
+    removedCaughtUpUntilNanos = loop.nanos() + removedCaughtUpNanos();
     topologyOfPeers = topology;
     Set<NodeAddress> wanted = new HashSet<>(topology.nodes());
     if (!topology.hasAllSlots()) {

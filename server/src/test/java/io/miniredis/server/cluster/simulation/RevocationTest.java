@@ -36,6 +36,24 @@ class RevocationTest {
         });
   }
 
+  @Test
+  void aRevocationOutlastsTheLeaseOfANodeThatWasJustRemoved() {
+    Scenario.play(
+        Shape.group(5),
+        simulation -> {
+          SimulatedNode leader = simulation.leader();
+          SimulatedNode removed = simulation.follower();
+          assertThat(leader.call(ADD)).isEqualTo(OK);
+          simulation.isolate(removed);
+          assertThat(leader.call(Operator.forget(removed))).isEqualTo(OK);
+          assertThat(removed.server().cluster().isCaughtUp()).isTrue();
+
+          assertThat(leader.call(REVOKE)).isEqualTo(OK);
+
+          assertThat(removed.server().cluster().isCaughtUp()).isFalse();
+        });
+  }
+
   /** The other shard reaches only one follower of the shard with slot 0. */
   @ParameterizedTest(name = "the follower lags: {0}")
   @ValueSource(booleans = {true, false})
