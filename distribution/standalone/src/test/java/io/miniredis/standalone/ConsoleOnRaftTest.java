@@ -14,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +65,8 @@ class ConsoleOnRaftTest {
     try {
       Await.patiently("the console listens", () -> !signIn().isEmpty());
       assertThat(token).as("a request during the start waits").matches("[\\w-]+");
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(300)); // for ticks of the real cron
+      signIn(); // needs the event loop
       List<String> replies = List.of(post("overview", "{}"), post("health", "{}"));
       return replies.get(1).contains("Loading the data") ? replies : List.of();
     } finally {

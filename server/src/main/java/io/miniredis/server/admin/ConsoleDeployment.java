@@ -82,7 +82,13 @@ public record ConsoleDeployment(
 
   @Override
   public boolean isLoadingMember() {
-    return server.cluster().hasLog() && server.engine().loading().isOn();
+    return takesClients.getCount() > 0 || (server.cluster().hasLog() && isLoading(server));
+  }
+
+  /** A starting member counts too: its load would take the locks in the middle of a request. */
+  static boolean isLoading(ServerParts server) {
+    ClusterNode node = server.cluster().node();
+    return (node != null && !node.hasOpenedLog()) || server.engine().loading().isOn();
   }
 
   @Override

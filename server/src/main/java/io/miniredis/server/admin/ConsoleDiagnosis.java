@@ -42,7 +42,7 @@ final class ConsoleDiagnosis {
   static List<NodeProblem> of(ServerParts server, String self) {
     ConsoleDiagnosis diagnosis = new ConsoleDiagnosis(server, self);
     diagnosis.checkScript();
-    if (server.engine().loading().isOn()) {
+    if (ConsoleDeployment.isLoading(server)) {
       diagnosis.reportLoading();
     } else {
       diagnosis.checkMemory();

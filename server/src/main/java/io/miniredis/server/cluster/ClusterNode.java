@@ -172,6 +172,8 @@ public final class ClusterNode {
   private final Runnable checkBus;
   private final Runnable react;
 
+  private volatile boolean hasOpenedLog;
+
   private ClusterNode(
       Engine engine,
       ClusterLayout layout,
@@ -467,8 +469,14 @@ public final class ClusterNode {
     onBuilt.accept(node);
     services.bus().start(node.rpc::receive);
     services.log().start(node.member);
+    node.hasOpenedLog = true;
     node.loop.every(TICK_MILLIS, node::tick);
     return node;
+  }
+
+  /** Whether it has opened its log, and loaded the snapshot that it starts with. */
+  public boolean hasOpenedLog() {
+    return hasOpenedLog;
   }
 
   public ConfigCommands configCommands() {
