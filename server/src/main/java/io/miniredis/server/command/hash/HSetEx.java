@@ -67,7 +67,10 @@ final class HSetEx implements Command {
       call.changed(1, ExpiringElement.FIELD.expires, subkeys);
     } else if (options.expires()) {
       for (int i = fields.first(); i < fields.end(); i += 2) {
-        ElementExpiration.setExpiry(call, hash, call.arg(i), expiry);
+        int position = hash.find(call.arg(i), now);
+        if (position != HashValue.NONE) { // a field may be named twice
+          ElementExpiration.setExpiry(call, hash, position, expiry);
+        }
       }
       call.changed(1, ExpiringElement.FIELD.removed, subkeys);
     }

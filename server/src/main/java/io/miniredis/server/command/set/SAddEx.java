@@ -80,8 +80,9 @@ final class SAddEx implements Command {
     ElementsArgument members = options.names();
     boolean removed = false;
     for (int i = members.first(); set != null && i < members.end(); i++) {
-      if (set.contains(call.arg(i), call.now())) {
-        ElementExpiration.setExpiry(call, set, call.arg(i), options.expiry());
+      int position = set.find(call.arg(i), call.now());
+      if (position != SetValue.NONE) {
+        ElementExpiration.setExpiry(call, set, position, options.expiry());
         removed = true;
       }
     }

@@ -192,17 +192,9 @@ public final class ElementExpiration {
   /**
    * Gives an element an expiry. A time in the past deletes it, and it counts as expired.
    *
+   * @param position for a time in the future, found after the expiries were announced
    * @param at milliseconds since the epoch
    */
-  public static void setExpiry(Call call, ExpiringCollection<?> elements, Slice name, long at) {
-    if (at > call.now()) {
-      elements.expire(name, at);
-    } else if (elements.remove(name)) {
-      call.countExpiredElement();
-    }
-  }
-
-  /** The same for a position that was found after the expiries were announced. */
   public static void setExpiry(Call call, ExpiringCollection<?> elements, int position, long at) {
     if (at > call.now()) {
       elements.expire(position, at);
