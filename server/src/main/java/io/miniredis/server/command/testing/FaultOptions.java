@@ -41,9 +41,7 @@ final class FaultOptions {
             : scope -> scope;
     UnaryOperator<ConnectScope> optional =
         args.accept("OPTIONAL") ? ConnectScope::optional : scope -> scope;
-    if (args.hasNext()) {
-      throw CommandError.SYNTAX;
-    }
+    args.requireEnd();
     return faults -> optional.apply(chance.apply(faults.onConnect().times(count))).refuse();
   }
 

@@ -3,7 +3,6 @@ package io.miniredis.server.command.testing;
 import io.miniredis.server.command.shared.ReplyMap;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.TestControls;
-import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.faults.Fault;
@@ -139,9 +138,7 @@ final class TestFault {
     access.require(call);
     OptionReader options = call.options(2);
     String pattern = options.accept("CLIENT") ? options.text("CLIENT") : "*";
-    if (options.hasNext()) {
-      throw CommandError.SYNTAX;
-    }
+    options.requireEnd();
     int cut = access.offload(call, controls -> controls.faults().cutConnections(pattern));
     call.reply().integer(cut);
   }

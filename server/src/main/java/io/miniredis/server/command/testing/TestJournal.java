@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.miniredis.server.command.shared.ReplyMap;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.TestControls;
-import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
 import java.util.ArrayList;
@@ -31,7 +30,7 @@ final class TestJournal {
     String clientFirst = option(options, "CLIENT");
     String pattern = option(options, "MATCH");
     String client = clientFirst == null ? option(options, "CLIENT") : clientFirst;
-    requireEnd(options);
+    options.requireEnd();
     List<TestControls.Entry> entries =
         access.offload(call, controls -> controls.journal(client, pattern));
     call.reply().array(entries.size());
@@ -60,7 +59,7 @@ final class TestJournal {
     int count = (int) options.integer("count", 0, Integer.MAX_VALUE);
     String pattern = new String(options.nextBytes(), UTF_8);
     String client = option(options, "CLIENT");
-    requireEnd(options);
+    options.requireEnd();
     access.run(call, controls -> controls.assertCount(client, count, pattern));
   }
 
@@ -79,7 +78,7 @@ final class TestJournal {
       patterns.add(new String(options.nextBytes(), UTF_8));
     }
     String client = option(options, "CLIENT");
-    requireEnd(options);
+    options.requireEnd();
     access.run(call, controls -> controls.assertOrder(client, patterns));
   }
 
@@ -107,12 +106,6 @@ final class TestJournal {
 
   private static @Nullable String option(OptionReader options, String name) {
     return options.accept(name) ? new String(options.bytes(name), UTF_8) : null;
-  }
-
-  private static void requireEnd(OptionReader options) {
-    if (options.hasNext()) {
-      throw CommandError.SYNTAX;
-    }
   }
 
   static byte[] utf8(String text) {

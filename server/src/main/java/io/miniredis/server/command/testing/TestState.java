@@ -34,9 +34,7 @@ final class TestState {
     access.require(call);
     OptionReader options = call.options(1);
     Connections given = options.accept(Connections.values());
-    if (options.hasNext()) {
-      throw CommandError.SYNTAX;
-    }
+    options.requireEnd();
     access.run(call, controls -> controls.reset(given == null ? Connections.KEEP : given));
   }
 

@@ -62,6 +62,13 @@ public final class OptionReader {
     return remaining() > 0;
   }
 
+  /** Throws a syntax error if a word is left. */
+  public void requireEnd() {
+    if (hasNext()) {
+      throw CommandError.SYNTAX;
+    }
+  }
+
   public int remaining() {
     return Math.min(limit, args.argc()) - at;
   }
