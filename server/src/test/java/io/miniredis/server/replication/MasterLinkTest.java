@@ -440,7 +440,12 @@ class MasterLinkTest extends ReplicationTestBase {
 
     run(server, "REPLICAOF 127.0.0.1 " + master.port(), "CONFIG REWRITE");
     assertThat(file).content().contains("replicaof 127.0.0.1 " + master.port());
-    run(server, "REPLICAOF NO ONE", "CONFIG REWRITE");
+    Await.patiently(
+        "the load, which refuses REPLICAOF, is over",
+        () ->
+            info(server, "master_link_status").equals("up") && info(server, "loading").equals("0"));
+    assertThat(run(server, "REPLICAOF NO ONE")).isEqualTo("+OK");
+    assertThat(run(server, "CONFIG REWRITE")).isEqualTo("+OK");
     assertThat(file).content().doesNotContain("replicaof");
   }
 
