@@ -207,8 +207,7 @@ public final class AsyncQueue<T> {
 
   /** See {@link Queue#get()}. */
   public CompletableFuture<Job<T>> get() {
-    return decoded(
-        pendingCalls.get(List.of(name), leaseMillis).take(1), jobs -> decode(jobs.get(0)));
+    return decoded(pendingCalls.take(List.of(name), leaseMillis, 1), jobs -> decode(jobs.get(0)));
   }
 
   /** See {@link Queue#get(Duration)}. */
@@ -219,7 +218,7 @@ public final class AsyncQueue<T> {
   /** See {@link Queue#getBatch(int)}. */
   public CompletableFuture<List<Job<T>>> getBatch(int maxJobs) {
     return decoded(
-        pendingCalls.get(List.of(name), leaseMillis).take(atLeastOne(maxJobs)), this::decodeAll);
+        pendingCalls.take(List.of(name), leaseMillis, atLeastOne(maxJobs)), this::decodeAll);
   }
 
   /** See {@link Queue#getBatch(int, Duration)}. */
@@ -248,7 +247,7 @@ public final class AsyncQueue<T> {
   CompletableFuture<Job<T>> getFrom(List<Queue<T>> queues) {
     List<String> names = namesOf(queues);
     return decoded(
-        pendingCalls.get(names, leaseMillis).take(1),
+        pendingCalls.take(names, leaseMillis, 1),
         jobs -> queues.get(names.indexOf(jobs.get(0).queue())).async().decode(jobs.get(0)));
   }
 

@@ -6,17 +6,14 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The waiting puts and gets of a client. Callers that wait for the same queue share one blocking
- * command. An entry is removed when it has no waiters and no running command. A call that uses it
- * at that very moment gets a connection of its own; the server still serves all callers in order.
+ * command.
  */
 final class PendingCalls {
   private static final Logger LOG = LoggerFactory.getLogger(PendingCalls.class);
@@ -29,8 +26,8 @@ final class PendingCalls {
   private final String tokenPrefix = randomText();
   private final AtomicLong tokens = new AtomicLong();
   private final Interceptors interceptors = new Interceptors();
-  private final ConcurrentHashMap<String, PendingPuts> puts = new ConcurrentHashMap<>();
-  private final ConcurrentHashMap<GetKey, PendingGets> gets = new ConcurrentHashMap<>();
+  private final SharedByKey<String, PendingPuts> puts;
+  private final SharedByKey<GetKey, PendingGets> gets;
 
   private final DurabilityWarning durabilityWarning =
       new DurabilityWarning(LoggerFactory.getLogger(MiniRedisQueues.class));
@@ -39,6 +36,13 @@ final class PendingCalls {
     this.context = clientContext;
     this.declarations = new Declarations(clientContext.timer());
     this.workers = new Workers(clientContext.timer());
+    this.puts =
+        new SharedByKey<>(
+            (queue, mayBeIdle) -> new PendingPuts(clientContext, mayBeIdle), PendingPuts::isIdle);
+    this.gets =
+        new SharedByKey<>(
+            (key, mayBeIdle) -> newGet(key.queues, key.leaseMillis, null, mayBeIdle),
+            PendingGets::isIdle);
   }
 
   private static String randomText() {
@@ -72,24 +76,26 @@ final class PendingCalls {
     return durabilityWarning;
   }
 
-  PendingPuts put(String queue) {
-    return puts.computeIfAbsent(
-        queue, name -> new PendingPuts(context, empty -> puts.remove(name, empty)));
+  PendingPuts.Putter put(Put put) {
+    return puts.use(put.queue(), pending -> pending.put(put));
   }
 
-  PendingGets get(List<String> queues, long leaseMillis) {
-    return gets.computeIfAbsent(
-        new GetKey(queues, leaseMillis),
-        key -> newGet(queues, leaseMillis, null, empty -> gets.remove(key, empty)));
+  CompletableFuture<List<RawJob>> take(List<String> queues, long leaseMillis, int maxJobs) {
+    return gets.use(new GetKey(queues, leaseMillis), pending -> pending.take(maxJobs));
+  }
+
+  /** Whether no put or get waits or is running, apart from those of workers. */
+  boolean isIdle() {
+    return puts.isEmpty() && gets.isEmpty();
   }
 
   /** Returns a {@link PendingGets} for one worker. */
   PendingGets newGet(List<String> queues, long leaseMillis, String worker) {
-    return newGet(queues, leaseMillis, worker, empty -> {});
+    return newGet(queues, leaseMillis, worker, () -> {});
   }
 
   private PendingGets newGet(
-      List<String> queues, long leaseMillis, @Nullable String worker, Consumer<PendingGets> empty) {
+      List<String> queues, long leaseMillis, @Nullable String worker, Runnable mayBeIdle) {
     return new PendingGets(
         context,
         keys(queues),
@@ -97,7 +103,7 @@ final class PendingCalls {
         worker,
         this::release,
         () -> queues.forEach(declarations::restore),
-        empty);
+        mayBeIdle);
   }
 
   static List<byte[]> keys(List<String> queues) {

@@ -7,7 +7,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +22,7 @@ final class PendingGets {
   private final CommandArgs<byte[], byte[]> sharedArguments;
   private final Function<List<RawJob>, CompletableFuture<Void>> release;
   private final Runnable mayBeLost;
-  private final Consumer<PendingGets> onIdle;
+  private final Runnable mayBeIdle;
   private final ReentrantLock lock = new ReentrantLock();
   private final LinkedHashSet<Getter> getters = new LinkedHashSet<>();
   private @Nullable BlockingCommand<List<RawJob>> wait;
@@ -34,7 +33,7 @@ final class PendingGets {
    * @param worker the name of the worker that asks, which needs the length of each lease; or null
    * @param release returns jobs without a caller to their queues, in the original order
    * @param mayBeLost called when the server may have lost the queues
-   * @param onIdle called when there are no callers and no running command
+   * @param mayBeIdle called when a caller has left or a command has ended
    */
   PendingGets(
       ClientContext clientContext,
@@ -43,7 +42,7 @@ final class PendingGets {
       @Nullable String worker,
       Function<List<RawJob>, CompletableFuture<Void>> release,
       Runnable mayBeLost,
-      Consumer<PendingGets> onIdle) {
+      Runnable mayBeIdle) {
     this.context = clientContext;
     this.sharedArguments = GetArguments.shared(keys, leaseMillis);
     if (worker != null) {
@@ -55,7 +54,7 @@ final class PendingGets {
     }
     this.release = release;
     this.mayBeLost = mayBeLost;
-    this.onIdle = onIdle;
+    this.mayBeIdle = mayBeIdle;
   }
 
   /**
@@ -173,20 +172,16 @@ final class PendingGets {
     } finally {
       lock.unlock();
     }
-    dropIfUnused();
+    mayBeIdle.run();
     ask();
   }
 
-  private void dropIfUnused() {
-    boolean unused;
+  boolean isIdle() {
     lock.lock();
     try {
-      unused = wait == null && getters.isEmpty();
+      return wait == null && getters.isEmpty();
     } finally {
       lock.unlock();
-    }
-    if (unused) {
-      onIdle.accept(this);
     }
   }
 
@@ -203,7 +198,7 @@ final class PendingGets {
     } finally {
       lock.unlock();
     }
-    dropIfUnused();
+    mayBeIdle.run();
     for (Getter getter : all) {
       getter.completeExceptionally(Connector.cause(problem));
     }
@@ -220,7 +215,7 @@ final class PendingGets {
       lock.unlock();
     }
     if (useless == null) {
-      dropIfUnused();
+      mayBeIdle.run();
     } else {
       useless.cancel();
     }

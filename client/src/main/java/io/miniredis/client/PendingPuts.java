@@ -5,7 +5,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingPuts {
   private final ClientContext context;
-  private final Consumer<PendingPuts> onIdle;
+  private final Runnable mayBeIdle;
   private final ReentrantLock lock = new ReentrantLock();
   private final LinkedHashSet<Putter> putters = new LinkedHashSet<>();
   private int trying; // puts on the shared connection
@@ -22,11 +21,11 @@ final class PendingPuts {
   private @Nullable BlockingCommand<?> wait;
 
   /**
-   * @param onIdle called when no put waits or is running
+   * @param mayBeIdle called when a put has ended
    */
-  PendingPuts(ClientContext clientContext, Consumer<PendingPuts> onIdle) {
+  PendingPuts(ClientContext clientContext, Runnable mayBeIdle) {
     this.context = clientContext;
-    this.onIdle = onIdle;
+    this.mayBeIdle = mayBeIdle;
   }
 
   /**
@@ -54,23 +53,19 @@ final class PendingPuts {
 
   private void end(Putter putter, @Nullable List<String> answer, @Nullable Throwable problem) {
     putter.finish(answer, problem);
-    dropIfUnused();
+    mayBeIdle.run();
   }
 
   static QueueFullException noRoom() {
     return new QueueFullException("QUEUEFULL the queue was still full at the timeout");
   }
 
-  private void dropIfUnused() {
-    boolean unused;
+  boolean isIdle() {
     lock.lock();
     try {
-      unused = trying == 0 && putters.isEmpty();
+      return trying == 0 && putters.isEmpty();
     } finally {
       lock.unlock();
-    }
-    if (unused) {
-      onIdle.accept(this);
     }
   }
 
@@ -90,7 +85,7 @@ final class PendingPuts {
     if (waits) {
       next();
     } else if (isFull) {
-      dropIfUnused();
+      mayBeIdle.run();
     } else {
       end(putter, answer, problem);
     }

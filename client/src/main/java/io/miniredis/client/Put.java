@@ -193,7 +193,7 @@ public final class Put {
     if (NOWAIT.equals(maxWait)) {
       return client.context().link().send(request(true));
     }
-    PendingPuts.Putter putter = client.put(queue()).put(this);
+    PendingPuts.Putter putter = client.put(this);
     call.outcome.onAbort(putter::abortWait);
     if (maxWait != null) {
       Runnable stop = client.context().timer().after(maxWait.toNanos(), putter::abortWait);

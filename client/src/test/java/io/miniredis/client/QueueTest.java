@@ -409,14 +409,8 @@ class QueueTest {
 
   @Test
   void aQueueWithoutWaitersLeavesNoState() throws Exception {
-    PendingCalls pendingCalls = queue.async().pendingCalls();
-    PendingPuts put = pendingCalls.put("q");
-    PendingGets get = pendingCalls.get(List.of("q"), AsyncQueue.LEASE_OF_QUEUE);
     queue.put("a");
     queue.get();
-    Await.until("the pending puts to be removed", () -> pendingCalls.put("q") != put);
-    Await.until(
-        "the pending gets to be removed",
-        () -> pendingCalls.get(List.of("q"), AsyncQueue.LEASE_OF_QUEUE) != get);
+    Await.until("the pending calls to be removed", queue.async().pendingCalls()::isIdle);
   }
 }
