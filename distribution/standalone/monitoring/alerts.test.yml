@@ -298,6 +298,7 @@ tests:
     input_series:
       - { series: 'miniredis_cluster_disk_free_bytes{job="mini-redis", instance="bad"}', values: 2000-10x120 }
       - { series: 'miniredis_cluster_disk_free_bytes{job="mini-redis", instance="good"}', values: 2000-1x120 }
+      - { series: 'miniredis_disk_free_bytes{job="mini-redis", instance="single"}', values: 2000-10x120 }
     alert_rule_test:
       - { eval_time: 59m, alertname: MiniRedisDiskFillingUp }
       - eval_time: 90m
@@ -306,6 +307,10 @@ tests:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
               summary: At the present rate, the disk of bad is full within 4 hours.
+              runbook: docs/reference/alerts.md#miniredisdiskfillingup
+          - exp_labels: { severity: warning, job: mini-redis, instance: single }
+            exp_annotations:
+              summary: At the present rate, the disk of single is full within 4 hours.
               runbook: docs/reference/alerts.md#miniredisdiskfillingup
   - name: MiniRedisBackupTooOld
     interval: 1m
@@ -396,3 +401,75 @@ tests:
             exp_annotations:
               summary: bad keeps refusing connections to its cluster bus.
               runbook: docs/reference/alerts.md#miniredisbusconnectionsrefused
+  - name: MiniRedisSaveFailed
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_rdb_last_bgsave_status{job="mini-redis", instance="bad"}', values: 0x5 }
+      - { series: 'miniredis_rdb_last_bgsave_status{job="mini-redis", instance="good"}', values: 1x5 }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: MiniRedisSaveFailed }
+      - eval_time: 5m
+        alertname: MiniRedisSaveFailed
+        exp_alerts:
+          - exp_labels: { severity: critical, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: The last snapshot of bad has failed.
+              runbook: docs/reference/alerts.md#miniredissavefailed
+  - name: MiniRedisAofWriteFailed
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_aof_last_write_status{job="mini-redis", instance="bad"}', values: 0x5 }
+      - { series: 'miniredis_aof_last_write_status{job="mini-redis", instance="good"}', values: 1x5 }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: MiniRedisAofWriteFailed }
+      - eval_time: 5m
+        alertname: MiniRedisAofWriteFailed
+        exp_alerts:
+          - exp_labels: { severity: critical, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: bad cannot write its append-only file.
+              runbook: docs/reference/alerts.md#miniredisaofwritefailed
+  - name: MiniRedisAofRewriteFailed
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_aof_last_bgrewrite_status{job="mini-redis", instance="bad"}', values: 0x5 }
+      - { series: 'miniredis_aof_last_bgrewrite_status{job="mini-redis", instance="good"}', values: 1x5 }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: MiniRedisAofRewriteFailed }
+      - eval_time: 5m
+        alertname: MiniRedisAofRewriteFailed
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: bad could not rewrite its append-only file, which keeps growing.
+              runbook: docs/reference/alerts.md#miniredisaofrewritefailed
+  - name: MiniRedisNoRoomToSave
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_disk_free_bytes{job="mini-redis", instance="bad"}', values: 1000x5 }
+      - { series: 'miniredis_disk_free_bytes{job="mini-redis", instance="good"}', values: 9000x5 }
+      - { series: 'miniredis_memory_used_bytes{job="mini-redis", instance="bad"}', values: 2000x5 }
+      - { series: 'miniredis_memory_used_bytes{job="mini-redis", instance="good"}', values: 2000x5 }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: MiniRedisNoRoomToSave }
+      - eval_time: 5m
+        alertname: MiniRedisNoRoomToSave
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: The disk of bad has less free space than its data takes in memory.
+              runbook: docs/reference/alerts.md#miniredisnoroomtosave
+  - name: MiniRedisMasterLinkDown
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_master_link_up{job="mini-redis", instance="bad"}', values: 0x5 }
+      - { series: 'miniredis_master_link_up{job="mini-redis", instance="good"}', values: 1x5 }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: MiniRedisMasterLinkDown }
+      - eval_time: 5m
+        alertname: MiniRedisMasterLinkDown
+        exp_alerts:
+          - exp_labels: { severity: critical, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: The replica bad has no link to its master, so its data is stale.
+              runbook: docs/reference/alerts.md#miniredismasterlinkdown

@@ -1,4 +1,4 @@
-# Alert rules for a replication group or a cluster. docs/reference/alerts.md says what to do for each alert.
+# Alert rules for single servers, replication groups and clusters. docs/reference/alerts.md says what to do for each alert.
 # They work for any number of groups and shards, and expect "mini-redis" in the name of the job.
 # After a change: promtool test rules alerts.test.yml
 groups:
@@ -146,7 +146,9 @@ groups:
           summary: "The disk of {{ $labels.instance }} has little more room than its next snapshot and its log need."
           runbook: docs/reference/alerts.md#miniredisdiskspacelow
       - alert: MiniRedisDiskFillingUp
-        expr: predict_linear(miniredis_cluster_disk_free_bytes[1h], 4 * 3600) < 0
+        expr: |
+          predict_linear(miniredis_cluster_disk_free_bytes[1h], 4 * 3600) < 0
+            or predict_linear(miniredis_disk_free_bytes[1h], 4 * 3600) < 0
         for: 1h
         labels: { severity: warning }
         annotations:
@@ -198,3 +200,40 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} keeps refusing connections to its cluster bus."
           runbook: docs/reference/alerts.md#miniredisbusconnectionsrefused
+  - name: mini-redis-single-server
+    rules:
+      - alert: MiniRedisSaveFailed
+        expr: miniredis_rdb_last_bgsave_status == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The last snapshot of {{ $labels.instance }} has failed."
+          runbook: docs/reference/alerts.md#miniredissavefailed
+      - alert: MiniRedisAofWriteFailed
+        expr: miniredis_aof_last_write_status == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} cannot write its append-only file."
+          runbook: docs/reference/alerts.md#miniredisaofwritefailed
+      - alert: MiniRedisAofRewriteFailed
+        expr: miniredis_aof_last_bgrewrite_status == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} could not rewrite its append-only file, which keeps growing."
+          runbook: docs/reference/alerts.md#miniredisaofrewritefailed
+      - alert: MiniRedisNoRoomToSave
+        expr: miniredis_disk_free_bytes < miniredis_memory_used_bytes
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has less free space than its data takes in memory."
+          runbook: docs/reference/alerts.md#miniredisnoroomtosave
+      - alert: MiniRedisMasterLinkDown
+        expr: miniredis_master_link_up == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "The replica {{ $labels.instance }} has no link to its master, so its data is stale."
+          runbook: docs/reference/alerts.md#miniredismasterlinkdown

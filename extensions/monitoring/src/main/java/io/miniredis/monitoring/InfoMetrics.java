@@ -19,7 +19,7 @@ final class InfoMetrics {
   /**
    * Type, metric, field of INFO, help. The star stands for a label's value, and {@code .keys} for a
    * part of a field such as {@code db0:keys=1,expires=0}. A missing field has no metric. One that
-   * ends with {@code _ms} becomes seconds.
+   * ends with {@code _ms} becomes seconds, and a {@linkplain #STATUSES status} 1 or 0.
    */
   private static final String TABLE =
       """
@@ -60,6 +60,23 @@ final class InfoMetrics {
       counter stalls_total{cause="*"} stall_*.count Latency spikes of at least latency-monitor-threshold, by LATENCY event.
       counter stall_seconds_total{cause="*"} stall_*.seconds Total duration of latency spikes, by LATENCY event.
       counter log_lines_lost_total log_lines_lost Log lines that could not be written.
+      gauge loading_dump_file loading 1 while the data is being loaded.
+      gauge disk_free_bytes disk_free_bytes Usable space in dir. Only a server with save points or an append-only file has it.
+      gauge rdb_last_bgsave_status rdb_last_bgsave_status 0 if the last background snapshot has failed, otherwise 1.
+      gauge rdb_last_save_timestamp_seconds rdb_last_save_time Time of the last snapshot, or of the start.
+      gauge rdb_changes_since_last_save rdb_changes_since_last_save Changes that the last snapshot lacks.
+      gauge rdb_bgsave_in_progress rdb_bgsave_in_progress 1 while a snapshot is being written.
+      gauge aof_enabled aof_enabled 1 if the append-only file is on.
+      gauge aof_last_write_status aof_last_write_status 0 while the append-only file cannot be written, otherwise 1.
+      gauge aof_last_bgrewrite_status aof_last_bgrewrite_status 0 if the last rewrite of the append-only file has failed, otherwise 1.
+      gauge aof_rewrite_in_progress aof_rewrite_in_progress 1 while the append-only file is being rewritten.
+      gauge aof_current_size_bytes aof_current_size Size of the append-only file; 0 if it is off.
+      counter aof_delayed_fsync_total aof_delayed_fsync Times that commands had to wait for a slow fsync.
+      gauge connected_slaves connected_slaves Replicas that follow this server by REPLICAOF.
+      gauge master_repl_offset master_repl_offset Bytes of the replication stream that this server has written or applied.
+      gauge master_link_up master_link_status 1 if the link to the master is up. Only a replica has it.
+      gauge master_last_io_seconds_ago master_last_io_seconds_ago Time since the master last sent something; -1 while the link is down.
+      gauge master_sync_in_progress master_sync_in_progress 1 during a full synchronization with the master.
       gauge backup_interval_seconds backup_interval_sec Time between scheduled backups (backup-interval); 0 means none.
       gauge backup_age_seconds backup_age_sec Age of the newest verified backup; without one, the time since the start.
       gauge backup_last_success_timestamp_seconds backup_last_success_time Time of the newest verified backup; 0 means none.
@@ -138,6 +155,9 @@ final class InfoMetrics {
       gauge cluster_member_lag_bytes lag Committed changes that a member lacked at its last heartbeat. Only the leader has it.
       """;
 
+  private static final Map<String, String> STATUSES =
+      Map.of("ok", "1", "err", "0", "up", "1", "down", "0");
+
   private static final Pattern MEMBER = Pattern.compile("cluster_member\\d+:(.*),address=(.*)");
   private static final Pattern QUEUE = Pattern.compile("queue(?:\\d+|_others):(.*),key=(.*)");
   private static final Pattern USUAL_CODE = Pattern.compile("[A-Z][A-Z0-9_]{0,31}");
@@ -187,7 +207,7 @@ final class InfoMetrics {
     }
     String name = line.substring(0, line.indexOf(':'));
     String value = line.substring(name.length() + 1);
-    fields.put(name, value);
+    fields.put(name, STATUSES.getOrDefault(value, value));
     parts(value).forEach((part, figure) -> fields.put(name + '.' + part, figure));
   }
 

@@ -31,6 +31,17 @@ class InfoMetricsTest {
   }
 
   @Test
+  void aStatusIsOneIfItIsGood() {
+    assertThat(
+            InfoMetrics.of(
+                "rdb_last_bgsave_status:err\naof_last_write_status:ok\nmaster_link_status:up\n"))
+        .contains(
+            "miniredis_rdb_last_bgsave_status 0.0\n",
+            "miniredis_aof_last_write_status 1.0\n",
+            "miniredis_master_link_up 1.0\n");
+  }
+
+  @Test
   void aMissingFieldHasNoMetric() {
     assertThat(InfoMetrics.of("")).doesNotContain("connections", "log_lines_lost");
   }

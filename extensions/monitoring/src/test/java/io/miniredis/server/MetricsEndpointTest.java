@@ -3,6 +3,7 @@ package io.miniredis.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.EngineInvariants;
+import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.FreePorts;
 import io.miniredis.testkit.TestClient;
@@ -15,12 +16,15 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The HTTP endpoint of a whole server. */
 class MetricsEndpointTest {
@@ -165,6 +169,51 @@ class MetricsEndpointTest {
         .anyMatch(line -> line.matches("miniredis_memory_used_bytes [1-9].*"))
         .anyMatch(line -> line.matches("miniredis_network_input_bytes_total [1-9].*"))
         .anyMatch(line -> line.matches("miniredis_network_output_bytes_total [1-9].*"));
+  }
+
+  @Test
+  void aFailedSnapshotAndItsRepairAreThere(@TempDir Path directory) throws IOException {
+    server.close();
+    server =
+        MiniRedis.builder()
+            .port(0)
+            .config("dir", directory.toString())
+            .config("save", "3600 1")
+            .config("metrics-port", Integer.toString(port))
+            .start();
+    try (TestClient own = new TestClient("127.0.0.1", server.port())) {
+      own.send("SET", "k", "v");
+      assertThat(metrics())
+          .contains(
+              "miniredis_rdb_last_bgsave_status 1.0", "miniredis_rdb_changes_since_last_save 1.0")
+          .anyMatch(line -> line.matches("miniredis_disk_free_bytes [1-9].*"));
+
+      Path obstacle = Files.createDirectory(directory.resolve("dump.rdb"));
+      own.send("BGSAVE");
+      awaitMetric("miniredis_rdb_last_bgsave_status 0.0");
+      Await.until("it is logged", () -> !TestLogs.takeErrors().isEmpty());
+
+      Files.delete(obstacle);
+      Await.until("it has saved", () -> own.send("SAVE").equals("+OK"));
+      awaitMetric("miniredis_rdb_last_bgsave_status 1.0");
+    } finally {
+      server.close();
+    }
+  }
+
+  @Test
+  void aReplicaShowsItsLinkToTheMaster() {
+    assertThat(metrics()).noneMatch(line -> line.matches(".*(master_link_up|disk_free).*"));
+    try (MiniRedis master =
+        MiniRedis.builder().port(0).config("repl-diskless-sync-delay", "0").start()) {
+      client.send("REPLICAOF", "127.0.0.1", Integer.toString(master.port()));
+      awaitMetric("miniredis_master_link_up 1.0");
+    }
+    awaitMetric("miniredis_master_link_up 0.0");
+  }
+
+  private void awaitMetric(String line) {
+    Await.patiently(line, () -> metrics().contains(line));
   }
 
   @Test

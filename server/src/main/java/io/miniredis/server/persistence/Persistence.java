@@ -14,6 +14,7 @@ import io.miniredis.server.settings.ConfigException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -800,6 +801,13 @@ public final class Persistence {
     AppendOnlyFile aof = appendOnly;
     boolean follows = aof != null && (aof.isOn() || aof.failure() != null);
     return saveStatus.info(jobs, lastLoad, engine.changes(), follows ? aof : null);
+  }
+
+  /** The usable bytes in {@code dir}; empty unless the server writes data files by itself. */
+  public OptionalLong freeDiskBytes() {
+    return engine.config().get(Settings.APPENDONLY) || !engine.config().get(Settings.SAVE).isEmpty()
+        ? OptionalLong.of(disk.usableBytes(locks.directory()))
+        : OptionalLong.empty();
   }
 
   /** The time of the last snapshot, or of the start, in seconds since the epoch. */

@@ -3,7 +3,9 @@ package io.miniredis.it.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.miniredis.it.MiniRedisProcess;
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.FreePorts;
 import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.Programs;
 import java.io.IOException;
@@ -94,8 +96,9 @@ class AlertsPageTest {
       shell.await("redis-cli -p 7000 CLUSTER FAILOVER; redis-cli -p 7000 INCRBY a 41", "41");
       shell.run("redis-cli -p 7000 NO-SUCH-COMMAND");
 
-      String metrics = get(port, "/metrics");
-      promtool("check metrics").input(metrics.substring("200 ".length())).run();
+      String ofLeader = get(port, "/metrics");
+      promtool("check metrics").input(ofLeader.substring("200 ".length())).run();
+      String metrics = ofLeader + metricsOfAReplica();
       assertThat(selectors()).isNotEmpty();
       assertThat(selectors().stream().filter(it -> !exports(metrics, it)).map(MatchResult::group))
           .as("the series that are not exported")
@@ -118,6 +121,23 @@ class AlertsPageTest {
       shell.await("redis-cli -p 7002 CLUSTER MEMBERS", ":7001 role=- state=no-leader");
       assertThat(get(shell.port(7102), "/metrics"))
           .contains("_replicas_connected 0", "_members_healthy 0", "_failure_tolerance 0");
+    }
+  }
+
+  private String metricsOfAReplica() {
+    int port = FreePorts.next();
+    try (MiniRedisProcess replica =
+        MiniRedisProcess.start(
+            "--metrics-port",
+            Integer.toString(port),
+            "--save",
+            "3600 1",
+            "--replicaof",
+            "127.0.0.1 1")) {
+      String metrics = get(port, "/metrics");
+      promtool("check metrics").input(metrics.substring("200 ".length())).run();
+      assertThat(replica.terminate()).isZero();
+      return metrics;
     }
   }
 

@@ -23,7 +23,29 @@ final class InfoPersistence {
       Backups backups) {
     PersistenceInfo info = persistence.info();
     BackupScheduler scheduler = persistence.backupScheduler();
-    text.section("Persistence")
+    writeFiles(text, loading, snapshotProgress, info)
+        .put("backup_in_progress", backups.status().isRunning() || scheduler.isWriting() ? 1 : 0);
+    writeBackups(text, scheduler).zeros("module_fork_in_progress", "module_fork_last_cow_size");
+    if (info.isAppending()) {
+      text.put("aof_current_size", info.appendedBytes())
+          .put("aof_base_size", info.baseBytes())
+          .put("aof_pending_rewrite", 0)
+          .put("aof_buffer_length", info.pendingBytes())
+          .put("aof_pending_bio_fsync", info.isForcing() ? 1 : 0)
+          .put("aof_delayed_fsync", info.timesLate());
+    }
+    if (loading.isOn()) {
+      progress(text, loading, call);
+    }
+  }
+
+  /** Begins the section with the fields that the metrics have too. They need no lock. */
+  static InfoText writeFiles(
+      InfoText text,
+      LoadingState loading,
+      SnapshotProgress snapshotProgress,
+      PersistenceInfo info) {
+    return text.section("Persistence")
         .put("loading", loading.isOn() ? 1 : 0)
         .zeros("async_loading")
         .put("current_cow_peak", snapshotProgress.peak())
@@ -52,20 +74,7 @@ final class InfoPersistence {
         .put("aof_rewrites", info.rewrites())
         .put("aof_rewrites_consecutive_failures", info.failedRewrites())
         .put("aof_last_write_status", status(info.appendingFailed()))
-        .put("aof_last_cow_size", snapshotProgress.lastBasePeak())
-        .put("backup_in_progress", backups.status().isRunning() || scheduler.isWriting() ? 1 : 0);
-    writeBackups(text, scheduler).zeros("module_fork_in_progress", "module_fork_last_cow_size");
-    if (info.isAppending()) {
-      text.put("aof_current_size", info.appendedBytes())
-          .put("aof_base_size", info.baseBytes())
-          .put("aof_pending_rewrite", 0)
-          .put("aof_buffer_length", info.pendingBytes())
-          .put("aof_pending_bio_fsync", info.isForcing() ? 1 : 0)
-          .put("aof_delayed_fsync", info.timesLate());
-    }
-    if (loading.isOn()) {
-      progress(text, loading, call);
-    }
+        .put("aof_last_cow_size", snapshotProgress.lastBasePeak());
   }
 
   /** The fields of the scheduled backups, which the metrics have too. They need no lock. */

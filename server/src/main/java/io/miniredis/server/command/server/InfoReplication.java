@@ -102,9 +102,14 @@ final class InfoReplication {
     }
   }
 
+  /** The fields of a replica that the metrics have too. They need no lock. */
+  static InfoText writeLinkActivity(InfoText text, MasterLink link) {
+    return text.put("master_last_io_seconds_ago", link.isUp() ? link.silentSeconds() : -1)
+        .put("master_sync_in_progress", link.isSynchronizing() ? 1 : 0);
+  }
+
   private static void writeLink(InfoText text, Config config, MasterLink link, long offset) {
-    text.put("master_last_io_seconds_ago", link.isUp() ? link.silentSeconds() : -1)
-        .put("master_sync_in_progress", link.isSynchronizing() ? 1 : 0)
+    writeLinkActivity(text, link)
         .put("slave_read_repl_offset", offset + link.unappliedBytes())
         .put("slave_repl_offset", offset)
         .put("master_current_sync_attempts", link.currentAttempts())

@@ -4,6 +4,10 @@ import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.metrics.LatencyMonitor;
+import io.miniredis.server.persistence.Persistence;
+import io.miniredis.server.persistence.PersistenceInfo;
+import io.miniredis.server.replication.MasterLink;
+import io.miniredis.server.replication.Replication;
 
 /**
  * INFO for monitoring: the sections that need no lock of the keyspace, or not for long, so that it
@@ -27,8 +31,8 @@ public final class UnlockedInfo {
         .put("used_memory_peak", engine.stats().peakMemory())
         .put("maxmemory", engine.memory().maxmemory())
         .put("mem_clients_normal", engine.memory().clients());
-    InfoPersistence.writeBackups(
-        text.section("Persistence"), server.persistence().backupScheduler());
+    writePersistence(text, engine, server.persistence());
+    writeReplication(text, server.replication());
     if (engine.readGate().refusal() == null) {
       writeCounts(text, engine);
     }
@@ -49,6 +53,27 @@ public final class UnlockedInfo {
       node.statistics().forEach((name, value) -> text.put(name, value.longValue()));
     }
     return text.toString();
+  }
+
+  private static void writePersistence(InfoText text, Engine engine, Persistence persistence) {
+    PersistenceInfo info = persistence.info();
+    InfoPersistence.writeFiles(text, engine.loading(), engine.snapshotProgress(), info)
+        .put("aof_current_size", info.appendedBytes())
+        .put("aof_delayed_fsync", info.timesLate());
+    InfoPersistence.writeBackups(text, persistence.backupScheduler());
+    persistence.freeDiskBytes().ifPresent(bytes -> text.put("disk_free_bytes", bytes));
+  }
+
+  /** The replication of REPLICAOF. The members of a group have their figures under Cluster. */
+  private static void writeReplication(InfoText text, Replication replication) {
+    text.section("Replication")
+        .put("connected_slaves", replication.replicas().size())
+        .put("master_repl_offset", replication.offset());
+    MasterLink link = replication.link();
+    if (link != null) {
+      text.put("master_link_status", link.isUp() ? "up" : "down");
+      InfoReplication.writeLinkActivity(text, link);
+    }
   }
 
   private static void writeCounts(InfoText text, Engine engine) {
