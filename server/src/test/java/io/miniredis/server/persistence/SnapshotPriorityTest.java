@@ -121,6 +121,7 @@ class SnapshotPriorityTest {
     }
     heldByOthers = 0;
     client.send("CONFIG SET maxmemory 6mb maxmemory-policy allkeys-random");
+    long full = budget.stored();
 
     write(
         false,
@@ -132,7 +133,8 @@ class SnapshotPriorityTest {
           }
         });
 
-    assertThat(budget.stored()).isBetween(9L * MB / 2 - 20_000, 11L * MB / 2);
+    // The keys that it picks decide whether the first round of eviction is enough.
+    assertThat(budget.stored()).isBetween(9L * MB / 2 - 20_000, full - MB / 4);
   }
 
   private void overwriteUntilHeld() {
