@@ -1,12 +1,12 @@
 """Reads the workloads of redis/redis-benchmarks-specification, and runs memtier_benchmark."""
-import csv, json, os, pathlib, re, shlex, signal, subprocess, tempfile, time, typing
+import csv, json, math, os, pathlib, re, shlex, signal, subprocess, tempfile, time, typing
 
 import yaml
 
 from . import Failure
 from .resp import Connection
 
-TIMEOUT_SECONDS = 300  # for a load, or beyond the length of a run
+LOAD_SECONDS, OVERTIME_SECONDS = 300, 30  # timeouts
 LENGTH_OPTIONS = ("--test-time", "-n", "--requests", "--run-count", "-x")
 PRELOAD_PIPELINE = ("--pipeline", "50")  # most workloads have it; it gives the others the same data sooner
 COMPLAINT = re.compile(r"(error response: |Connection error|connection dropped)[ -~]{0,100}")
@@ -63,7 +63,7 @@ def split(arguments):
 
 def load(program, server, data):
     """Replaces the keys of a server. The settings are left to the caller."""
-    with Connection(server.port, TIMEOUT_SECONDS) as client:
+    with Connection(server.port, LOAD_SECONDS) as client:
         client.call("FLUSHALL", "SYNC")
         if data.preload:
             run(program, server, data.preload)
@@ -72,14 +72,17 @@ def load(program, server, data):
 
 
 def run(program, server, arguments, seconds=0):
-    """Returns the number of replies in time, and their p99 in milliseconds. Fails if any command has failed."""
+    """Runs for some seconds, or else to the end. Returns the number of replies, and their p99 in milliseconds.
+
+    Fails if any command has failed. The server may still have commands to run, whose replies nobody reads.
+    """
     with tempfile.TemporaryDirectory() as folder:
         log, report = pathlib.Path(folder, "log"), pathlib.Path(folder, "report")
         words = [program, "-s", "127.0.0.1", "-p", server.port, "--json-out-file", report, *arguments,
-                 *(["--test-time", seconds] if seconds else [])]
+                 *(["--test-time", math.ceil(seconds)] if seconds else [])]
         with log.open("w") as out, subprocess.Popen([*map(str, words)], stdout=subprocess.DEVNULL, stderr=out) as process:
             try:
-                await_end(process, seconds + TIMEOUT_SECONDS)
+                await_end(process, seconds)
             finally:
                 process.kill()
         messages = log.read_text(errors="replace")
@@ -90,19 +93,24 @@ def run(program, server, arguments, seconds=0):
         # The report repeats the commands without escaping them, so only its totals are valid JSON.
         totals = report.read_text(errors="replace").partition('"ALL STATS"')[2].partition('"Totals":')[2].lstrip()
         totals = json.JSONDecoder().raw_decode(re.sub(r"-?\b(nan|inf)\b", "0", totals))[0]
-    if not totals["Count"]:
-        raise Failure("no operation was completed")
-    return totals["Count"], totals["Percentile Latencies"].get("p99.00")
+    return totals["Count"], totals.get("Percentile Latencies", {}).get("p99.00")
 
 
 def await_end(process, seconds):
-    """memtier_benchmark checks only once a second whether its threads have ended. SIGINT makes it report at once."""
-    deadline, has_begun = time.monotonic() + seconds, False
-    while process.poll() is None:
-        if time.monotonic() > deadline:
-            raise Failure(f"memtier_benchmark has not ended after {seconds} s")
-        is_working = len(os.listdir(f"/proc/{process.pid}/task")) > 1
-        if has_begun and not is_working:
-            process.send_signal(signal.SIGINT)
-        has_begun = is_working
-        time.sleep(0.02)
+    """memtier_benchmark knows only whole seconds, and sleeps as long after its threads. SIGINT makes it report at once."""
+    deadline = time.monotonic() + (seconds + OVERTIME_SECONDS if seconds else LOAD_SECONDS)
+
+    def wait_while(condition):
+        while process.poll() is None and condition():
+            if time.monotonic() > deadline:
+                raise Failure("memtier_benchmark has not ended in time")
+            time.sleep(0.01)
+
+    def is_working():
+        return len(os.listdir(f"/proc/{process.pid}/task")) > 1
+
+    wait_while(lambda: not is_working())
+    end = time.monotonic() + seconds if seconds else math.inf
+    wait_while(lambda: is_working() and time.monotonic() < end)
+    process.send_signal(signal.SIGINT)
+    wait_while(lambda: True)

@@ -34,6 +34,10 @@ class Server:
     def __exit__(self, *_):
         self.cleanup.close()
 
+    def restart(self):
+        self.__exit__()
+        self.__enter__()
+
     def await_ready(self, deadline):
         client = None
         while self.process.poll() is None and time.perf_counter() < deadline:

@@ -1,16 +1,17 @@
 """Redis's own benchmark suite, beside Redis and Valkey: the server's CPU time per operation.
 
 Needs PyYAML, a checkout of github.com/redis/redis-benchmarks-specification (--spec), and a memtier_benchmark of 2026 or
-later (--memtier). workloads.txt has the published selection, which takes about half an hour.
+later (--memtier). workloads.txt has the published selection, which takes about 25 minutes.
 
 The servers stay up for all workloads, as a server in use does. They get the data and the settings of a workload, and then
-take turns to run it. Before that, Mini-Redis runs it until its JIT compiler is nearly idle, six times at most. The other
+take turns to run it. Before that, Mini-Redis runs it until its JIT compiler is nearly idle, ten times at most. The other
 servers run it once if it writes, so that their data has changed too. The CPU time is that of the whole process, with
 garbage collection, but without the threads of the JIT compiler. If Mini-Redis and Redis differ by a factor of more than
 1.3, in either direction, they get two further rounds, and the median counts.
 
-A workload is not measured on a server that answers any of its commands with an error. Each result is saved at once, so
---resume can complete a run that was interrupted. It also tries again what has failed on Mini-Redis or Redis.
+A workload is not measured on a server that answers any of its commands with an error, hangs or exits; the last two are
+restarted. The results name each such workload. Each result is saved at once, so --resume can complete a run that was
+interrupted. It also tries again what has failed on Mini-Redis or Redis.
 """
 import concurrent.futures, contextlib, functools, json, os, pathlib, re, shutil, statistics, time
 
@@ -18,17 +19,17 @@ from harness import BEFORE, OURS, REDIS, RESULTS, VALKEY, Failure, memtier
 from harness.builds import programs, valkey_version
 from harness.charts import RatioChart
 from harness.figures import number, table
-from harness.servers import Server
+from harness.servers import Server, until
 
 OPTIONS = {
     "only": ("", "sismember-is-a-member|decrby", "a regular expression that selects names: 'zset', or 'pfadd|pfmerge'"),
     "names": ("", "", "a file with the names to select from, instead of workloads.txt"),
-    "seconds": (1, 1, "the length of a round"),
+    "seconds": (0.5, 0.3, "the length of a round"),
     "rounds": (1, 1, "rounds for every workload"),
     "resume": ("", "", "the file of results of an earlier run, which is completed"),
 }
 OUTLIER_FACTOR, OUTLIER_ROUNDS = 1.3, 3
-MAX_WARM_UPS, IDLE_COMPILER = 6, 0.15  # the latter is a share of the server's CPU time
+MAX_WARM_UPS, IDLE_COMPILER = 10, 0.15  # the latter is a share of the server's CPU time
 USABLE_MEMORY = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") * 2 // 3
 UNIT = ", ns"
 CHART = RatioChart("CPU time per operation, Redis = 1 (less is better)", "workloads, sorted for each server",
@@ -123,6 +124,7 @@ class Bench:
     def __init__(self, options, servers):
         self.options, self.servers = options, servers
         self.loaded = {}  # for each server, the data that no command has changed since its load
+        self.defaults = {server.name: {} for server in servers}  # of the settings that its last workload has changed
         self.errors = {}  # of the current workload, by the name of the server
 
     def measure(self, workload):
@@ -131,24 +133,21 @@ class Bench:
         self.errors = row["errors"]
         if workload.data.preload and workload.memory * len(self.servers) > USABLE_MEMORY:
             self.errors[VALKEY] = "left out, because this machine lacks the memory for another copy of the data"
-        with contextlib.ExitStack() as settings:
-            self.on_each(self.servers, functools.partial(self.load, workload.data, settings))
-            before = self.changes()
-            for server in self.servers:
-                if server.name in (OURS, BEFORE):
-                    self.on_each([server], functools.partial(self.warm_up, workload))
-            if self.changes() != before:
-                self.on_each([s for s in self.servers if s.name in (REDIS, VALKEY)], functools.partial(self.run, workload))
-            self.take_turns(workload, row, self.servers, self.options.rounds)
-            if self.is_outlier(row):
-                rivals = [server for server in self.servers if server.name != VALKEY]
-                self.take_turns(workload, row, rivals, OUTLIER_ROUNDS - self.options.rounds)
-            if self.changes() != before:
-                self.loaded.clear()
-        for name in self.errors:
-            self.loaded.pop(name, None)
-            row["ns"].pop(name, None)
-            row["p99 ms"].pop(name, None)
+        self.on_each(self.servers, functools.partial(self.load, workload.data))
+        for server in self.servers:
+            if server.name in (OURS, BEFORE):
+                self.on_each([server], functools.partial(self.warm_up, workload))
+        if OURS not in self.loaded:  # the workload writes
+            self.on_each([s for s in self.servers if s.name in (REDIS, VALKEY)], functools.partial(self.run, workload))
+        self.take_turns(workload, row, self.servers, self.options.rounds)
+        if self.is_outlier(row):
+            rivals = [server for server in self.servers if server.name != VALKEY]
+            self.take_turns(workload, row, rivals, OUTLIER_ROUNDS - self.options.rounds)
+        for server in self.servers:
+            if server.name in self.errors:
+                row["ns"].pop(server.name, None)
+                row["p99 ms"].pop(server.name, None)
+                self.recover(server)
         return row
 
     def on_each(self, servers, step):
@@ -157,9 +156,8 @@ class Bench:
             try:
                 step(server)
             except (Failure, OSError) as error:
-                if server.process.poll() is not None:
-                    raise Failure(f"{server.name} has exited:\n{server.log.read_text()[-2000:]}") from error
                 self.errors[server.name] = str(error)
+                self.loaded.pop(server.name, None)
 
         pool = concurrent.futures.ThreadPoolExecutor(len(servers))
         try:
@@ -167,20 +165,43 @@ class Bench:
         finally:
             pool.shutdown(wait=False)  # after an interrupt, the steps end with the servers
 
-    def load(self, data, settings, server):
+    def recover(self, server):
+        """Restarts a server that has exited or hangs."""
+        try:
+            if server.client.call("PING") == "PONG":  # not the late reply to an earlier command
+                return
+        except (Failure, OSError):
+            pass
+        print(f"{server.name} is restarted. Its log ends with:\n{server.log.read_text()[-2000:]}", flush=True)
+        server.restart()
+
+    def load(self, data, server):
+        defaults = self.defaults[server.name]
+        while defaults:
+            server.client.call("CONFIG", "SET", *defaults.popitem())
         for name, value in data.settings:
             previous = server.client.call("CONFIG", "GET", name)
             server.client.call("CONFIG", "SET", name, value)
-            settings.callback(server.client.call, "CONFIG", "SET", *previous)
+            defaults[name] = previous[1]
         if self.loaded.get(server.name) != data:
             memtier.load(self.options.memtier, server, data)
             self.loaded[server.name] = data
 
-    def changes(self):
-        return [server.info("rdb_changes_since_last_save") for server in self.servers]
-
     def run(self, workload, server):
-        return memtier.run(self.options.memtier, server, workload.arguments, self.options.seconds)
+        """Returns the replies that the clients have read, the commands that the server has run, and the p99."""
+        polls = []  # each is a command too
+
+        def info():
+            polls.append(dict(re.findall(r"(\w+):(\d+)", server.client.call("INFO", "clients", "persistence", "stats"))))
+            return polls[-1]
+
+        before = info()
+        replies, p99 = memtier.run(self.options.memtier, server, workload.arguments, self.options.seconds)
+        until("the server to finish the last commands", lambda: info()["connected_clients"] == "1")
+        after = polls.pop()
+        if after["rdb_changes_since_last_save"] != before["rdb_changes_since_last_save"]:
+            self.loaded.pop(server.name, None)
+        return replies, int(after["total_commands_processed"]) - int(before["total_commands_processed"]) - len(polls), p99
 
     def warm_up(self, workload, server):
         for _ in range(MAX_WARM_UPS):
@@ -191,13 +212,14 @@ class Bench:
 
     def take_turns(self, workload, row, servers, rounds):
         def timed(server):
-            commands = int(server.info("total_commands_processed")) + 1  # with this INFO
             begin = server.cpu() - server.compiler_cpu()
-            replies, p99 = self.run(workload, server)
+            replies, commands, p99 = self.run(workload, server)
             seconds = server.cpu() - server.compiler_cpu() - begin
             # The client's count omits the end of each last pipeline, which may be most of a slow workload.
             # The server's count includes the commands that scripts call.
-            operations = replies if workload.runs_scripts else int(server.info("total_commands_processed")) - commands
+            operations = replies if workload.runs_scripts else commands
+            if operations <= 0:
+                raise Failure("no operation was completed")
             row["ns"].setdefault(server.name, []).append(seconds * 1e9 / operations)
             row["p99 ms"].setdefault(server.name, []).append(p99)
 
