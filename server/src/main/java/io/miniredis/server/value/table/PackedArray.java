@@ -121,7 +121,9 @@ public sealed class PackedArray permits ExpiringPackedArray {
     for (int p = 0; p < used; ) {
       int at = dataOffset(p);
       int n = dataLength(p);
-      if (n == length && ByteArrayViews.rangesEqual(bytes, at, key, offset, length)) {
+      if (n == length
+          && (n == 0 || bytes[at + n - 1] == key[offset + n - 1]) // names often share a prefix
+          && ByteArrayViews.rangesEqual(bytes, at, key, offset, length)) {
         return p;
       }
       p = at + n;
