@@ -108,7 +108,7 @@ public final class AccessControl implements LinkPermissions.Authority {
   private void note(Session session, String reason, String context, String object, String user) {
     long now = clock.millis();
     long max = config.number(Settings.ACLLOG_MAX_LEN);
-    String client = cut(new ClientInfoLine(session, now).toString(), SHOWN_OF_CLIENT);
+    String client = cut(ClientInfoLine.of(session, now), SHOWN_OF_CLIENT);
     log.add(reason, context, cut(object, SHOWN), cut(user, SHOWN), client, now, max);
   }
 

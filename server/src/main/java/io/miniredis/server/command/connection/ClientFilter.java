@@ -89,7 +89,7 @@ final class ClientFilter {
         && (user == null || user.equals(session.user().name()))
         && (minSeconds == 0 || (call.now() - session.createdMillis()) / 1000 >= minSeconds)
         && (!skipCaller || session != call.session())
-        && (address == null || address.equals(session.clientConnection().remoteAddress()))
+        && (address == null || session.isFrom(address))
         && (localAddress == null || localAddress.equals(session.clientConnection().localAddress()));
   }
 }

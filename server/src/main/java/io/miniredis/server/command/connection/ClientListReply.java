@@ -11,7 +11,7 @@ final class ClientListReply {
   private static final int COPIES = 4; // a builder that doubles, its string, and the bytes
 
   private final Call call;
-  private final StringBuilder text = new StringBuilder();
+  private final StringBuilder text = new StringBuilder(ClientInfoLine.USUAL_LENGTH);
 
   ClientListReply(Call call) {
     this.call = call;
@@ -20,11 +20,12 @@ final class ClientListReply {
   void add(Session session) {
     long arguments = session == call.session() ? argumentBytes() : 0;
     long input = session == call.session() && !call.isNested() ? inputBytes() : 0;
-    String line = new ClientInfoLine(session, call.now(), arguments, input).toString();
-    if (text.length() + line.length() > MemoryBudget.LARGE) {
-      call.memory().reserveWorking((long) COPIES * line.length());
+    int start = text.length();
+    ClientInfoLine.append(text, session, call.now(), arguments, input);
+    text.append('\n');
+    if (text.length() > MemoryBudget.LARGE) {
+      call.memory().reserveWorking((long) COPIES * (text.length() - start));
     }
-    text.append(line).append('\n');
   }
 
   /** Replies with all lines. */

@@ -10,86 +10,89 @@ import org.jspecify.annotations.Nullable;
  * other event loops' clients may be a moment old.
  */
 public final class ClientInfoLine {
-  private static final int USUAL_LENGTH = 512;
+  /** Few lines are longer. */
+  public static final int USUAL_LENGTH = 448;
 
-  private final StringBuilder text = new StringBuilder(USUAL_LENGTH);
+  private final StringBuilder text;
+
+  private ClientInfoLine(StringBuilder text) {
+    this.text = text;
+  }
 
   /** The line of a client whose command is not running. */
-  public ClientInfoLine(Session session, long now) {
-    this(session, now, 0, 0);
+  public static String of(Session session, long now) {
+    StringBuilder text = new StringBuilder(USUAL_LENGTH);
+    append(text, session, now, 0, 0);
+    return text.toString();
   }
 
   /**
-   * The line of a client.
+   * Appends the line of a client, without its end.
    *
    * @param arguments bytes of its running command
    * @param sharedInput bytes of its input in the buffer of the event loop
    */
-  public ClientInfoLine(Session session, long now, long arguments, long sharedInput) {
+  public static void append(
+      StringBuilder text, Session session, long now, long arguments, long sharedInput) {
+    new ClientInfoLine(text).write(session, now, arguments, sharedInput);
+  }
+
+  private void write(Session session, long now, long arguments, long sharedInput) {
     ClientConnection clientConnection = session.clientConnection();
     CommandSpec last = session.lastCommand();
     long unread = session.unreadBytes();
     Transaction transaction = session.transactionIfAny();
     long queued = transaction == null ? 0 : transaction.heapBytes();
     TrackingState tracking = session.tracking();
-    put("id", session.id());
-    put("addr", clientConnection.remoteAddress());
-    put("laddr", clientConnection.localAddress());
-    put("fd", clientConnection.fileDescriptor());
-    put("name", session.name());
-    put("age", (now - session.createdMillis()) / 1000);
-    put("idle", Math.max(0, now - session.lastMillis()) / 1000);
-    put("flags", flags(session));
-    put("db", session.database());
-    put("sub", session.subscriptions(ChannelKind.CHANNEL));
-    put("psub", session.subscriptions(ChannelKind.PATTERN));
-    put("ssub", session.subscriptions(ChannelKind.SHARD));
-    put("multi", transaction != null && transaction.isOpen() ? transaction.size() : -1);
-    put("watch", transaction == null ? 0 : transaction.watching());
-    put("qbuf", Math.max(sharedInput, clientConnection.inputBytes()));
-    put("qbuf-free", clientConnection.inputCapacity() - clientConnection.inputBytes());
-    put("argv-mem", arguments);
-    put("multi-mem", queued);
-    put("rbs", 0);
-    put("rbp", 0);
-    put("obl", 0);
-    put("oll", unread > 0 ? 1 : 0);
-    put("omem", unread);
-    put("omem-shared", 0); // replies are copies of the values
-    put("omem-unshared", unread);
+    put("id=", session.id());
+    put(" addr=", clientConnection.remoteAddress());
+    put(" laddr=", clientConnection.localAddress());
+    put(" fd=", clientConnection.fileDescriptor());
+    put(" name=", session.name());
+    put(" age=", (now - session.createdMillis()) / 1000);
+    put(" idle=", Math.max(0, now - session.lastMillis()) / 1000);
+    put(" flags=", flags(session));
+    put(" db=", session.database());
+    put(" sub=", session.subscriptions(ChannelKind.CHANNEL));
+    put(" psub=", session.subscriptions(ChannelKind.PATTERN));
+    put(" ssub=", session.subscriptions(ChannelKind.SHARD));
+    put(" multi=", transaction != null && transaction.isOpen() ? transaction.size() : -1);
+    put(" watch=", transaction == null ? 0 : transaction.watching());
+    put(" qbuf=", Math.max(sharedInput, clientConnection.inputBytes()));
+    put(" qbuf-free=", clientConnection.inputCapacity() - clientConnection.inputBytes());
+    put(" argv-mem=", arguments);
+    put(" multi-mem=", queued);
+    text.append(" rbs=0 rbp=0 obl=0");
+    put(" oll=", unread > 0 ? 1 : 0);
+    put(" omem=", unread);
+    put(" omem-shared=", 0); // replies are copies of the values
+    put(" omem-unshared=", unread);
     long held = clientConnection.inputCapacity() + session.heapBytes() + unread;
     long counted = session.buffers().total(); // for client eviction, after the last turn
-    put("tot-mem", Session.IDLE_BYTES + arguments + Math.max(held, counted));
-    put("events", unread > 0 ? "rw" : "r");
-    put("cmd", last == null ? "NULL" : last.fullName());
-    put("user", session.user().name());
-    put("redir", tracking == null ? -1 : tracking.mode().redirect());
-    put("resp", session.protocol());
-    put("lib-name", session.libraryName());
-    put("lib-ver", session.libraryVersion());
+    put(" tot-mem=", Session.IDLE_BYTES + arguments + Math.max(held, counted));
+    put(" events=", unread > 0 ? "rw" : "r");
+    put(" cmd=", last == null ? "NULL" : last.fullName());
+    put(" user=", session.user().name());
+    put(" redir=", tracking == null ? -1 : tracking.mode().redirect());
+    put(" resp=", session.protocol());
+    put(" lib-name=", session.libraryName());
+    put(" lib-ver=", session.libraryVersion());
     Mailbox mailbox = session.mailbox();
-    put("io-thread", mailbox == null ? 0 : mailbox.eventLoop);
-    put("tot-net-in", clientConnection.bytesReceived());
-    put("tot-net-out", clientConnection.bytesSent());
-    put("tot-cmds", session.counters().commands());
-    put("read-events", session.counters().readEvents());
-    put("avg-pipeline-len-sum", session.counters().batchedCommands());
-    put("avg-pipeline-len-cnt", session.counters().batches());
-    text.setLength(text.length() - 1);
+    put(" io-thread=", mailbox == null ? 0 : mailbox.eventLoop);
+    put(" tot-net-in=", clientConnection.bytesReceived());
+    put(" tot-net-out=", clientConnection.bytesSent());
+    put(" tot-cmds=", session.counters().commands());
+    put(" read-events=", session.counters().readEvents());
+    put(" avg-pipeline-len-sum=", session.counters().batchedCommands());
+    put(" avg-pipeline-len-cnt=", session.counters().batches());
   }
 
-  /** The line, without its end. */
-  @Override
-  public String toString() {
-    return text.toString();
+  private void put(String label, long value) {
+    text.append(label).append(value);
   }
 
-  private void put(String name, long value) {
-    text.append(name).append('=').append(value).append(' ');
-  }
-
-  private void put(String name, String value) {
-    text.append(name).append('=').append(value).append(' ');
+  private void put(String label, String value) {
+    text.append(label).append(value);
   }
 
   private static String flags(Session session) {

@@ -43,6 +43,7 @@ public final class Session implements Subscriber {
   private final ClientBuffers buffers = new ClientBuffers();
   private final ClientClusterState cluster = new ClientClusterState();
 
+  private int addressHash; // computed on first use, by any thread
   private int database;
   private boolean authenticated;
   private int protocol = 2;
@@ -87,6 +88,16 @@ public final class Session implements Subscriber {
 
   public ClientConnection clientConnection() {
     return clientConnection;
+  }
+
+  /** Whether the client has this remote address. A search seldom needs to load the connection. */
+  public boolean isFrom(String address) {
+    int hash = addressHash;
+    if (hash == 0) {
+      hash = clientConnection.remoteAddress().hashCode();
+      addressHash = hash;
+    }
+    return hash == address.hashCode() && address.equals(clientConnection.remoteAddress());
   }
 
   public long createdMillis() {

@@ -181,7 +181,7 @@ public final class ClientEviction {
   }
 
   private void close(Session session, Limit exceeded) {
-    String line = new ClientInfoLine(session, clock.millis()).toString();
+    String line = ClientInfoLine.of(session, clock.millis());
     LOG.info(
         "Evicting client: {}",
         config.isOn(Settings.HIDE_USER_DATA_FROM_LOG)
