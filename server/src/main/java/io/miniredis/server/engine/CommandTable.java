@@ -146,6 +146,7 @@ public final class CommandTable {
 
   // by name in lower case, in the order of the groups
   private volatile Map<String, Row> rows = Map.of();
+  private volatile List<Row> builtRows = List.of(); // these, each followed by its subcommands
   private volatile Map<String, Row> originals = Map.of(); // includes removed commands
   private volatile @Nullable Bucket[] buckets = new Bucket[1];
 
@@ -272,6 +273,14 @@ public final class CommandTable {
       }
       table[i] = new Bucket(name, each.getValue());
     }
+    List<Row> all = new ArrayList<>();
+    for (Row row : named.values()) {
+      all.add(row);
+      if (row.subcommands != null) {
+        all.addAll(row.subcommands.builtRows);
+      }
+    }
+    builtRows = List.copyOf(all);
     rows = named;
     buckets = table;
   }
@@ -380,14 +389,7 @@ public final class CommandTable {
 
   /** As {@link #allRows}, but builds nothing. Every command that has run is among them. */
   public List<Row> builtRows() {
-    List<Row> all = new ArrayList<>();
-    for (Row row : rows.values()) {
-      all.add(row);
-      if (row.subcommands != null) {
-        all.addAll(row.subcommands.builtRows());
-      }
-    }
-    return all;
+    return builtRows;
   }
 
   /** The number of commands, without subcommands. */

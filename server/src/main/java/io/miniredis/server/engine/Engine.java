@@ -60,6 +60,7 @@ import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.stats.CommandStats;
 import io.miniredis.server.engine.stats.CommandTimer;
+import io.miniredis.server.engine.stats.CommandTotals;
 import io.miniredis.server.engine.stats.ErrorStats;
 import io.miniredis.server.engine.stats.GcPauseSampler;
 import io.miniredis.server.engine.stats.HotKeys;
@@ -691,8 +692,8 @@ public final class Engine {
   }
 
   /** The command counters of all event loops, added up. */
-  public CommandStats commandStats() {
-    return CommandStats.sum(statsParts(), CommandTable.MAX_ROWS);
+  public CommandTotals commandStats() {
+    return new CommandTotals(statsParts());
   }
 
   /** Adds the commands of a dispatcher that belongs to no event loop to the statistics. */
@@ -709,23 +710,11 @@ public final class Engine {
   /** The latency histogram of a command over all event loops; null if it has none. */
   public @Nullable LatencyHistogram latencies(int commandId) {
     LatencyHistogram sum = null;
-    for (LatencyHistogram part : latencyParts(commandId)) {
+    for (LatencyHistogram part : commandStats().latencies(commandId)) {
       sum = sum == null ? new LatencyHistogram() : sum;
       sum.add(part);
     }
     return sum;
-  }
-
-  /** The histograms that {@link #latencies} adds up. */
-  public LatencyHistogram[] latencyParts(int commandId) {
-    List<LatencyHistogram> parts = new ArrayList<>();
-    for (CommandStats each : statsParts()) {
-      LatencyHistogram part = each.latencies(commandId);
-      if (part != null) {
-        parts.add(part);
-      }
-    }
-    return parts.toArray(new LatencyHistogram[0]);
   }
 
   /** Resets all counters (CONFIG RESETSTAT). */

@@ -3,7 +3,7 @@ package io.miniredis.server.command.server;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.Engine;
-import io.miniredis.server.engine.stats.CommandStats;
+import io.miniredis.server.engine.stats.CommandTotals;
 import io.miniredis.server.engine.stats.SlowCommandRecorder;
 import io.miniredis.server.metrics.LatencyHistogram;
 import java.util.List;
@@ -17,25 +17,26 @@ final class InfoCommandStats {
   private InfoCommandStats() {}
 
   static void writeCommands(InfoText text, Engine engine) {
-    CommandStats stats = engine.commandStats();
+    CommandTotals stats = engine.commandStats();
     text.section("Commandstats");
     for (CommandTable.Row row : engine.commands().builtRows()) {
       int id = row.id();
-      long calls = stats.calls(id);
-      if (calls > 0 || stats.rejectedCalls(id) > 0) {
-        double each = calls == 0 ? 0 : (double) stats.micros(id) / calls;
+      if (stats.wasCalled(id)) {
+        long calls = stats.sum(part -> part.calls(id));
+        long micros = stats.sum(part -> part.micros(id));
+        double each = calls == 0 ? 0 : (double) micros / calls;
         text.put(
             "cmdstat_" + row.spec().fullName(),
             "calls="
                 + calls
                 + ",usec="
-                + stats.micros(id)
+                + micros
                 + ",usec_per_call="
                 + InfoText.fixed(each, 2)
                 + ",rejected_calls="
-                + stats.rejectedCalls(id)
+                + stats.sum(part -> part.rejectedCalls(id))
                 + ",failed_calls="
-                + stats.failedCalls(id)
+                + stats.sum(part -> part.failedCalls(id))
                 + slowCalls(engine.slowCommandRecorder().logged(row.spec())));
       }
     }
@@ -68,13 +69,13 @@ final class InfoCommandStats {
   static void writeLatencies(InfoText text, Engine engine) {
     List<String> percentiles = engine.config().get(Settings.LATENCY_TRACKING_INFO_PERCENTILES);
     double[] percents = percentiles.stream().mapToDouble(Double::parseDouble).toArray();
-    CommandStats stats = engine.commandStats();
+    CommandTotals stats = engine.commandStats();
     text.section("Latencystats");
     for (CommandTable.Row row : engine.commands().builtRows()) {
-      if (stats.calls(row.id()) == 0) {
+      if (!stats.wasCalled(row.id())) {
         continue;
       }
-      LatencyHistogram[] parts = engine.latencyParts(row.id());
+      LatencyHistogram[] parts = stats.latencies(row.id());
       if (parts.length > 0) {
         StringJoiner line = new StringJoiner(",");
         for (int i = 0; i < percents.length; i++) {

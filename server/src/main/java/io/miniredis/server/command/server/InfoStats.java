@@ -2,6 +2,7 @@ package io.miniredis.server.command.server;
 
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.stats.CommandStats;
+import io.miniredis.server.engine.stats.CommandTotals;
 import io.miniredis.server.engine.stats.ServerStats;
 import io.miniredis.server.engine.stats.SlowCommandRecorder;
 import io.miniredis.server.outbound.RespConnectionCache;
@@ -20,12 +21,15 @@ final class InfoStats {
 
   static void write(InfoText text, Engine engine, RespConnectionCache outbound) {
     ServerStats stats = engine.stats();
-    CommandStats commands = engine.commandStats();
+    CommandTotals commands = engine.commandStats();
+    long reads = commands.sum(CommandStats::reads);
+    long batches = commands.sum(part -> part.batches);
+    long batchedCommands = commands.sum(part -> part.batchedCommands);
     SlowCommandRecorder.Totals slow = engine.slowCommandRecorder().logged();
     long nanos = engine.clock().nanos();
     text.section("Stats")
         .put("total_connections_received", stats.connectionsReceived.sum())
-        .put("total_commands_processed", commands.totalCalls())
+        .put("total_commands_processed", commands.sum(CommandStats::totalCalls))
         .put("instantaneous_ops_per_sec", Math.round(stats.commandsPerSecond()))
         .put("total_net_input_bytes", stats.inputBytes.sum())
         .put("total_net_output_bytes", stats.outputBytes.sum())
@@ -52,8 +56,8 @@ final class InfoStats {
         .put("evicted_scripts", stats.evictedScripts.sum())
         .put("total_eviction_exceeded_time", stats.exceededNanos(nanos) / NANOS_PER_MILLI)
         .put("current_eviction_exceeded_time", stats.exceedingNanos(nanos) / NANOS_PER_MILLI)
-        .put("keyspace_hits", commands.keyspaceHits())
-        .put("keyspace_misses", commands.keyspaceMisses())
+        .put("keyspace_hits", commands.sum(CommandStats::keyspaceHits))
+        .put("keyspace_misses", commands.sum(CommandStats::keyspaceMisses))
         .put("pubsub_channels", engine.pubsub().count(ChannelKind.CHANNEL))
         .put("pubsub_patterns", engine.pubsub().count(ChannelKind.PATTERN))
         .put("pubsubshard_channels", engine.pubsub().count(ChannelKind.SHARD))
@@ -74,8 +78,8 @@ final class InfoStats {
         .put("unexpected_error_replies", stats.unexpectedErrors.sum())
         .put("total_error_replies", engine.errors().total())
         .put("dump_payload_sanitizations", 0)
-        .put("total_reads_processed", commands.reads())
-        .put("total_writes_processed", commands.writes())
+        .put("total_reads_processed", reads)
+        .put("total_writes_processed", commands.sum(CommandStats::writes))
         .zeros(
             "io_threaded_reads_processed",
             "io_threaded_writes_processed",
@@ -84,21 +88,18 @@ final class InfoStats {
         .put("client_query_buffer_limit_disconnections", stats.queryLimitReached.sum())
         .put("client_output_buffer_limit_disconnections", stats.outputLimitReached.sum())
         .zeros("reply_buffer_shrinks", "reply_buffer_expands")
-        .put("eventloop_cycles", commands.reads())
-        .put("eventloop_duration_sum", commands.workedNanos() / NANOS_PER_MICRO)
-        .put("eventloop_duration_cmd_sum", commands.totalMicros())
+        .put("eventloop_cycles", reads)
+        .put("eventloop_duration_sum", commands.sum(CommandStats::workedNanos) / NANOS_PER_MICRO)
+        .put("eventloop_duration_cmd_sum", commands.sum(CommandStats::totalMicros))
         .put("instantaneous_eventloop_cycles_per_sec", Math.round(stats.batchesPerSecond()))
         .put(
             "instantaneous_eventloop_duration_usec",
             Math.round(stats.nanosPerBatch() / NANOS_PER_MICRO))
-        .put("eventloop_cycles_with_clients_processing", commands.reads())
-        .put("total_client_processing_events", commands.reads())
-        .put("avg_pipeline_length_sum", commands.batchedCommands)
-        .put("avg_pipeline_length_cnt", commands.batches)
-        .put(
-            "avg_pipeline_length",
-            (double) commands.batchedCommands / Math.max(1, commands.batches),
-            2)
+        .put("eventloop_cycles_with_clients_processing", reads)
+        .put("total_client_processing_events", reads)
+        .put("avg_pipeline_length_sum", batchedCommands)
+        .put("avg_pipeline_length_cnt", batches)
+        .put("avg_pipeline_length", (double) batchedCommands / Math.max(1, batches), 2)
         .put("slowlog_commands_count", slow.count())
         .put("slowlog_commands_time_ms_max", (double) slow.maxNanos() / NANOS_PER_MILLI, 2)
         .put("slowlog_commands_time_ms_sum", (double) slow.nanos() / NANOS_PER_MILLI, 2)

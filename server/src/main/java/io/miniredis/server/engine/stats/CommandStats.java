@@ -1,7 +1,6 @@
 package io.miniredis.server.engine.stats;
 
 import io.miniredis.server.metrics.LatencyHistogram;
-import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,29 +27,6 @@ public final class CommandStats {
     rejected = new long[commands];
     failed = new long[commands];
     latencies = new LatencyHistogram[commands];
-  }
-
-  /** The sum of the counters of several event loops, without histograms. */
-  public static CommandStats sum(Collection<CommandStats> parts, int commands) {
-    CommandStats sum = new CommandStats(commands);
-    parts.forEach(sum::add);
-    return sum;
-  }
-
-  private void add(CommandStats other) {
-    for (int id = 0; id < calls.length; id++) {
-      calls[id] += other.calls[id];
-      nanos[id] += other.nanos[id];
-      rejected[id] += other.rejected[id];
-      failed[id] += other.failed[id];
-    }
-    keyspaceHits += other.keyspaceHits;
-    keyspaceMisses += other.keyspaceMisses;
-    reads += other.reads;
-    writes += other.writes;
-    workedNanos += other.workedNanos;
-    batches += other.batches;
-    batchedCommands += other.batchedCommands;
   }
 
   /** Counts a command that ran, with or without an error. */

@@ -6,6 +6,7 @@ import io.miniredis.server.EngineAccess;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConfigDirective;
+import io.miniredis.server.engine.stats.CommandStats;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.TestClient;
@@ -105,7 +106,7 @@ class ConfigCommandsTest {
       assertThat(client.pipeline("CONFIG SET hz 12", "CONFIG REWRITE", "CONFIG GET hz", "PING"))
           .containsExactly("+OK", "+OK", "[hz 12]", "+PONG");
       assertThat(file).content().startsWith("# mine\nhz 12\n");
-      assertThat(EngineAccess.of(own).commandStats().totalCalls()).isEqualTo(4);
+      assertThat(EngineAccess.of(own).commandStats().sum(CommandStats::totalCalls)).isEqualTo(4);
       assertThat(client.pipeline("MULTI", "CONFIG SET hz 13", "CONFIG REWRITE", "EXEC"))
           .endsWith("[+OK +OK]");
       assertThat(file).content().startsWith("# mine\nhz 13\n");
