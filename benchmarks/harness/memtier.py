@@ -43,8 +43,9 @@ def read_workload(name, file):
     client, server = spec.get("clientconfig", {}), spec["dbconfig"]
     if client.get("tool") != "memtier_benchmark" or "oss-standalone" not in spec["redis-topologies"] or "dataset" in server:
         raise Failure(f"{name} needs a cluster, replicas, downloaded data, or other clients than one memtier_benchmark")
+    lines = server.get("init_commands") or []
     commands = [line if isinstance(line, list) else next(csv.reader([line.strip()], delimiter=" ", skipinitialspace=True))
-                for line in server.get("init_commands") or []]
+                for line in ([lines] if isinstance(lines, str) else lines)]
     if "init_lua" in server:
         commands.append(["EVAL", server["init_lua"], 0])
     settings = [(key, str(value)) for key, value in server["configuration-parameters"].items() if key != "save"]
