@@ -12,6 +12,10 @@ PRELOAD_PIPELINE = ("--pipeline", "50")  # most workloads have it; it gives the 
 COMPLAINT = re.compile(r"(error response: |Connection error|connection dropped)[ -~]{0,100}")
 
 
+class Crash(Failure):
+    """memtier_benchmark has crashed. That is rare: at an interrupt, it ends the statistics of threads that still run."""
+
+
 class Data(typing.NamedTuple):
     """What a workload expects on the server. Equal values describe the same data."""
     settings: tuple  # pairs of a name and a value
@@ -90,7 +94,8 @@ def run(program, server, arguments, seconds=0):
         if complaint := COMPLAINT.search(messages):
             raise Failure(complaint[0].strip())
         if process.returncode:
-            raise Failure(f"memtier_benchmark has exited with {process.returncode}: {messages[:200].strip()}")
+            kind = Crash if process.returncode < 0 else Failure
+            raise kind(f"memtier_benchmark has exited with {process.returncode}: {messages[:200].strip()}")
         # The report repeats the commands without escaping them, so only its totals are valid JSON.
         totals = report.read_text(errors="replace").partition('"ALL STATS"')[2].partition('"Totals":')[2].lstrip()
         totals = json.JSONDecoder().raw_decode(re.sub(r"-?\b(nan|inf)\b", "0", totals))[0]

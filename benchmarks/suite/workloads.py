@@ -30,6 +30,7 @@ OPTIONS = {
 }
 OUTLIER_FACTOR, OUTLIER_ROUNDS = 1.3, 3
 MAX_WARM_UPS, IDLE_COMPILER = 10, 0.15  # the latter is a share of the server's CPU time
+REPEATS_AFTER_CRASH = 2  # of the load generator
 USABLE_MEMORY = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") * 2 // 3
 UNIT = ", ns"
 CHART = RatioChart("CPU time per operation, Redis = 1 (less is better)", "workloads, sorted for each server",
@@ -154,6 +155,9 @@ class Bench:
         """Runs a step at the same time on those servers that have not failed, and records failures."""
         def attempt(server):
             try:
+                for _ in range(REPEATS_AFTER_CRASH):
+                    with contextlib.suppress(memtier.Crash):
+                        return step(server)
                 step(server)
             except (Failure, OSError) as error:
                 self.errors[server.name] = str(error)
