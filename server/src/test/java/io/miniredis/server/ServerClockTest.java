@@ -32,7 +32,7 @@ class ServerClockTest {
   private final List<TestClient> clients = new ArrayList<>();
   private MiniRedis server = MiniRedis.builder().config("io-threads", "1").start();
 
-  /** Replaces the server. */
+  /** Replaces the server by one whose time passes only when the test says so. */
   private void start(int loops, String... setting) {
     server.close();
     MiniRedis.Builder builder = MiniRedis.builder().config("io-threads", Integer.toString(loops));
@@ -40,6 +40,7 @@ class ServerClockTest {
       builder.config(setting[0], setting[1]);
     }
     server = builder.start();
+    server.clock().freeze();
   }
 
   private TestClient client() {
@@ -63,7 +64,6 @@ class ServerClockTest {
   @ValueSource(ints = {1, 4})
   void keysAndFieldsExpireInTheOrderOfTheirTimes(int loops) {
     start(loops, "notify-keyspace-events", "Exh");
-    server.clock().freeze(); // for distinct timestamps below
     TestClient listener = client();
     listener.send("SUBSCRIBE", "__keyevent@0__:expired", "__keyevent@0__:hexpired");
     listener.read();
@@ -168,6 +168,7 @@ class ServerClockTest {
 
   @Test
   void repeatingJobsRunAtEachScheduledTime() {
+    start(1);
     TestClient client = client();
     client.send("Q.CREATE", "q", "LEASE", "0");
     client.send("Q.REPEAT", "q", "tick", "EVERY", "1000", "payload");
