@@ -207,7 +207,8 @@ final class EmbeddedServer implements MiniRedis {
   /** Listens, and loads the data. */
   private void open(Builder builder) throws IOException {
     boolean keepsData = builder.keepsData();
-    if (keepsData) {
+    if (keepsData) { // as the standalone server does, which alone handles signals
+      shutdownSequence.refuseFailover();
       persistence.prepare();
     } else {
       persistence.stayInMemory();

@@ -341,6 +341,21 @@ public final class Engine {
         () -> newDispatcher(mailbox));
   }
 
+  /** A sampler for a load, during which no client is served. It counts what it frees. */
+  public EvictionSampler newLoadSampler() {
+    return new EvictionSampler(
+        shards,
+        databases,
+        busy,
+        config,
+        dataset().lruLfuClock(),
+        environment.random(),
+        locked -> {
+          shards.at(Long.numberOfTrailingZeros(locked)).recount();
+          shards.unlock(locked);
+        });
+  }
+
   private EventLoopState newLoopState(Mailbox mailbox) {
     Reentry reentry = new Reentry();
     LruLfuClock lruClock = new LruLfuClock(live, environment.random());

@@ -2,6 +2,7 @@ package io.miniredis.server.persistence;
 
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
+import io.miniredis.server.persistence.disk.LoadLimit;
 import java.io.IOException;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
@@ -27,8 +28,9 @@ record AofBaseSnapshots(
   }
 
   @Override
-  public void load(SeekableByteChannel in, Path file, boolean isWhole) throws IOException {
+  public void load(SeekableByteChannel in, Path file, boolean isWhole, LoadLimit limit)
+      throws IOException {
     RdbLoader.Kind kind = isWhole ? RdbLoader.Kind.BASE : RdbLoader.Kind.PREAMBLE;
-    loaded.accept(RdbLoader.load(engine, functions, in, file, kind));
+    loaded.accept(RdbLoader.load(engine, functions, in, file, kind, limit));
   }
 }

@@ -11,6 +11,7 @@ import io.miniredis.server.persistence.aof.AppendOnlyFile;
 import io.miniredis.server.persistence.aof.BackupFiles;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.disk.LoadLimit;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -206,10 +207,10 @@ public final class Backups {
   }
 
   /** Loads the file of {@code preload-file}, without changing it. */
-  void preload(AppendOnlyFile.Bases bases) throws IOException {
+  void preload(AppendOnlyFile.Bases bases, LoadLimit limit) throws IOException {
     Path file = requireNonNull(preloadFile());
     LOG.info("Loading {} instead of the data files, because of preload-file", file);
-    AofImport files = new AofImport(engine, bases);
+    AofImport files = new AofImport(engine, bases, limit);
     if (!AofImport.isManifest(file.toString())) {
       files.load(file, true);
     } else if (!files.loadManifest(file)) {

@@ -9,6 +9,7 @@ import io.miniredis.server.persistence.backup.BackupManifest.Origin;
 import io.miniredis.server.persistence.backup.PendingRestore;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.disk.LoadLimit;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
@@ -43,6 +44,7 @@ public final class InitialData {
   private final Engine engine;
   private final Persistence persistence;
   private final Disk disk;
+  private final DataDirectory found;
   private final boolean hasRaftLog;
   private final Map<Source, DataFile> files = new EnumMap<>(Source.class);
   private final @Nullable PendingRestore restore;
@@ -55,6 +57,7 @@ public final class InitialData {
     this.engine = engine;
     this.persistence = persistence;
     this.disk = disk;
+    this.found = found;
     found.checkForMember(appends);
     hasRaftLog = found.hasRaftLog();
     if (found.data.snapshot() != null && found.data.hasSnapshotData()) {
@@ -156,6 +159,16 @@ public final class InitialData {
     return files.get(source);
   }
 
+  /** A sentence on how to start without one of the {@link #files}; empty if no setting can. */
+  public String howToStartWithout(DataFile file) throws IOException {
+    for (Map.Entry<Source, DataFile> each : files.entrySet()) {
+      if (each.getValue().equals(file)) {
+        return found.howToStartWithout(each.getKey());
+      }
+    }
+    return "";
+  }
+
   /** Why this member cannot choose among its files, in one line; empty if it can. */
   public String problem() {
     return problem;
@@ -168,6 +181,14 @@ public final class InitialData {
    * @throws IOException if it is invalid, or does not fit the heap
    */
   public void load() throws IOException {
+    try {
+      loadSource();
+    } catch (DataException e) {
+      throw e.withAdvice(found.howToStartWithout(source));
+    }
+  }
+
+  private void loadSource() throws IOException {
     AppendOnlyFile.Bases bases =
         new AofBaseSnapshots(engine, persistence.functionStore, begun -> {}, persistence::loaded);
     DataFile file = source();
@@ -179,7 +200,7 @@ public final class InitialData {
       restore.backup().verifyChecksums();
     }
     if (source == Source.PRELOAD_FILE) {
-      persistence.backups().preload(bases);
+      persistence.backups().preload(bases, LoadLimit.strict(engine));
     } else if (source == Source.SNAPSHOT || source == Source.RESTORE) {
       persistence.loaded(
           RdbLoader.load(engine, persistence.functionStore, disk, file.path, RdbLoader.Kind.BASE));

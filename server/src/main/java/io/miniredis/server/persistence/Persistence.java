@@ -10,6 +10,7 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.disk.LoadLimit;
 import io.miniredis.server.settings.ConfigException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -170,7 +171,7 @@ public final class Persistence {
         engine,
         this,
         disk,
-        DataDirectory.scan(engine.config(), disk, locks, engine.limits()),
+        DataDirectory.ofMember(engine.config(), disk, locks, engine.limits(), appendsAtStart),
         appendsAtStart);
   }
 
@@ -260,12 +261,14 @@ public final class Persistence {
     appendOnly = aof;
     engine.loading().begin(engine.clock().millis());
     try {
-      DataDirectory found = DataDirectory.scan(engine.config(), disk, locks, engine.limits());
+      DataDirectory found =
+          DataDirectory.ofServer(engine.config(), disk, locks, engine.limits(), appendsAtStart);
       DataDirectory.Source source = found.forServer(appendsAtStart);
+      boolean hasEvicted;
       try {
-        load(source, aof);
+        hasEvicted = load(found, source, aof);
       } catch (DataException e) {
-        throw e.withAdvice();
+        throw e.withAdvice(found.howToStartWithout(source));
       }
       if (source == DataDirectory.Source.APPEND_ONLY_FILE) {
         found.keepSnapshotThatIsAhead();
@@ -276,10 +279,15 @@ public final class Persistence {
       }
       if (appendsAtStart && stage.get() != Stage.ENDED) {
         startAppending(aof, source == DataDirectory.Source.APPEND_ONLY_FILE);
+        if (hasEvicted && source == DataDirectory.Source.APPEND_ONLY_FILE) {
+          // A command on an evicted key, appended to these files, would be replayed on its old
+          // value.
+          aof.stopUntilNewBase(new IOException("the file must be rewritten without evicted keys"));
+        }
       }
       if (!aof.isWanted()) { // the setting may have changed while loading
         aof.end();
-      } else if ((!aof.isOn() || found.data.needsNewBase()) && stage.get() != Stage.ENDED) {
+      } else if ((!aof.isOn() || found.needsNewBase()) && stage.get() != Stage.ENDED) {
         rewriteNow();
       }
       backups.enable(disk, jobs, bases());
@@ -316,20 +324,25 @@ public final class Persistence {
         outcome -> lastLoad = outcome);
   }
 
-  private void load(DataDirectory.Source source, AppendOnlyFile aof) throws IOException {
+  /** Returns whether keys were evicted. */
+  private boolean load(DataDirectory found, DataDirectory.Source source, AppendOnlyFile aof)
+      throws IOException {
     long begin = engine.ticker().nanos();
+    LoadLimit limit = LoadLimit.atStart(engine, source != DataDirectory.Source.SNAPSHOT);
     switch (source) {
       case NOTHING -> LOG.debug("There is no snapshot at {}", file());
-      case SNAPSHOT -> load(RdbLoader.Kind.WHOLE);
+      case SNAPSHOT -> load(RdbLoader.Kind.WHOLE, limit);
       case RESTORE -> throw new IllegalStateException("only a member has a pending restore");
-      case PRELOAD_FILE -> backups.preload(bases());
+      case PRELOAD_FILE -> backups.preload(bases(), limit);
       case APPEND_ONLY_FILE -> {
-        aof.load();
+        aof.load(limit);
         LOG.info(
             "DB loaded from append only file: {} seconds",
             SnapshotSaver.seconds(engine.ticker().nanos() - begin));
       }
     }
+    Path preloaded = backups.preloadFile();
+    return limit.finish(preloaded == null ? found.pathOf(source) : preloaded);
   }
 
   private void startAppending(AppendOnlyFile aof, boolean isLoaded) throws IOException {
@@ -391,12 +404,13 @@ public final class Persistence {
     }
     replacer.replace(
         flushes ? DataReplacer.Source.RELOAD : DataReplacer.Source.RELOAD_WITHOUT_FLUSH,
-        () -> load(merges ? RdbLoader.Kind.MERGED : RdbLoader.Kind.WHOLE));
+        () ->
+            load(merges ? RdbLoader.Kind.MERGED : RdbLoader.Kind.WHOLE, LoadLimit.strict(engine)));
   }
 
-  private void load(RdbLoader.Kind kind) throws IOException {
+  private void load(RdbLoader.Kind kind, LoadLimit limit) throws IOException {
     long begin = engine.ticker().nanos();
-    RdbLoader.Outcome outcome = RdbLoader.load(engine, functionStore, disk, file(), kind);
+    RdbLoader.Outcome outcome = RdbLoader.load(engine, functionStore, disk, file(), kind, limit);
     lastLoad = outcome;
     saveStatus.changesPersisted(engine.changes());
     LOG.info(

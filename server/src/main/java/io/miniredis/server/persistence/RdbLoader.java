@@ -44,6 +44,7 @@ final class RdbLoader implements RdbVisitor {
   private final RdbInput in;
   private final Path file;
   private final Kind kind;
+  private final LoadLimit limit;
   private final Dataset.KeyLoader keys;
   private final int databases;
   private final long now;
@@ -56,7 +57,14 @@ final class RdbLoader implements RdbVisitor {
   private long empty;
   private long uncheckedBytes;
 
-  private RdbLoader(Engine engine, FunctionStore functionStore, RdbInput in, Path file, Kind kind) {
+  private RdbLoader(
+      Engine engine,
+      FunctionStore functionStore,
+      RdbInput in,
+      Path file,
+      Kind kind,
+      LoadLimit limit) {
+    this.limit = limit;
     this.kind = kind;
     this.file = file;
     this.engine = engine;
@@ -106,9 +114,16 @@ final class RdbLoader implements RdbVisitor {
    */
   static Outcome load(Engine engine, FunctionStore functionStore, Disk disk, Path file, Kind kind)
       throws IOException {
+    return load(engine, functionStore, disk, file, kind, LoadLimit.strict(engine));
+  }
+
+  /** Loads a file within a limit, which may evict keys. */
+  static Outcome load(
+      Engine engine, FunctionStore functionStore, Disk disk, Path file, Kind kind, LoadLimit limit)
+      throws IOException {
     try (SeekableByteChannel channel = disk.read(file)) {
       engine.loading().expect(channel.size());
-      return load(engine, functionStore, channel, file, kind);
+      return load(engine, functionStore, channel, file, kind, limit);
     }
   }
 
@@ -120,10 +135,22 @@ final class RdbLoader implements RdbVisitor {
   static Outcome load(
       Engine engine, FunctionStore functionStore, SeekableByteChannel channel, Path file, Kind kind)
       throws IOException {
+    return load(engine, functionStore, channel, file, kind, LoadLimit.strict(engine));
+  }
+
+  /** Loads a snapshot from a channel within a limit, which may evict keys. */
+  static Outcome load(
+      Engine engine,
+      FunctionStore functionStore,
+      SeekableByteChannel channel,
+      Path file,
+      Kind kind,
+      LoadLimit limit)
+      throws IOException {
     long size = channel.size();
     try {
       RdbInput in = new RdbInput(channel, size);
-      RdbLoader loader = new RdbLoader(engine, functionStore, in, file, kind);
+      RdbLoader loader = new RdbLoader(engine, functionStore, in, file, kind, limit);
       boolean checks =
           engine.config().get(Settings.RDBCHECKSUM) && !engine.debugSwitches().skipsChecksums();
       new RdbReader(in, engine.limits(), checks, loader).read();
@@ -185,7 +212,8 @@ final class RdbLoader implements RdbVisitor {
 
   @Override
   public void sizes(long count, long expiring) {
-    keys.expect(database, MoreMath.clamp(count, 0, in.remaining() / MIN_KEY_LENGTH));
+    keys.expect(
+        database, limit.keysToExpect(MoreMath.clamp(count, 0, in.remaining() / MIN_KEY_LENGTH)));
   }
 
   @Override
@@ -228,6 +256,12 @@ final class RdbLoader implements RdbVisitor {
       expired++;
       return;
     }
+    // Before this key, since the mark that protects a key from eviction follows it.
+    if (loaded % KEYS_PER_CHECK == 0 || uncheckedBytes >= LoadLimit.BYTES_PER_CHECK) {
+      uncheckedBytes = 0;
+      engine.loading().progress(in.offset());
+      checkLimit();
+    }
     if (kind == Kind.MERGED) {
       keys.remove(database, key);
     } else if (value != null && value.lastTick() > 0) {
@@ -243,16 +277,11 @@ final class RdbLoader implements RdbVisitor {
     }
     loaded++;
     delay.sleep(loaded);
-    if (loaded % KEYS_PER_CHECK == 0 || uncheckedBytes >= LoadLimit.BYTES_PER_CHECK) {
-      uncheckedBytes = 0;
-      engine.loading().progress(in.offset());
-      checkLimit();
-    }
   }
 
   private void checkLimit() throws DataException {
     if (kind != Kind.RESTORED) {
-      LoadLimit.check(engine.memory(), file);
+      limit.check(file);
     }
   }
 

@@ -320,6 +320,10 @@ final class SnapshotFile implements AppendOnlyFile.Base {
     if (appendedBytes > 0) {
       writer.writeAux(SnapshotHead.APPENDED, Long.toString(appendedBytes));
     }
+    if (isBase && engine.cluster() == null) {
+      FileOwner owner = FileOwner.of(engine.config());
+      writer.writeAux(SnapshotHead.OWNER, owner.snapshotName() + "/" + owner.address());
+    }
     if (!group.isEmpty()) {
       writer.writeAux(SnapshotHead.GROUP, group);
     }

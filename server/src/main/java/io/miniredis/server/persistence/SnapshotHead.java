@@ -24,6 +24,11 @@ final class SnapshotHead {
   /** The field with the fsynced size of the incremental files of the same version. */
   static final String APPENDED = "mini-redis-aof-bytes";
 
+  /** The field with the {@link FileOwner} of a base: its two parts, with a slash between them. */
+  static final String OWNER = "mini-redis-owner";
+
+  private @Nullable FileOwner owner;
+  private boolean isZeroLength;
   private long appendedBytes;
   private long version = -1;
   private long createdSeconds;
@@ -36,6 +41,7 @@ final class SnapshotHead {
   static SnapshotHead read(Disk disk, Path file, ValueLimits limits) {
     SnapshotHead head = new SnapshotHead();
     try (SeekableByteChannel in = disk.read(file)) {
+      head.isZeroLength = in.size() == 0;
       RdbInput input = new RdbInput(in, in.size());
       new RdbReader(input, limits, true, head.new Fields()).read();
       head.isEmpty = input.remaining() == 0;
@@ -69,6 +75,15 @@ final class SnapshotHead {
     return group;
   }
 
+  /** Whether the file shows that a server other than this one has written it. */
+  boolean isOfOtherThan(FileOwner server) {
+    return owner != null && owner.isOtherThan(server);
+  }
+
+  boolean isZeroLength() {
+    return isZeroLength;
+  }
+
   /** Whether the file is intact, and has no key, function or index. */
   boolean isEmpty() {
     return isEmpty;
@@ -84,6 +99,9 @@ final class SnapshotHead {
         appendedBytes = text.asLong();
       } else if (field.equals("ctime") && text.isLong()) {
         createdSeconds = text.asLong();
+      } else if (field.equals(OWNER)) {
+        String[] parts = text.toString().split("/", 2);
+        owner = parts.length == 2 ? new FileOwner(parts[0], parts[1]) : null;
       } else if (field.equals(GROUP)) {
         group = text.toString();
       } else if (field.startsWith(RdbWriter.EXTENSION)) {

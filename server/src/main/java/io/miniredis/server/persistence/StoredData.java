@@ -44,6 +44,10 @@ record StoredData(
     return new StoredData(snapshot, aof, base, isSnapshotAhead, isAofCut);
   }
 
+  StoredData withoutSnapshot() {
+    return new StoredData(null, aof, base, false, false);
+  }
+
   boolean hasSnapshotData() {
     return snapshot != null && !snapshot.isEmpty();
   }

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param problem what the file is, and what to do
  * @param lock the name that a running server would have locked for it, if there is one
+ * @param files all parts of the snapshot or append-only file
  */
-record StrayFile(Path path, Kind kind, String problem, @Nullable String lock) {
+record StrayFile(Path path, Kind kind, String problem, @Nullable String lock, List<Path> files) {
   private static final String MANIFEST = ".manifest";
   private static final String TEMPORARY = "temp-";
   private static final int HEAD_BYTES = 1024;
@@ -38,6 +39,21 @@ record StrayFile(Path path, Kind kind, String problem, @Nullable String lock) {
     OTHER_NAME,
     /** Probably there on purpose: a backup, a renamed directory, another server's snapshot. */
     SET_ASIDE
+  }
+
+  /** The manifest and the parts that an append-only file has in a directory, by their names. */
+  static List<Path> filesOf(Path place, String name, List<String> names) {
+    return names.stream()
+        .filter(
+            each -> {
+              Matcher part = PART.matcher(each);
+              return each.equals(name)
+                  || each.equals(name + MANIFEST)
+                  || (part.matches() && part.group(1).equals(name));
+            })
+        .sorted()
+        .map(place::resolve)
+        .toList();
   }
 
   /** Searches {@code dir}, its subdirectories, and those of the append-only directory. */
@@ -79,11 +95,12 @@ record StrayFile(Path path, Kind kind, String problem, @Nullable String lock) {
         searchSubdirectories(aofDirectory, own);
       }
       searchSubdirectories(directory, names);
-      UnlistedFile.omitted(disk, aofDirectory, aofName).forEach(this::unlisted);
+      List<UnlistedFile> omitted = UnlistedFile.omitted(disk, aofDirectory, aofName);
+      omitted.forEach(file -> unlisted(file, omitted.stream().map(UnlistedFile::path).toList()));
       return found;
     }
 
-    private void unlisted(UnlistedFile file) {
+    private void unlisted(UnlistedFile file, List<Path> all) {
       add(
           file.path(),
           file.isLeftover() ? Kind.LEFTOVER : Kind.MISPLACED,
@@ -95,7 +112,8 @@ record StrayFile(Path path, Kind kind, String problem, @Nullable String lock) {
                       + "' to "
                       + aofName
                       + MANIFEST),
-          DataFileLocks.appendOnlyName(nameOf(aofDirectory), aofName));
+          DataFileLocks.appendOnlyName(nameOf(aofDirectory), aofName),
+          all);
     }
 
     private void searchSubdirectories(Path parent, List<String> names) {
@@ -122,7 +140,7 @@ record StrayFile(Path path, Kind kind, String problem, @Nullable String lock) {
         Path file = place.resolve(name);
         Matcher part = PART.matcher(name);
         if (name.endsWith(MANIFEST)) {
-          manifest(file, name.substring(0, name.length() - MANIFEST.length()));
+          manifest(file, name.substring(0, name.length() - MANIFEST.length()), names);
         } else if (part.matches()) {
           part(file, part.group(1), names);
         } else if (place.equals(directory)) {
@@ -133,7 +151,7 @@ record StrayFile(Path path, Kind kind, String problem, @Nullable String lock) {
       }
     }
 
-    private void manifest(Path file, String name) {
+    private void manifest(Path file, String name, List<String> neighbours) {
       Path place = file.resolveSibling("");
       Kind kind = kindOf(place, name);
       if (isOwn(place, name) || !MANIFEST_HEAD.matcher(head(file)).lookingAt()) {
@@ -150,7 +168,12 @@ record StrayFile(Path path, Kind kind, String problem, @Nullable String lock) {
                   + place.getFileName()
                   + " and appendfilename "
                   + name;
-      add(file, kind, problem, DataFileLocks.appendOnlyName(nameOf(place), name));
+      add(
+          file,
+          kind,
+          problem,
+          DataFileLocks.appendOnlyName(nameOf(place), name),
+          filesOf(place, name, neighbours));
     }
 
     /** A temporary file marks the files of a first rewrite that a crash has interrupted. */
@@ -165,7 +188,8 @@ record StrayFile(Path path, Kind kind, String problem, @Nullable String lock) {
                 + name
                 + MANIFEST
                 + ", or write one that lists the files",
-            DataFileLocks.appendOnlyName(nameOf(place), name));
+            DataFileLocks.appendOnlyName(nameOf(place), name),
+            filesOf(place, name, neighbours));
       }
     }
 
@@ -182,7 +206,8 @@ record StrayFile(Path path, Kind kind, String problem, @Nullable String lock) {
             "this append-only file is hidden by another in "
                 + aofDirectory
                 + ". To load it, move that directory away",
-            null);
+            null,
+            List.of(file));
       } else if (name.endsWith(".aof") && isData(head(file))) {
         add(
             file,
@@ -190,13 +215,15 @@ record StrayFile(Path path, Kind kind, String problem, @Nullable String lock) {
             "the settings do not name this append-only file. To load it, set appendonly yes and"
                 + " appendfilename "
                 + name,
-            null);
+            null,
+            List.of(file));
       } else if (name.endsWith(".rdb")) {
         add(
             file,
             Kind.SET_ASIDE,
             "the settings do not name this snapshot. To load it, set dbfilename " + name,
-            name);
+            name,
+            List.of(file));
       }
     }
 
@@ -225,9 +252,10 @@ record StrayFile(Path path, Kind kind, String problem, @Nullable String lock) {
       return String.valueOf(place.getFileName());
     }
 
-    private void add(Path file, Kind kind, String problem, @Nullable String lock) {
+    private void add(
+        Path file, Kind kind, String problem, @Nullable String lock, List<Path> files) {
       if (lock == null || found.stream().noneMatch(other -> isSameSet(other, file, lock))) {
-        found.add(new StrayFile(file, kind, problem, lock));
+        found.add(new StrayFile(file, kind, problem, lock, files));
       }
     }
 

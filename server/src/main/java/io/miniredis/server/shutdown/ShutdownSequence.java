@@ -9,7 +9,9 @@ import io.miniredis.server.net.NetworkServer;
 import io.miniredis.server.persistence.FinalSaveResult;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.replication.ReplicaFeeds;
+import io.miniredis.server.settings.ConfigException;
 import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -73,6 +75,25 @@ public final class ShutdownSequence {
             engine.busy(),
             network.eventLoops(),
             engine.ticker());
+  }
+
+  /**
+   * Refuses Valkey's option {@code failover} from now on, for a single server. A member honors it,
+   * since a leader always hands over before it exits.
+   */
+  public void refuseFailover() {
+    for (var setting : List.of(Settings.SHUTDOWN_ON_SIGTERM, Settings.SHUTDOWN_ON_SIGINT)) {
+      engine.config().follow(setting, ShutdownSequence::requireNoFailover);
+    }
+  }
+
+  private static void requireNoFailover(List<String> options) {
+    if (options.contains("failover")) {
+      throw new ConfigException(
+          "the option failover of shutdown-on-sigterm and shutdown-on-sigint needs a replication"
+              + " group or a cluster: a single server promotes no replica. Remove the option, or"
+              + " see docs/guides/high-availability.md");
+    }
   }
 
   /** Registers an action that runs after everything else has stopped. */

@@ -279,6 +279,7 @@ class ConfigUpdateTest {
         "latency-tracking-info-percentiles|``|``",
         "shutdown-on-sigterm|force SAVE force|save force",
         "shutdown-on-sigterm|default now|now",
+        "shutdown-on-sigterm|failover now|now failover",
         "shutdown-on-sigterm|default|default",
         "masteruser|a b|a b",
         "requirepass|``|``",

@@ -40,7 +40,7 @@ class TooLargeFileTest {
 
     assertThatThrownBy(() -> start(appendonly, 8).close())
         .isInstanceOf(UncheckedIOException.class)
-        .hasMessageEndingWith(
+        .hasMessageContaining(
             "its data needs more than the 8 MiB of heap that this server may use;"
                 + " raise MiniRedis.Builder.heapLimit")
         .hasMessageNotContainingAny("\n", "check-aof");

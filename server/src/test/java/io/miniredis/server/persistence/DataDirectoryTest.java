@@ -2,8 +2,10 @@ package io.miniredis.server.persistence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.persistence.backup.PendingRestore;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.testing.TestLogs;
@@ -12,6 +14,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DataDirectoryTest {
   private static final String AOF = "appendonly yes";
   private static final String NO_AOF = "appendonly no";
+  private static final String WAIVER = "ignore-data-files ";
 
   @TempDir Path directory;
   @TempDir Path elsewhere;
@@ -88,6 +92,11 @@ class DataDirectoryTest {
           other dbfilename            | - +           | - +            | - +           | - +
           renamed directory           | - +           | - +            | - +           | - +
           files of other programs     | -             | -              | -             | -
+          aof without keys            | -             | -              | -             | -
+          other aof without keys      | - +           | - +            | - +           | - +
+          aof of another server       | -             | aof            | aof           | aof
+          other aof of another server | -             | -              | -             | -
+          stopped Redis               | - +           | aof            | !.manifest    | aof
           raft log                    | !raft         | !raft          | -             | -
           raft log, snapshot          | !raft         | !raft          | rdb           | rdb
           raft never admitted         | -             | -              | -             | -
@@ -221,6 +230,44 @@ class DataDirectoryTest {
         Files.writeString(directory.resolve("app.manifest"), "CACHE MANIFEST\n");
         Files.writeString(directory.resolve("notes.aof"), "notes\n");
       }
+      case "aof without keys" -> run(AOF, "SET k 1", "DEL k", "BGREWRITEAOF");
+      case "other aof without keys" -> run(directory, List.of(AOF, "appenddirname other"));
+      case "aof of another server" ->
+          run(directory, List.of(AOF, "port 7001", "dbfilename other.rdb"), "SET k aof");
+      case "other aof of another server" ->
+          run(
+              directory,
+              List.of(AOF, "port 7001", "dbfilename other.rdb", "appenddirname other"),
+              "SET k 1");
+      case "aof of another port" -> run(directory, List.of(AOF, "port 7001"), "SET k aof");
+      case "aof of another dbfilename" ->
+          run(directory, List.of(AOF, "dbfilename o.rdb"), "SET k aof");
+      case "stopped Redis" -> {
+        prepare("both of Redis");
+        Files.writeString(
+            directory.resolve("dump.rdb"),
+            "REDIS0003\372\5ctime\0121700000100\376\0\0\1a\1b\377",
+            StandardCharsets.ISO_8859_1);
+        Files.setLastModifiedTime(
+            aofs.resolve("appendonly.aof.1.incr.aof"), FileTime.fromMillis(1_700_000_000_000L));
+        Files.setLastModifiedTime(manifest, FileTime.fromMillis(1_700_000_099_990L));
+      }
+      case "zero-length snapshot" -> Files.createFile(directory.resolve("dump.rdb"));
+      case "damaged snapshot" -> Files.writeString(directory.resolve("dump.rdb"), "REDIS0011?");
+      case "damaged manifest", "damaged aof", "missing part" -> {
+        prepare("aof, empty snapshot");
+        Files.delete(directory.resolve("dump.rdb"));
+        if (onDisk.endsWith("part")) {
+          Files.delete(aofs.resolve("appendonly.aof.1.base.rdb"));
+        } else {
+          Files.writeString(
+              onDisk.endsWith("aof") ? aofs.resolve("appendonly.aof.1.incr.aof") : manifest,
+              "damage\n");
+        }
+      }
+      case "damaged single file" ->
+          Files.writeString(directory.resolve("appendonly.aof"), "damage\n");
+      case "interrupted restore" -> Files.createFile(directory.resolve(PendingRestore.INCOMPLETE));
       case "raft never admitted" -> Files.createDirectories(directory.resolve("raft/log"));
       case "raft log" -> {
         prepare("raft never admitted");
@@ -232,6 +279,144 @@ class DataDirectoryTest {
       }
       default -> throw new IllegalArgumentException(onDisk);
     }
+  }
+
+  /**
+   * Every refusal because of a data file. The last column has the value after a start with the
+   * waiver that the message ends with, "-" for no data, or "!" if there is no waiver.
+   */
+  @ParameterizedTest(name = "{0}, {1}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          aof                         | appendonly no  | appendonly is off       | -
+          single file                 | appendonly no  | appendonly is off       | -
+          aof of another port         | appendonly no  | appendonly is off       | -
+          aof of another dbfilename   | appendonly no  | appendonly is off       | -
+          aof, newer snapshot         | appendonly yes | snapshot is newer       | new
+          empty aof, copied snapshot  | appendonly yes | would load the empty    | rdb
+          no manifest                 | appendonly no  | has no manifest         | -
+          no manifest, snapshot       | appendonly yes | has no manifest         | rdb
+          unlisted later changes      | appendonly yes | does not list           | aof
+          manifest in dir             | appendonly yes | in the wrong directory  | -
+          nested directory            | appendonly yes | in the wrong directory  | -
+          hidden single file          | appendonly yes | hidden by another       | -
+          other appenddirname         | appendonly yes | do not name             | -
+          other appendfilename        | appendonly yes | do not name             | -
+          single file of another name | appendonly no  | do not name             | -
+          zero-length snapshot        | appendonly no  | restore a backup        | -
+          damaged snapshot            | appendonly no  | restore a backup        | -
+          damaged snapshot            | appendonly yes | restore a backup        | -
+          damaged manifest            | appendonly yes | Invalid AOF manifest    | -
+          damaged aof                 | appendonly yes | Bad file format         | -
+          damaged single file         | appendonly yes | Bad file format         | -
+          missing part                | appendonly yes | listed in the manifest  | -
+          raft log                    | appendonly no  | Raft log                | !
+          raft log, snapshot          | appendonly yes | Raft log                | !
+          interrupted restore         | appendonly no  | restore was interrupted | !
+          nothing                     | preload-file rdb:x | preload-file names it | !
+          """)
+  void refusalsAndTheirWaivers(String onDisk, String setting, String problem, String value)
+      throws IOException {
+    prepare(onDisk);
+    Map<Path, String> before = contents(directory);
+
+    String message = refusal(setting);
+
+    assertThat(message).contains(problem).hasLineCount(1);
+    assertThat(contents(directory)).isEqualTo(before);
+    if (value.equals("!")) {
+      assertThat(message).doesNotContain(WAIVER);
+      return;
+    }
+    String waiver = waiverIn(message);
+    assertThat(refusal(setting, waiver.replaceAll("@.*", "@00000000"))).isEqualTo(message);
+    List<String> settings = List.of(setting, waiver);
+    for (int start = 0; start < 2; start++) {
+      assertThat(run(directory, settings, "GET k")).isEqualTo(value.equals("-") ? "nil" : value);
+    }
+
+    run(directory, settings, "SET k later", "SAVE", "CONFIG SET appendonly yes", "BGREWRITEAOF");
+
+    String name = waiver.substring(WAIVER.length(), waiver.indexOf('@')).replace(".manifest", "");
+    before
+        .keySet()
+        .removeIf(file -> !file.toString().startsWith(directory.resolve(name).toString()));
+    assertThat(before).isNotEmpty();
+    assertThat(contents(directory).values()).containsAll(before.values());
+    TestLogs.takeWarnings();
+  }
+
+  @Test
+  void aWaivedSnapshotOutlastsTheNextSave() throws IOException {
+    prepare("aof, newer snapshot");
+    String waiver = refusal(AOF).replaceAll(".*(" + WAIVER + "dump.rdb@\\w+).*", "$1");
+
+    assertThat(run(directory, List.of(AOF, waiver), "SAVE", "GET k")).isEqualTo("aof");
+
+    assertThat(run("preload-file rdb:dump.rdb.ignored.1", "GET k")).isEqualTo("new");
+  }
+
+  @Test
+  void aWaiverThatStaysWaivesNothingElse() throws IOException {
+    prepare("aof");
+    String waiver = waiverIn(refusal(NO_AOF));
+    TestLogs.takeWarnings();
+
+    assertThat(run(directory, List.of(AOF, waiver), "APPEND k +", "GET k")).isEqualTo("aof+");
+
+    assertThat(TestLogs.takeWarnings()).singleElement().asString().contains("has no effect");
+    assertThat(waiverIn(refusal(NO_AOF, waiver))).isNotEqualTo(waiver);
+  }
+
+  @Test
+  void theWaiversOfSeveralFilesAddUp() throws IOException {
+    prepare("other appenddirname");
+    singleFile("other.aof");
+
+    String both = waiverIn(refusal(NO_AOF, waiverIn(refusal(NO_AOF))));
+
+    assertThat(run(both, "GET k")).isEqualTo("nil");
+  }
+
+  @Test
+  void noWaiverOpensARaftLog() throws IOException {
+    prepare("damaged snapshot");
+    String waiver = waiverIn(refusal(NO_AOF));
+    prepare("raft log");
+    Map<Path, String> before = contents(directory);
+
+    assertThat(refusal(waiver)).contains("Raft log");
+    assertThat(contents(directory)).isEqualTo(before);
+  }
+
+  @Test
+  void aNewMemberTakesAWaiverToo() throws IOException {
+    prepare("both of Redis");
+    String message = catchThrowable(() -> found(NO_AOF)).getMessage();
+
+    assertThat(found(waiverIn(message))).isEqualTo("nil");
+    assertThat(directory.resolve("appendonlydir.ignored.1/appendonly.aof.manifest")).exists();
+  }
+
+  @Test
+  void aSnapshotOfLengthZeroDoesNotStopAServerWithAnAppendOnlyFile() throws IOException {
+    prepare("zero-length snapshot");
+
+    assertThat(run(AOF, "GET k")).isEqualTo("nil");
+    run(AOF, "SET k aof");
+    assertThat(run(AOF, "GET k")).isEqualTo("aof");
+  }
+
+  private String refusal(String... settings) {
+    Throwable thrown = catchThrowable(() -> run(directory, List.of(settings)));
+    assertThat(thrown).isInstanceOf(DataException.class);
+    return thrown.getMessage();
+  }
+
+  private static String waiverIn(String message) {
+    return message.substring(message.lastIndexOf(WAIVER));
   }
 
   private interface Start {

@@ -2,14 +2,18 @@ package io.miniredis.server.persistence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.MiniRedis;
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
+import io.miniredis.testkit.TestClient;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The final snapshot is complete, even if a background job was running. */
 @Timeout(30)
@@ -39,6 +43,16 @@ class ShutdownSaveTest {
     assertThat(again.client().send("MGET " + keys)).isEqualTo(values);
     loaded.end();
     again.close();
+  }
+
+  @Test
+  void aSingleServerRefusesToPromiseAFailover(@TempDir Path directory) {
+    try (MiniRedis server =
+            MiniRedis.builder().port(0).config("dir", directory.toString()).start();
+        TestClient client = new TestClient("127.0.0.1", server.port())) {
+      assertThat(client.send("CONFIG", "SET", "shutdown-on-sigterm", "failover"))
+          .contains("needs a replication group or a cluster");
+    }
   }
 
   @Test

@@ -99,10 +99,10 @@ class CorruptFilesTest {
   void aFileThatIsNoSnapshot() throws Exception {
     write("dump.rdb", "what is this? not a snapshot".getBytes(StandardCharsets.US_ASCII));
     assertThat(refusal())
-        .isEqualTo(
+        .startsWith(
             file("dump.rdb")
                 + ", byte 0: not an RDB file: it does not begin with REDIS or VALKEY. If the file is"
-                + " damaged, restore a backup: see docs/guides/recovery.md");
+                + " damaged, restore a backup: see docs/guides/recovery.md. To start without the snapshot, which is then set aside, set ignore-data-files dump.rdb@");
     write("dump.rdb", new byte[0]);
     assertThat(refusal()).startsWith(file("dump.rdb") + ", byte 0: not an RDB file");
   }

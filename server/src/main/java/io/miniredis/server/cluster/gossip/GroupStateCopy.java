@@ -147,7 +147,8 @@ public final class GroupStateCopy implements ReplicatedState {
             file.path()
                 + " has other data than the Raft log, which began without it. To keep the data of"
                 + " the log, move this file away. To load it instead, stop all members, and move"
-                + " the directory raft away on each");
+                + " the directory raft away on each"
+                + data.howToStartWithout(file));
       }
     }
   }

@@ -12,6 +12,7 @@ import io.miniredis.server.config.type.SavePoint;
 import io.miniredis.server.config.type.SavePointsType;
 import io.miniredis.server.config.type.SettingTypes;
 import io.miniredis.server.config.type.SettingValidators;
+import io.miniredis.server.config.type.StringListType;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -180,6 +181,15 @@ public interface PersistenceSettings {
 
   /** Seconds after which a sealed backup is deleted; 0 is never. */
   Setting<Integer> BACKUP_SEALED_TTL = PERSISTENCE.count("backup-sealed-ttl", 0).with(EFFECTIVE);
+
+  /** Data files to start without, as the message of a refused start names them. None is deleted. */
+  Setting<List<String>> IGNORE_DATA_FILES =
+      PERSISTENCE
+          .row(
+              "ignore-data-files",
+              new StringListType("FILE@CHECKSUM, any number of times", SettingValidators::waivers),
+              List.of())
+          .with(IMMUTABLE, EFFECTIVE);
 
   /** Backup or snapshot to load at the start instead of the data files. */
   Setting<String> PRELOAD_FILE =

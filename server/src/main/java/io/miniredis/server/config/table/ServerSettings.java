@@ -135,7 +135,7 @@ public interface ServerSettings {
   Setting<List<String>> SHUTDOWN_ON_SIGINT =
       shutdownOptions("shutdown-on-sigint").with(EFFECTIVE, STANDALONE);
 
-  /** Options of the shutdown on SIGTERM. */
+  /** Options of the shutdown on SIGTERM. Only members accept failover, which they always do. */
   Setting<List<String>> SHUTDOWN_ON_SIGTERM =
       shutdownOptions("shutdown-on-sigterm").with(EFFECTIVE, STANDALONE);
 
@@ -193,7 +193,7 @@ public interface ServerSettings {
       SERVER.count("watchdog-period", 0).with(HIDDEN).ignored("SLOWLOG and LATENCY report stalls");
 
   private static Setting<List<String>> shutdownOptions(String name) {
-    String description = "default, or some of save, nosave, now, force";
+    String description = "default, or some of save, nosave, now, force, failover";
     return SERVER.row(
         name,
         new StringListType(description, SettingValidators::shutdownOptions),

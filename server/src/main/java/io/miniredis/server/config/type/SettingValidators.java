@@ -19,7 +19,7 @@ public final class SettingValidators {
           "title", "listen-addr", "server-mode", "port", "tls-port", "unixsocket", "config-file");
 
   private static final List<String> SHUTDOWN_OPTIONS =
-      List.of("default", "save", "nosave", "now", "force");
+      List.of("default", "save", "nosave", "now", "force", "failover");
 
   private SettingValidators() {}
 
@@ -174,7 +174,7 @@ public final class SettingValidators {
     List<String> given = options.stream().map(Case::lower).toList();
     if (given.isEmpty() || !SHUTDOWN_OPTIONS.containsAll(given)) {
       throw new ConfigException(
-          "argument(s) must be one of the following: " + String.join(", ", SHUTDOWN_OPTIONS));
+          "argument(s) must be one of the following: default, save, nosave, now, force");
     }
     if (given.contains("save") && given.contains("nosave")) {
       throw new ConfigException("shutdown options SAVE and NOSAVE can't be used simultaneously");
@@ -219,5 +219,14 @@ public final class SettingValidators {
       throw new ConfigException("argument must be the path of a directory");
     }
     return path;
+  }
+
+  /** Checks the words of {@code ignore-data-files}. */
+  public static List<String> waivers(List<String> words) {
+    if (!words.stream().allMatch(word -> word.matches("\\S+@[0-9a-f]{8}"))) {
+      throw new ConfigException(
+          "argument(s) must be FILE@CHECKSUM, as in the message of the refused start");
+    }
+    return words;
   }
 }

@@ -42,6 +42,7 @@ public final class CommandReplay {
   private final long[] nextKeys = new long[Prefetcher.MAX];
   private final long[] noElements = new long[Prefetcher.MAX];
   private Predicate<String> skipsFailure = error -> false;
+  private @Nullable EvictedKeys evictedKeys;
   private boolean followsMaster;
   private int transactionWrites; // since MULTI; negative outside a transaction
 
@@ -94,6 +95,11 @@ public final class CommandReplay {
     followsMaster = true;
     engine.countCommandsOf(dispatcher);
     limitMemory(true);
+  }
+
+  /** Skips the commands that depend on keys which this load has evicted. */
+  public void skipCommandsOn(EvictedKeys keys) {
+    evictedKeys = keys;
   }
 
   /** Sets whether a command fails with OOM beyond the data that a replica may hold. */
@@ -187,6 +193,9 @@ public final class CommandReplay {
       return "NOPERM a master may not run the administrative command '"
           + row.spec().fullName()
           + "'";
+    }
+    if (evictedKeys != null && evictedKeys.skips(row.spec(), call, session.database())) {
+      return null;
     }
     reply.clear();
     try {

@@ -172,6 +172,24 @@ public final class Dataset {
       }
     }
 
+    /**
+     * Evicts a key if it exists, whatever the policy. Its shard must be locked.
+     *
+     * @return false if it is protected, and so remains
+     */
+    public boolean evict(int database, Slice key) {
+      long hash = Hashing.hash(key);
+      DatabaseShard k = shards.of(hash).database(database);
+      int address = k.table.find(key.array(), key.offset(), key.length(), hash);
+      if (address >= 0 && k.isProtected(address)) {
+        return false;
+      }
+      if (address >= 0) {
+        k.evict(address, hash);
+      }
+      return true;
+    }
+
     /** Protects a key from eviction if it exists. */
     public void protect(int database, Slice key) {
       long hash = Hashing.hash(key);

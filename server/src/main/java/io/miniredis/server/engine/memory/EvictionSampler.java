@@ -10,8 +10,10 @@ import io.miniredis.server.engine.keyspace.KeyTable;
 import io.miniredis.server.engine.keyspace.LruLfuClock;
 import io.miniredis.server.engine.keyspace.Shard;
 import io.miniredis.server.engine.keyspace.Shards;
+import io.miniredis.server.value.Value;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the keys to evict. For LRU and LFU it samples {@code maxmemory-samples} keys of every
@@ -21,6 +23,14 @@ import java.util.random.RandomGenerator;
  * their jobs are no cache.
  */
 public final class EvictionSampler {
+  /** Learns of a key just before it is evicted. */
+  public interface Listener {
+    /**
+     * @param value null for one that is packed into its record
+     */
+    void evicting(int database, long hash, @Nullable Value value);
+  }
+
   private final Shards shards;
   private final Databases databases;
   private final BusyScript busy;
@@ -30,6 +40,7 @@ public final class EvictionSampler {
   private final LongConsumer unlock;
   private final EvictionPool pool = new EvictionPool();
   private MaxmemoryPolicy poolOf = MaxmemoryPolicy.NOEVICTION;
+  private @Nullable Listener listener;
   private int lastDatabase; // the database of the last random eviction
 
   /**
@@ -67,6 +78,16 @@ public final class EvictionSampler {
       case ALLKEYS_LRU, ALLKEYS_LFU, ALLKEYS_LRM -> evictBest(policy, false);
       case VOLATILE_LRU, VOLATILE_LFU, VOLATILE_LRM -> evictBest(policy, true);
     };
+  }
+
+  /**
+   * Evicts a key outside the memory policy of commands, as a load does. No shard may be locked.
+   *
+   * @return false if there is none that may go
+   */
+  public boolean evictOne(MaxmemoryPolicy policy, Listener to) {
+    listener = to;
+    return evictOne(policy) == KeyEviction.Result.DONE;
   }
 
   // ---- by recency or frequency
@@ -143,7 +164,7 @@ public final class EvictionSampler {
       if (k == null || address < 0 || score(k, address) < score) {
         return false;
       }
-      k.evict(address, hash);
+      remove(k, database, address);
       return true;
     } finally {
       release(hash);
@@ -197,7 +218,7 @@ public final class EvictionSampler {
       if (k == null || address < 0) {
         return false;
       }
-      k.evict(address, hash);
+      remove(k, database, address);
       return true;
     } finally {
       release(hash);
@@ -236,7 +257,7 @@ public final class EvictionSampler {
         return false;
       }
       int address = randomEvictable(k, expiring);
-      k.evict(address, k.records.hash(address));
+      remove(k, database, address);
       return true;
     } finally {
       unlock.accept(1L << index);
@@ -244,6 +265,14 @@ public final class EvictionSampler {
   }
 
   // ---- all of them
+
+  private void remove(DatabaseShard k, int database, int address) {
+    long hash = k.records.hash(address);
+    if (listener != null) {
+      listener.evicting(database, hash, k.records.objectValue(address));
+    }
+    k.evict(address, hash);
+  }
 
   private long size(int database, boolean expiring) {
     long n = 0;

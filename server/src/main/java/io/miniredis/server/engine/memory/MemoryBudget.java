@@ -235,7 +235,7 @@ public final class MemoryBudget {
   }
 
   /** Whether the settings let keys be evicted. */
-  boolean isCache() {
+  public boolean isCache() {
     return maxmemory > 0 && policyEvicts;
   }
 

@@ -30,18 +30,21 @@ final class AofFilesLoader {
   private final Disk disk;
   private final AppendOnlyFile.Bases bases;
   private final boolean cuts;
+  private final LoadLimit limit;
   private final AofLoader commands;
   private final List<AofManifest.Entry> unmarked = new ArrayList<>();
 
   /**
    * @param cuts whether to truncate a file with a damaged end; otherwise it stays as it is
    */
-  AofFilesLoader(Engine engine, Disk disk, AppendOnlyFile.Bases bases, boolean cuts) {
+  AofFilesLoader(
+      Engine engine, Disk disk, AppendOnlyFile.Bases bases, boolean cuts, LoadLimit limit) {
+    this.limit = limit;
     this.engine = engine;
     this.disk = disk;
     this.bases = bases;
     this.cuts = cuts;
-    commands = new AofLoader(engine);
+    commands = new AofLoader(engine, limit);
   }
 
   /**
@@ -108,7 +111,7 @@ final class AofFilesLoader {
     try (SeekableByteChannel in = disk.read(file)) {
       boolean isWhole = file.toString().endsWith(SNAPSHOT);
       if (isWhole || AofFileCheck.hasSnapshot(in)) {
-        bases.load(in, file, isWhole);
+        bases.load(in, file, isWhole, limit);
       }
       size = in.size();
       long start = in.position();

@@ -3,6 +3,7 @@ package io.miniredis.server.persistence.aof;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.disk.LoadLimit;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -12,12 +13,19 @@ public final class AofImport {
 
   private final Engine engine;
   private final AppendOnlyFile.Bases bases;
+  private final LoadLimit limit;
   private final Disk disk = Disk.real();
 
   /**
    * @param bases loads snapshots
    */
   public AofImport(Engine engine, AppendOnlyFile.Bases bases) {
+    this(engine, bases, LoadLimit.strict(engine));
+  }
+
+  /** An import within a limit that may evict keys. */
+  public AofImport(Engine engine, AppendOnlyFile.Bases bases, LoadLimit limit) {
+    this.limit = limit;
     this.engine = engine;
     this.bases = bases;
   }
@@ -43,7 +51,7 @@ public final class AofImport {
     if (manifest == null) {
       throw new DataException(file, "missing");
     }
-    return new AofFilesLoader(engine, disk, bases, false)
+    return new AofFilesLoader(engine, disk, bases, false, limit)
         .load(files, manifest)
         .unmarked()
         .isEmpty();
@@ -55,6 +63,6 @@ public final class AofImport {
    * @param last whether the file may end in an incomplete command
    */
   public void load(Path file, boolean last) throws IOException {
-    new AofFilesLoader(engine, disk, bases, false).load(file, last, false);
+    new AofFilesLoader(engine, disk, bases, false, limit).load(file, last, false);
   }
 }

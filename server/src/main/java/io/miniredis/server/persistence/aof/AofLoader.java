@@ -18,12 +18,15 @@ final class AofLoader {
 
   private final Engine engine;
   private final CommandReplay replay;
+  private final LoadLimit limit;
   private final KeyDelay delay;
   private long before; // size of the files before this one
 
-  AofLoader(Engine engine) {
+  AofLoader(Engine engine, LoadLimit limit) {
+    this.limit = limit;
     this.engine = engine;
     this.replay = new CommandReplay(engine);
+    limit.guard(replay);
     this.delay = new KeyDelay(engine.config(), Settings.KEY_LOAD_DELAY, () -> false);
   }
 
@@ -49,7 +52,7 @@ final class AofLoader {
     long commands = 0;
     while (true) {
       Step step = runExclusively(() -> loadBatch(reader, file));
-      LoadLimit.check(engine.memory(), file);
+      limit.check(file);
       for (long i = 0; i < step.commands; i++) {
         delay.sleep(++commands); // outside the locks, so that clients get their LOADING
       }

@@ -6,6 +6,7 @@ import io.miniredis.server.config.type.AppendFsync;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.changelog.Durability;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.disk.LoadLimit;
 import java.io.IOException;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
@@ -35,7 +36,8 @@ public final class AppendOnlyFile {
      * Loads a snapshot that is a whole file or the beginning of one. Leaves the channel positioned
      * after it.
      */
-    void load(SeekableByteChannel in, Path file, boolean isWhole) throws IOException;
+    void load(SeekableByteChannel in, Path file, boolean isWhole, LoadLimit limit)
+        throws IOException;
   }
 
   /** A base file that is being written. */
@@ -113,13 +115,18 @@ public final class AppendOnlyFile {
    *     offset if known
    */
   public void load() throws IOException {
+    load(LoadLimit.strict(engine));
+  }
+
+  /** As {@link #load()}, within a limit that may evict keys. */
+  public void load(LoadLimit limit) throws IOException {
     AofManifest found = files.manifestToLoad();
     if (found == null) {
       return;
     }
     engine.loading().expect(files.bytes(found));
     // DEBUG LOADAOF must not cut what the writer is appending
-    tail = new AofFilesLoader(engine, disk, bases, !isOn()).load(files, found);
+    tail = new AofFilesLoader(engine, disk, bases, !isOn(), limit).load(files, found);
     manifest = found;
   }
 

@@ -81,7 +81,8 @@ public record StoredAof(Path path, List<Path> parts, boolean isAsCreated, boolea
     }
   }
 
-  static boolean mayHaveCommands(Disk disk, Path part) throws IOException {
+  /** Whether a part is neither a snapshot, nor empty but for comments. */
+  public static boolean mayHaveCommands(Disk disk, Path part) throws IOException {
     if (part.toString().endsWith(".rdb")) {
       return false;
     }

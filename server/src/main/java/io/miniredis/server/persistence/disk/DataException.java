@@ -24,15 +24,17 @@ public class DataException extends IOException {
     super(message);
   }
 
-  /** Returns the exception for a start: with what to do, since an error of the format lacks it. */
-  public DataException withAdvice() {
-    if (!(getCause() instanceof RdbException)) {
-      return this;
-    }
-    DataException advised =
-        new DataException(
-            getMessage()
-                + ". If the file is damaged, restore a backup: see docs/guides/recovery.md");
+  /**
+   * Returns the exception for a start: with what to do, since an error of the format lacks it.
+   *
+   * @param more further advice, which begins with a period; or empty
+   */
+  public DataException withAdvice(String more) {
+    String restore =
+        getCause() instanceof RdbException
+            ? ". If the file is damaged, restore a backup: see docs/guides/recovery.md"
+            : "";
+    DataException advised = new DataException(getMessage() + restore + more);
     advised.initCause(getCause());
     return advised;
   }

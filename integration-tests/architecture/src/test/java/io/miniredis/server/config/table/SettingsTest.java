@@ -110,6 +110,7 @@ class SettingsTest {
           "console-trusted-proxies",
           "metrics-bind",
           "metrics-port",
+          "ignore-data-files",
           "rdb-skip-unsupported-keys",
           "server-cpulist",
           "set-max-listpack-entries",
