@@ -37,7 +37,7 @@ jobs:
           java-version: |
             17
             ${{ matrix.java }}
-      # .ci/run installs Redis 8.8 with it.
+      # .ci/run installs Redis 8.8, Kubernetes and Helm with it.
       - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JDK17_HOME=$JAVA_HOME_17_X64" .ci/run ${COMPLETE:+--complete} "-Dseed=$SEED"
         env:

@@ -45,7 +45,7 @@ final class ControlPlane implements AutoCloseable {
     String etcd = "http://127.0.0.1:" + FreePorts.next();
     String token = UUID.randomUUID().toString();
     int port = FreePorts.next();
-    Files.writeString(directory.resolve("config"), KUBECONFIG.formatted(port, token));
+    Files.writeString(kubeconfig(), KUBECONFIG.formatted(port, token));
     Files.writeString(directory.resolve("tokens"), token + ",test,test,system:masters\n");
     Launcher.of(Programs.require("openssl"), "genrsa", "-out", directory.resolve("key")).run();
     start(
@@ -85,8 +85,12 @@ final class ControlPlane implements AutoCloseable {
 
   /** The {@code kubectl} of this control plane. An unknown field or a warning makes it fail. */
   Launcher kubectl() {
-    return Launcher.of(programs.resolve("kubectl"), "--kubeconfig=" + directory.resolve("config"))
+    return Launcher.of(programs.resolve("kubectl"), "--kubeconfig=" + kubeconfig())
         .arguments("--warnings-as-errors");
+  }
+
+  Path kubeconfig() {
+    return directory.resolve("config");
   }
 
   /** Reads a resource of the core API, such as {@code pods} or {@code secrets/NAME}. */

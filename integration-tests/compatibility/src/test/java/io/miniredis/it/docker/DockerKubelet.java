@@ -8,6 +8,9 @@ import io.miniredis.testkit.FreePorts;
 import io.miniredis.testkit.Launcher;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -43,11 +46,13 @@ final class DockerKubelet implements AutoCloseable {
   private final String id = "mini-redis-test-" + UUID.randomUUID().toString().substring(0, 8);
   private final ControlPlane api;
   private final String image;
+  private final Path secrets;
   private final Map<String, String> containers = new HashMap<>(); // by the uid of the pod
   private final Set<String> volumes = new HashSet<>();
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
 
-  DockerKubelet(ControlPlane api, String image) {
+  DockerKubelet(ControlPlane api, String image, Path secrets) {
+    this.secrets = secrets;
     this.api = api;
     this.image = image;
     docker("network", "create", id);
@@ -108,9 +113,10 @@ final class DockerKubelet implements AutoCloseable {
     for (JsonNode port : container.path("ports")) {
       run.arguments("-p", "127.0.0.1:" + FreePorts.next() + ":" + port.get("containerPort"));
     }
-    environment(pod, container).forEach((key, value) -> run.arguments("--env", key + "=" + value));
+    Map<String, String> variables = environment(pod, container);
+    variables.forEach((key, value) -> run.arguments("--env", key + "=" + value));
     run.arguments(image);
-    container.path("args").forEach(argument -> run.arguments(argument.asText()));
+    container.path("args").forEach(argument -> run.arguments(expand(argument, variables)));
     run.run();
     return name;
   }
@@ -125,6 +131,10 @@ final class DockerKubelet implements AutoCloseable {
       JsonNode volume = named(spec.path("volumes"), mount.path("name"));
       if (volume.has("emptyDir")) {
         options.add("--tmpfs=" + path + ":exec");
+        continue;
+      }
+      if (volume.has("secret")) {
+        options.add("--volume=" + files(volume.at("/secret/secretName")) + ":" + path + ":ro");
         continue;
       }
       JsonNode claim =
@@ -147,15 +157,31 @@ final class DockerKubelet implements AutoCloseable {
     return options;
   }
 
+  /** Writes the keys of a Secret to a new directory. */
+  private Path files(JsonNode secret) throws IOException, InterruptedException {
+    var readable = PosixFilePermissions.fromString("rwxr-xr-x");
+    Path directory = Files.createTempDirectory(secrets, "secret");
+    for (var key : api.get("secrets/" + secret.asText()).required("data").properties()) {
+      Path file = Files.write(directory.resolve(key.getKey()), key.getValue().binaryValue());
+      Files.setPosixFilePermissions(file, readable);
+    }
+    return Files.setPosixFilePermissions(directory, readable);
+  }
+
+  private static String expand(JsonNode text, Map<String, String> variables) {
+    String expanded = text.asText();
+    for (var variable : variables.entrySet()) {
+      expanded = expanded.replace("$(" + variable.getKey() + ")", variable.getValue());
+    }
+    return expanded;
+  }
+
   private Map<String, String> environment(JsonNode pod, JsonNode container)
       throws IOException, InterruptedException {
     Map<String, String> variables = new LinkedHashMap<>();
     for (JsonNode variable : container.path("env")) {
       JsonNode secret = variable.at("/valueFrom/secretKeyRef");
-      String value = variable.path("value").asText();
-      for (var earlier : variables.entrySet()) {
-        value = value.replace("$(" + earlier.getKey() + ")", earlier.getValue());
-      }
+      String value = expand(variable.path("value"), variables);
       if (!secret.isMissingNode()) {
         JsonNode data = api.get("secrets/" + secret.path("name").asText()).path("data");
         JsonNode stored = data.path(secret.path("key").asText());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.it.docs.DocPage;
 import io.miniredis.it.docs.PageShell;
+import io.miniredis.testkit.Programs;
 import io.miniredis.testkit.ServerImage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,12 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows the pages' steps for Kubernetes. A real API server validates the manifests, its
+ * Follows the pages' steps for Kubernetes. A real API server validates the Helm chart, its
  * controllers create the pods and claims, and Docker runs the containers.
  */
 @Tag("external")
 @SuppressWarnings("NullAway.Init") // the test starts its shell
 class KubernetesTest {
+  private static final DocPage GUIDE = DocPage.of("guides/kubernetes.md");
   private static final DocPage BACKUP = DocPage.of("guides/backup.md");
   private static final List<String> RESTORE = BACKUP.blocks("Restore with a Job");
   private static final int UPLOAD = 0;
@@ -31,28 +33,30 @@ class KubernetesTest {
 
   @Test
   void aGroupIsInstalledBackedUpAndRestored() throws IOException {
+    Programs.require("helm");
     String image = ServerImage.build();
     try (ControlPlane api = new ControlPlane(directory.resolve("control-plane"))) {
       api.start();
-      try (DockerKubelet kubelet = new DockerKubelet(api, image);
+      try (DockerKubelet kubelet = new DockerKubelet(api, image, directory);
           PageShell started = new PageShell(directory)) {
         shell = started;
         Files.writeString(directory.resolve("bin/kubectl"), kubelet.kubectl());
+        Files.writeString(directory.resolve("values.yaml"), GUIDE.blocks("Install", "yaml").get(0));
         shell.run(
-            "chmod +x bin/kubectl; cp -R '%s/distribution/standalone/'*.yml ."
-                .formatted(DocPage.ROOT));
-        shell.run("mkdir -p distribution/standalone; mv *.yml distribution/standalone");
+            "mkdir distribution; cp -RL '" + DocPage.ROOT + "/distribution/helm' distribution");
+        shell.run("chmod +x bin/kubectl; export KUBECONFIG='" + api.kubeconfig() + "'");
         thePodsWriteBackups();
         aFailedJobDeletesNothing();
         anUploadedBackupIsRestored();
         aSurvivorIsRestored();
         thePasswordChanges();
+        theGroupIsNotScaled();
       }
     }
   }
 
   private void thePodsWriteBackups() {
-    shell.run(DocPage.of("guides/high-availability-deployment.md").blocks("Kubernetes").get(0));
+    shell.run(GUIDE.block("Install"));
     for (int pod = 0; pod < 3; pod++) {
       shell.await("kubectl exec mini-redis-" + pod + " -- ls /data/backups", "backup-000001");
     }
@@ -96,13 +100,28 @@ class KubernetesTest {
   }
 
   private void thePasswordChanges() {
-    shell.run("new=second");
+    shell.run("old=$(kubectl exec mini-redis-0 -- sh -c 'echo $REDISCLI_AUTH') new=second");
     DocPage.of("guides/passwords.md").blocks("Kubernetes").forEach(shell::run);
 
     for (int pod = 0; pod < 3; pod++) {
       await(pod, "GET key", "value");
-      shell.await(cli(pod, "AUTH ..."), "WRONGPASS");
+      shell.await("kubectl exec mini-redis-" + pod + " -- redis-cli AUTH $old", "WRONGPASS");
     }
+  }
+
+  private void theGroupIsNotScaled() {
+    String five = " mini-redis distribution/helm --values values.yaml --set replicaCount=5";
+
+    assertThat(shell.tryRun("helm upgrade" + five).output())
+        .contains("has the data of replicaCount 3");
+    assertThat(
+            shell
+                .tryRun(
+                    "helm template"
+                        + five
+                        + " | kubectl apply --server-side --force-conflicts -f -")
+                .output())
+        .contains("updates to statefulset spec");
   }
 
   /** Sends a command to the single endpoint of a pod. */
@@ -111,7 +130,6 @@ class KubernetesTest {
   }
 
   private static String cli(int pod, String arguments) {
-    return "kubectl exec mini-redis-%d -- sh -c 'REDISCLI_AUTH=$MINI_REDIS_REQUIREPASS redis-cli %s'"
-        .formatted(pod, arguments);
+    return "kubectl exec mini-redis-%d -- sh -c 'redis-cli %s'".formatted(pod, arguments);
   }
 }

@@ -1,0 +1,98 @@
+{{- include "mini-redis.validate" . -}}
+{{- $isGroup := include "mini-redis.isGroup" . -}}
+{{- $selector := dict "matchLabels" (include "mini-redis.selectorLabels" . | fromYaml) -}}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  {{- include "mini-redis.metadata" (list . "") | nindent 2 }}
+  annotations:
+    miniredis.io/replica-count: {{ .Values.replicaCount | quote }}
+    miniredis.io/tls: {{ .Values.tls.enabled | quote }}
+spec:
+  replicas: {{ .Values.replicaCount }}
+  serviceName: {{ include "mini-redis.fullname" . }}-headless
+  podManagementPolicy: Parallel # the first member alone is never ready
+  minReadySeconds: {{ .Values.minReadySeconds }}
+  selector: {{- toYaml $selector | nindent 4 }}
+  template:
+    metadata:
+      labels: {{- toYaml (merge (dict) $selector.matchLabels (.Values.podLabels | default dict)) | nindent 8 }}
+      {{- with .Values.podAnnotations }}
+      annotations: {{- toYaml . | nindent 8 }}
+      {{- end }}
+    spec:
+      {{- include "mini-redis.podSpec" . | nindent 6 }}
+      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
+      affinity:
+        {{- with .Values.nodeAffinity }}
+        nodeAffinity: {{- toYaml . | nindent 10 }}
+        {{- end }}
+        podAntiAffinity:
+          {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $selector }}
+          {{- if eq .Values.spread.nodes "required" }}
+          requiredDuringSchedulingIgnoredDuringExecution: {{- toYaml (list $term) | nindent 12 }}
+          {{- else }}
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm: {{- toYaml $term | nindent 16 }}
+          {{- end }}
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          {{- if eq .Values.spread.zones "required" }}
+          whenUnsatisfiable: DoNotSchedule
+          minDomains: 3 # of fewer zones, one would have the majority
+          {{- else }}
+          whenUnsatisfiable: ScheduleAnyway
+          {{- end }}
+          labelSelector: {{- toYaml $selector | nindent 12 }}
+      containers:
+        - {{ include "mini-redis.container" . | indent 10 | trim }}
+          ports:
+            - { name: redis, containerPort: 6379 }
+            - { name: http, containerPort: 9121 }
+            {{- if $isGroup }}
+            - { name: leader, containerPort: 6380 }
+            - { name: bus, containerPort: 16379 }
+            {{- end }}
+            {{- if .Values.sentinel.enabled }}
+            - { name: sentinel, containerPort: 26379 }
+            {{- end }}
+            {{- if .Values.console.enabled }}
+            - { name: console, containerPort: 8001 }
+            {{- end }}
+          {{- range $probe, $path := dict "startupProbe" "/live" "livenessProbe" "/live" "readinessProbe" "/ready" }}
+          {{ $probe }}:
+            httpGet: { path: {{ $path }}, port: http }
+            {{- with get $.Values $probe }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          {{- end }}
+          lifecycle:
+            preStop:
+              exec: { command: [sleep, {{ .Values.preStopSeconds | quote }}] }
+      volumes:
+        {{- include "mini-redis.volumes" . | nindent 8 }}
+  {{- if not .Values.persistence.enabled }}
+        - { name: data, emptyDir: {} }
+  {{- else }}
+  volumeClaimTemplates:
+    {{- range $volume, $values := dict "data" .Values.persistence "backups" .Values.backup }}
+    {{- if $values.enabled }}
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
+        name: {{ $volume }}
+        labels: { miniredis.io/volume: {{ $volume }} }
+        annotations: # immutable here, so that kubectl apply refuses another replicaCount too
+          miniredis.io/replica-count: {{ $.Values.replicaCount | quote }}
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with $values.storageClass }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests: { storage: {{ $values.size }} }
+    {{- end }}
+    {{- end }}
+  {{- end }}

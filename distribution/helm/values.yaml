@@ -1,0 +1,128 @@
+# The guide is docs/guides/kubernetes.md. A value that is not listed here is refused.
+
+# 1 is a single server; 3, 5 or 7 is a replication group. It cannot change after the installation.
+replicaCount: 3
+
+image:
+  repository: ghcr.io/mini-redis/mini-redis
+  tag: "" # the chart's appVersion by default
+  digest: "" # sha256:..., which pins the tag
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# The name of the resources. By default, the release's name, followed by -mini-redis unless it contains that.
+fullnameOverride: ""
+
+auth:
+  # Required: a Secret with the key "password", and "cluster-secret" for a replication group.
+  # Its optional keys are "cluster-previous-secret" and "sentinel-password".
+  existingSecret: ""
+
+tls:
+  # TLS for clients, the console and the cluster bus, instead of plain text.
+  enabled: false
+  # A Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. The pods reload it when it changes.
+  existingSecret: ""
+  # Whether clients need a certificate too.
+  authClients: false
+
+# Settings of the server (docs/reference/configuration.md), such as "maxmemory-policy: allkeys-lru".
+config: {}
+
+service:
+  type: ClusterIP
+  port: 6379
+  annotations: {}
+
+sentinel:
+  # Adds the Sentinels of a replication group to the Service, on port 26379.
+  enabled: false
+
+console:
+  # The web console, for kubectl port-forward.
+  enabled: true
+  # The host names of your Ingress or proxy. They add the Service NAME-console.
+  hosts: []
+
+# Volumes cannot change after the installation. To enlarge one, edit its PersistentVolumeClaim.
+persistence:
+  # Only a single server can run without a volume, as a cache.
+  enabled: true
+  size: 5Gi
+  storageClass: "" # the cluster's default
+
+backup:
+  # Each pod writes scheduled backups to a volume of its own.
+  enabled: true
+  intervalSeconds: 3600
+  keep: 24
+  size: 20Gi # for keep + 1 snapshots
+  storageClass: ""
+
+# The server sizes its heap to the memory limit.
+resources:
+  requests: { cpu: "1", memory: 1Gi }
+  limits: { memory: 1Gi }
+
+# How the members of a group are spread: "required" leaves a pod pending, "preferred" shares a node or zone.
+spread:
+  nodes: required
+  zones: preferred
+
+podDisruptionBudget:
+  # Limits a drain to one member of a group at a time.
+  enabled: true
+
+# Each list has the peers of a NetworkPolicy rule. An empty list admits nobody. Only members reach the cluster bus.
+networkPolicy:
+  enabled: true
+  clientsFrom:
+    - podSelector: {} # the pods of this namespace
+  metricsFrom:
+    - namespaceSelector: {} # the pods of all namespaces
+  consoleFrom: []
+
+# These need the Prometheus Operator. Set the labels that your Prometheus selects.
+metrics:
+  podMonitor:
+    enabled: false
+    interval: 15s
+    labels: {}
+  prometheusRule:
+    enabled: false
+    labels: {}
+
+# /ready needs a leader, the data and no alarm. A restart cures none of these, so the other probes use /live.
+startupProbe: { periodSeconds: 2, timeoutSeconds: 3, failureThreshold: 300 }
+livenessProbe: { periodSeconds: 10, timeoutSeconds: 3, failureThreshold: 6 }
+readinessProbe: { periodSeconds: 2, timeoutSeconds: 3, failureThreshold: 3 }
+
+# How long a terminating pod keeps serving, so that the Service stops sending it new connections first.
+preStopSeconds: 5
+terminationGracePeriodSeconds: 60
+# How long a new pod must be ready before a rollout restarts the next one.
+minReadySeconds: 10
+
+# These meet the restricted Pod Security Standard. On OpenShift, set the three IDs to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 999
+  runAsGroup: 999
+  fsGroup: 999
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: { type: RuntimeDefault }
+securityContext:
+  readOnlyRootFilesystem: true
+  allowPrivilegeEscalation: false
+  capabilities: { drop: [ALL] }
+
+serviceAccountName: ""
+priorityClassName: ""
+podLabels: {}
+podAnnotations: {}
+nodeSelector: {}
+nodeAffinity: {}
+tolerations: []
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []

@@ -1,0 +1,126 @@
+package io.miniredis.it.docker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miniredis.it.docs.DocPage;
+import io.miniredis.testkit.Launcher;
+import io.miniredis.testkit.Launcher.Result;
+import io.miniredis.testkit.Programs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Lints and renders the Helm chart. {@link KubernetesTest} installs it. */
+@Tag("external")
+class HelmChartTest {
+  private static final Path CHART = DocPage.ROOT.resolve("distribution/helm");
+  private static final DocPage GUIDE = DocPage.of("guides/kubernetes.md");
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"Install", "A single server", "TLS", "ACL users", "Network access", "Monitoring"})
+  void theValuesOfTheGuidePassTheLinter(String heading, @TempDir Path directory)
+      throws IOException {
+    Path values =
+        Files.writeString(directory.resolve("values.yaml"), GUIDE.blocks(heading, "yaml").get(0));
+
+    helm("lint").arguments("--strict", "--values", values).run();
+    helm("template")
+        .arguments("--values", values)
+        .run(); // the linter ignores the chart's own checks
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          replicas=3                                          | properties 'replicas' not allowed
+          backup.interval=60                                  | properties 'interval' not allowed
+          replicaCount=2                                      | must be one of 1, 3, 5, 7
+          resources.limits.memory=null                        | memory
+          auth.existingSecret=                                | auth.existingSecret is required
+          fullnameOverride=Redis                              | must be a DNS label
+          tls.enabled=true                                    | needs tls.existingSecret
+          tls.existingSecret=tls                              | set tls.enabled
+          replicaCount=1,sentinel.enabled=true                | a single server has no Sentinels
+          persistence.enabled=false                           | need volumes
+          replicaCount=1,persistence.enabled=false            | a backup cannot be restored
+          console.enabled=false,console.hosts={a}             | set console.enabled
+          console.hosts={a}                                   | networkPolicy.consoleFrom
+          service.type=LoadBalancer                           | add an ipBlock
+          metrics.prometheusRule.enabled=true                 | set metrics.podMonitor.enabled
+          preStopSeconds=31                                   | preStopSeconds + 30
+          config.requirepass=secret                           | put it into the Secret
+          config.cluster-force-recovery=yes                   | it would apply at every start
+          extraEnv[0].name=MINI_REDIS_PORT                    | the setting port is not allowed
+          """)
+  void badValuesAreRefusedWithAdvice(String values, String advice) {
+    Result result = helm("template").arguments("--set", values).tryRun();
+
+    assertThat(result.status()).isNotZero();
+    assertThat(result.output()).contains(advice);
+  }
+
+  @Test
+  void settingsSurviveTheTypesOfYaml(@TempDir Path directory) throws IOException {
+    Path values =
+        Files.writeString(
+            directory.resolve("values.yaml"),
+            "{ replicaCount: 1, config: { appendonly: no, maxmemory: 500000000, save: '' } }");
+
+    assertThat(render("statefulset.yaml", "--values=" + values))
+        .containsIgnoringWhitespaces("MINI_REDIS_APPENDONLY value: \"no\"")
+        .containsIgnoringWhitespaces("MINI_REDIS_MAXMEMORY value: \"500000000\"")
+        .containsIgnoringWhitespaces("MINI_REDIS_SAVE value: \"\"");
+  }
+
+  @Test
+  void anEmptyListOfPeersOpensNoPort() {
+    assertThat(render("networkpolicy.yaml", "--set-json=networkPolicy.clientsFrom=[]"))
+        .contains("9121")
+        .doesNotContain("6379", "8001");
+  }
+
+  @Test
+  void everyAlertIsRestrictedToTheJobOfThePodMonitor(@TempDir Path directory) throws IOException {
+    String enabled = "--set=metrics.podMonitor.enabled=true,metrics.prometheusRule.enabled=true";
+    String resource = render("prometheusrule.yaml", enabled);
+    Path rules =
+        Files.writeString(
+            directory.resolve("rules.yml"), resource.substring(resource.indexOf("  groups:")));
+    long alerts =
+        Files.readAllLines(CHART.resolve("alerts.yml")).stream()
+            .filter(line -> line.contains("- alert:"))
+            .count();
+
+    assertThat(Launcher.of(Programs.require("promtool"), "check", "rules", rules).run())
+        .contains(alerts + " rules found");
+    assertThat(render("podmonitor.yaml", enabled)).contains("\"shop/cache-mini-redis\"");
+    assertThat(resource.split("- alert:", -1))
+        .filteredOn(rule -> rule.contains("expr:"))
+        .allSatisfy(
+            rule ->
+                assertThat(rule.substring(rule.indexOf("expr:")))
+                    .contains("{job=\"shop/cache-mini-redis\"")
+                    .doesNotContainPattern("miniredis_\\w++(?!\\{job=)"));
+  }
+
+  private static String render(String template, String values) {
+    return helm("template")
+        .arguments("--name-template=cache", "--namespace=shop", values)
+        .arguments("--show-only", "templates/" + template)
+        .run();
+  }
+
+  private static Launcher helm(String command) {
+    return Launcher.of(
+        Programs.require("helm"), command, CHART, "--set", "auth.existingSecret=secret");
+  }
+}
