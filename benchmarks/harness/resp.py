@@ -23,12 +23,12 @@ def command(*words):
 
 
 class Connection:
-    """A connection to a port of the loopback address."""
+    """A connection to a port, by default of the loopback address."""
     buffer = bytearray(1 << 20)  # shared: of several threads, only one may use other methods than call and exchange
 
-    def __init__(self, port, timeout=TIMEOUT_SECONDS, tls=None):
+    def __init__(self, port, timeout=TIMEOUT_SECONDS, tls=None, host="127.0.0.1"):
         """`timeout` is in seconds, and `tls` an SSLContext."""
-        self.socket = socket.create_connection(("127.0.0.1", port), timeout=timeout)
+        self.socket = socket.create_connection((host, port), timeout=timeout)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if tls:
             self.socket = tls.wrap_socket(self.socket)
