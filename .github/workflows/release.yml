@@ -39,6 +39,11 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
+      - name: Install Helm
+        run: |
+          micromamba create -q -y -p "$RUNNER_TEMP/helm" -c conda-forge kubernetes-helm=4
+          echo "$RUNNER_TEMP/helm/bin" >>"$GITHUB_PATH"
       - run: distribution/release --real-key "${GITHUB_REF_NAME#v}"
         env:
           RELEASE_GPG_KEY: ${{ secrets.RELEASE_GPG_KEY }}
@@ -80,7 +85,7 @@ jobs:
           path: files
           if-no-files-found: error
 
-  # It builds nothing. The image comes last, since it alone is public at once.
+  # It builds nothing. The image and the chart come last, since they alone are public at once.
   upload:
     needs: [test, scan, linux, other-systems]
     runs-on: ubuntu-24.04
@@ -93,6 +98,11 @@ jobs:
       GH_REPO: ${{ github.repository }}
     steps:
       - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+      - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
+      - name: Install Helm
+        run: |
+          micromamba create -q -y -p "$RUNNER_TEMP/helm" -c conda-forge kubernetes-helm=4
+          echo "$RUNNER_TEMP/helm/bin" >>"$GITHUB_PATH"
       - name: Collect the files
         run: |
           cmp amd64/files/mini-redis.jar arm64/files/mini-redis.jar
@@ -141,3 +151,7 @@ jobs:
             docker push "$image-$arch"
           done
           docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
+      - name: Push the Helm chart
+        run: |
+          helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          helm push "files/mini-redis-chart-${GITHUB_REF_NAME#v}.tgz" "oci://ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/charts"
