@@ -119,14 +119,22 @@ public final class MiniRedisProcess implements AutoCloseable {
         Launcher.of(java("-XX:ArchiveClassesAtExit=" + directory.resolve("classes")));
     int port = FreePorts.next();
     try (MiniRedisProcess server =
-            new MiniRedisProcess(launcher, port, directory, "--cluster-nodes", "127.0.0.1:" + port)
-                .answering();
-        TestClient client = new TestClient(port).timeout(PATIENCE)) {
-      Await.patiently("the member leads", () -> client.send("SET", "key", "value").equals("+OK"));
-      client.call("EVAL", "return redis.call('SET', 'key', 'value')", "0");
-      client.call("INFO", "everything");
+        new MiniRedisProcess(launcher, port, directory, "--cluster-nodes", "127.0.0.1:" + port)
+            .answering()) {
+      Await.patiently("the member leads", () -> runsCommonCommands(port));
       server.terminate();
       return Files.move(directory.resolve("classes"), archive, StandardCopyOption.ATOMIC_MOVE);
+    }
+  }
+
+  /** A member closes the connections of writers when its role changes. */
+  private static boolean runsCommonCommands(int port) {
+    try (TestClient client = new TestClient(port).timeout(PATIENCE)) {
+      return client.send("EVAL", "return redis.call('SET', 'key', 'value')", "0").equals("+OK")
+          && client.send("SET", "key", "value").equals("+OK")
+          && client.send("INFO", "everything").contains("# Server");
+    } catch (UncheckedIOException closed) {
+      return false;
     }
   }
 
