@@ -123,6 +123,7 @@ final class InfoMetrics {
       gauge cluster_digest_last_match_timestamp_seconds cluster_digest_last_match_time When a check last found all members equal; 0 if none has since the start.
       counter cluster_reloads_total cluster_reloads Reloads of the data after this node lost leadership.
       counter cluster_bus_refused_total cluster_bus_refused_connections Unauthorized connections refused by the cluster bus.
+      gauge cluster_bus_unresolved_names cluster_bus_unresolved_names Names of other nodes whose DNS lookups fail.
       gauge cluster_bus_open cluster_bus_open Whether the cluster bus accepts peers without a secret.
       gauge cluster_bus_previous_secret cluster_bus_previous_secret Whether the cluster bus accepts a second secret, as during a rotation.
       gauge cluster_bus_previous_secret_connections cluster_bus_previous_secret_connections Connections whose peers know only the previous secret.

@@ -232,11 +232,12 @@ class ArchitectureTest {
   void packagesOfTheClusterUseOnlyThoseBelow() {
     String cluster = SERVER + ".cluster";
     mayUseIn(cluster, "spi");
-    mayUseIn(cluster, "local", "spi");
+    mayUseIn(cluster, "dns", "spi");
+    mayUseIn(cluster, "local", "dns", "spi");
     mayUseIn(cluster, "control");
     mayUseIn(cluster, "rpc", "control", "spi");
     mayUseIn(cluster, "group", "rpc", "control", "spi");
-    mayUseIn(cluster, "topology", "rpc", "spi");
+    mayUseIn(cluster, "topology", "dns", "rpc", "spi");
     List<String> base = List.of("topology", "group", "rpc", "control", "spi");
     Map.of(
             "gossip", "",

@@ -426,7 +426,9 @@ public final class ClusterNode {
         new SlotAssignment(
             layout, view, member, editor, heartbeats, rpc, loop, migrations, importer, keyspace);
 
-    leaderWatch = new LeaderWatch(self, member, router::lacksMajority, router::noLeader, loop);
+    leaderWatch =
+        new LeaderWatch(
+            self, member::leader, router::lacksMajority, router::noLeader, services.bus()::locate);
     sentinel = new Sentinel(leaderWatch, member, heartbeats, rpc, engine.users(), config);
 
     updateClients = loop.coalescing(() -> loop.exclusively(this::updateClients));

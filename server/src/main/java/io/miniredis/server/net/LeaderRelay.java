@@ -32,6 +32,10 @@ import org.jspecify.annotations.Nullable;
  * waits during an election, and ends when either side closes or the leader changes. Both channels
  * run on the client's event loop.
  *
+ * <p>An address may have passed to a stranger, who must not get a client's password. So no byte is
+ * copied until the leader has answered on the cluster bus at that address, both before and after
+ * the connection was made.
+ *
  * <p>The client has a {@link PreAuthGuard} until the leader's replies show that it has
  * authenticated. With TLS they show only that the handshake has begun; from then on, the leader's
  * budget limits such clients.
@@ -66,6 +70,7 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
   private Runnable stopListening = () -> {};
   private State state = State.WAITING;
   private @Nullable NodeAddress target;
+  private int attempts;
   private @Nullable SocketChannel upstream;
   private boolean inputEnded;
   private long earlyBytes;
@@ -147,6 +152,9 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
   /** Takes the next step towards the current leader. */
   private void advance() {
     NodeAddress leader = watch.leader();
+    if (state == State.CONNECTING && !isTarget(leader)) {
+      state = State.WAITING;
+    }
     if (state == State.WAITING) {
       if (watch.self().equals(leader)) {
         handOver();
@@ -196,32 +204,7 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
   private void connect(NodeAddress leader) {
     state = State.CONNECTING;
     target = leader;
-    var unused = watch.resolve(leader).thenAcceptAsync(this::connect, this::execute);
-  }
-
-  private void connect(InetSocketAddress address) {
-    if (state != State.CONNECTING || address.isUnresolved()) {
-      retry();
-      return;
-    }
-    ChannelFuture connecting =
-        new Bootstrap()
-            .group(client.eventLoop())
-            .channel(client.getClass())
-            .disableResolver()
-            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-            .option(ChannelOption.AUTO_READ, false)
-            .handler(new Upstream())
-            .connect(address, source(address));
-    connecting.addListener(
-        done -> {
-          if (done.isSuccess() && state == State.CONNECTING && isTarget(watch.leader())) {
-            relay((SocketChannel) connecting.channel());
-          } else {
-            connecting.channel().close();
-            retry();
-          }
-        });
+    new Upstream(leader, ++attempts).begin();
   }
 
   /**
@@ -233,13 +216,6 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
             && !AdmissionControl.isThisMachine(client.remoteAddress())
         ? new InetSocketAddress(client.localAddress().getAddress(), 0)
         : configuredSource;
-  }
-
-  private void retry() {
-    if (state == State.CONNECTING) {
-      state = State.WAITING;
-      after(isTarget(watch.leader()) ? RETRY_MILLIS : 0, this::advance);
-    }
   }
 
   private void relay(SocketChannel leader) {
@@ -336,10 +312,85 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
     NettyLoop.of(scheduler, client.eventLoop()).schedule(task, millis);
   }
 
-  /** The leader's side of the relay. */
+  /** One attempt to reach the leader, and then the leader's side of the relay. */
   private final class Upstream extends ChannelInboundHandlerAdapter {
+    private final NodeAddress leader;
+    private final int attempt;
+    private final Queue<ByteBuf> unverified = new ArrayDeque<>(); // as early: a refusal, if any
+
+    Upstream(NodeAddress leader, int attempt) {
+      this.leader = leader;
+      this.attempt = attempt;
+    }
+
+    void begin() {
+      locate(
+          address -> {
+            if (address != null && isWanted()) {
+              connect(address);
+            } else {
+              retry();
+            }
+          });
+    }
+
+    /** Passes on the address of the leader, or null if it does not answer. */
+    private void locate(Consumer<@Nullable InetSocketAddress> next) {
+      var unused =
+          watch
+              .locate(leader)
+              .whenComplete((address, error) -> execute(() -> next.accept(address)));
+    }
+
+    private void connect(InetSocketAddress address) {
+      ChannelFuture connecting =
+          new Bootstrap()
+              .group(client.eventLoop())
+              .channel(client.getClass())
+              .disableResolver()
+              .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+              .option(ChannelOption.AUTO_READ, false)
+              .handler(this)
+              .connect(address, source(address));
+      connecting.addListener(
+          done -> {
+            if (done.isSuccess()) {
+              locate(now -> finish((SocketChannel) connecting.channel(), address.equals(now)));
+            } else {
+              retry();
+            }
+          });
+    }
+
+    private void finish(SocketChannel channel, boolean isVerified) {
+      if (isVerified && isWanted()) {
+        unverified.forEach(client::writeAndFlush);
+        relay(channel);
+      } else {
+        channel.close();
+        unverified.forEach(ByteBuf::release);
+        retry();
+      }
+      unverified.clear();
+    }
+
+    private boolean isWanted() {
+      return state == State.CONNECTING && attempt == attempts && isTarget(watch.leader());
+    }
+
+    private void retry() {
+      if (state == State.CONNECTING && attempt == attempts) {
+        state = State.WAITING;
+        after(isTarget(watch.leader()) ? RETRY_MILLIS : 0, LeaderRelay.this::advance);
+      }
+    }
+
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+      if (ctx.channel() != upstream) {
+        unverified.add((ByteBuf) bytes);
+        return;
+      }
       admitIfAuthenticated((ByteBuf) bytes);
       copy(bytes, ctx.channel(), client);
     }

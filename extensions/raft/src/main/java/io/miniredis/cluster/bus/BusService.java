@@ -9,5 +9,7 @@ public enum BusService {
   /** Raft's heartbeats. After large entries they would come too late to keep the leader. */
   HEARTBEAT,
   /** The state of a member, for a node with an empty disk. */
-  STATUS
+  STATUS,
+  /** Empty requests, by which a member shows where it is: see {@link TcpBus#locate}. */
+  LOCATE
 }

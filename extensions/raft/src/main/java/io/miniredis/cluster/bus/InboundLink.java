@@ -21,6 +21,7 @@ final class InboundLink extends Link {
   private final InetAddress host;
   private @Nullable BusService service;
   private String transcript = "";
+  private String group = ""; // as the peer was told
   private String name; // as the peer claims
 
   InboundLink(TcpBus bus, InetAddress host) {
@@ -39,6 +40,7 @@ final class InboundLink extends Link {
     peer.receive(payload);
     trust = peer;
     bus.security.add(peer, channel);
+    bus.resolver.heardFrom(name, host);
     PreAuthGuard.release(channel);
     return true;
   }
@@ -53,7 +55,8 @@ final class InboundLink extends Link {
     if (sender.find()) {
       name = sender.group(1);
     }
-    String challenge = UUID.randomUUID() + " " + bus.self.endpoint();
+    group = bus.group;
+    String challenge = UUID.randomUUID() + " " + bus.self.endpoint() + " " + group;
     transcript = greeting + challenge;
     send(channel, 0, challenge.getBytes(UTF_8));
   }
@@ -80,6 +83,12 @@ final class InboundLink extends Link {
             + (name.equals(address) ? address : address + ", which claims to be " + name)
             + ": "
             + reason);
+  }
+
+  /** The peer remembers the group only of a node that has a name. */
+  @Override
+  boolean hasOldIdentity() {
+    return !group.equals(bus.group) && bus.self.hasName();
   }
 
   @Override

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * in the response to a failed request) and the payload.
  *
  * <p>Four frames are the handshake: the greeting (protocol, service, sender, nonce), the acceptor's
- * nonce and name, and the proofs of the secrets from each side, the acceptor's last. Later frames
- * with the id 0 have new proofs (see {@link PeerTrust}), or are empty: the acceptor has new
- * certificates, and asks for a new connection.
+ * nonce, name and Raft group, and the proofs of the secrets from each side, the acceptor's last.
+ * Later frames with the id 0 have new proofs (see {@link PeerTrust}), or are empty: the acceptor
+ * has new certificates or has joined a group, and asks for a new connection.
  */
 abstract class Link extends ByteToMessageDecoder {
   static final String PROTOCOL = "mini-redis-bus/1";
@@ -42,7 +42,12 @@ abstract class Link extends ByteToMessageDecoder {
 
   abstract void handshakeFailed(String reason);
 
-  /** Replaces the connection, which has outdated certificates. Its open requests may finish. */
+  /** Whether the peer has been told something in the handshake that has changed since. */
+  boolean hasOldIdentity() {
+    return false;
+  }
+
+  /** Replaces the connection, whose handshake is out of date. Its open requests may finish. */
   abstract void renew(Channel channel);
 
   /** Ends an authenticated connection whose peer is no longer trusted. */

@@ -8,6 +8,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.netty.channel.Channel;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,14 +19,17 @@ import org.jspecify.annotations.Nullable;
 
 /** A connection to one service of another node, with its open requests. For the bus thread only. */
 final class OutboundLink extends Link {
+  private static final String OTHER_NODE = "its address resolves to the node ";
   private static final int HANDSHAKE_SECONDS = 10;
   private static final long RECONNECT_NANOS = MILLISECONDS.toNanos(50);
   private static final long MAX_SILENCE_NANOS = SECONDS.toNanos(5);
   private static final long MAX_DETOUR_NANOS = SECONDS.toNanos(5);
   private static final long RENEWAL_RETRY_NANOS = SECONDS.toNanos(5);
+  private static final long IDLE_NANOS = SECONDS.toNanos(20);
   private static final long MAX_PENDING_BYTES = 32 << 20;
 
-  private record Request(byte[] message, long deadline, CompletableFuture<byte[]> response) {}
+  private record Request(
+      byte[] message, boolean byAnyName, long deadline, CompletableFuture<byte[]> response) {}
 
   private final TcpBus bus;
   private final NodeAddress node;
@@ -35,8 +40,11 @@ final class OutboundLink extends Link {
   private @Nullable IOException closed;
   private String transcript;
   private boolean challenged;
-  private boolean reachesOtherNode;
+  private @Nullable InetAddress address; // once it connects
+  private @Nullable String otherNode; // which has answered in the place of the node
+  private String group = "";
   private boolean outdated;
+  private boolean hasMoved;
   private boolean renewed;
   private long nextRenewal = created;
   private long lastId;
@@ -48,6 +56,29 @@ final class OutboundLink extends Link {
     this.node = node;
     this.service = service;
     this.transcript = PROTOCOL + " " + service + " " + self + " " + UUID.randomUUID();
+  }
+
+  @Nullable InetAddress address() {
+    return address;
+  }
+
+  /** Keeps the link at the address of its node: begins to connect, or has the link replaced. */
+  void follow() {
+    InetAddress next = bus.resolver.address(node);
+    if (closed != null) {
+      return;
+    }
+    if (address != null) {
+      if (!authenticated && !address.equals(next)) {
+        close("its address has changed");
+      }
+      hasMoved = !address.equals(next);
+    } else if (next != null) {
+      address = next;
+      bus.connect(new InetSocketAddress(next, node.busPort()), this);
+    } else if (bus.resolver.isFailing(node)) {
+      close("unknown host");
+    }
   }
 
   void connected(Channel connection) {
@@ -85,19 +116,28 @@ final class OutboundLink extends Link {
     return closed != null && (authenticated || System.nanoTime() - lastEvent > RECONNECT_NANOS);
   }
 
-  void request(byte[] message, long timeoutMillis, CompletableFuture<byte[]> response) {
+  void request(
+      byte[] message, boolean byAnyName, long timeoutMillis, CompletableFuture<byte[]> response) {
     if (closed != null) {
       response.completeExceptionally(closed);
     } else if (pendingBytes > MAX_PENDING_BYTES) {
       response.completeExceptionally(failure("too many requests are waiting"));
     } else {
-      pending.put(
-          ++lastId,
-          new Request(message, System.nanoTime() + MILLISECONDS.toNanos(timeoutMillis), response));
+      long deadline = System.nanoTime() + MILLISECONDS.toNanos(timeoutMillis);
+      Request request = new Request(message, byAnyName, deadline, response);
+      pending.put(++lastId, request);
       pendingBytes += message.length;
       if (authenticated) {
-        send(requireNonNull(channel), lastId, message);
+        transmit(lastId, request);
       }
+    }
+  }
+
+  private void transmit(long id, Request request) {
+    if (otherNode == null || request.byAnyName) {
+      send(requireNonNull(channel), id, request.message);
+    } else {
+      remove(id).completeExceptionally(failure(OTHER_NODE + otherNode));
     }
   }
 
@@ -114,19 +154,33 @@ final class OutboundLink extends Link {
     }
     requireNonNull(trust).receive(payload);
     bus.security.add(trust, connection);
-    new LinkedHashMap<>(pending).forEach((id, request) -> send(connection, id, request.message));
+    if (otherNode == null) {
+      bus.resolver.reached(node, requireNonNull(address), group);
+    }
+    new LinkedHashMap<>(pending).forEach(this::transmit);
     return true;
   }
 
   /**
-   * A name may still resolve to an address that another node has taken over. Only the server's own
-   * messages may go there, since CLUSTER MEET and {@code cluster-join} accept any name of a node.
+   * The address may have passed to another node, or to one with the same name in another
+   * deployment. The proofs that follow cover what the acceptor claims here.
    */
   private void checkAcceptor(String challenge) throws IOException {
-    String[] words = challenge.split(" ", 2);
-    reachesOtherNode = words.length > 1 && !words[1].equals(node.endpoint());
-    if (reachesOtherNode && service != BusService.NODE) {
-      throw new IOException("its address resolves to the node " + words[1]);
+    String[] words = challenge.split(" ", -1);
+    if (words.length != 3) {
+      throw new IOException(STRANGER);
+    }
+    InetAddress at = requireNonNull(address);
+    group = words[2];
+    if (!words[1].equals(node.endpoint())) {
+      otherNode = words[1];
+      if (service != BusService.NODE || !bus.resolver.mayBeAlias(node, at)) {
+        throw new IOException(OTHER_NODE + otherNode);
+      }
+    } else if (service == BusService.LOCATE
+        ? !group.equals(bus.group)
+        : !bus.resolver.mayBe(node, at, group)) {
+      throw new IOException("the node at " + at.getHostAddress() + " belongs to another group");
     }
   }
 
@@ -148,7 +202,7 @@ final class OutboundLink extends Link {
 
   /** Whether an attempt to replace this link is due. If so, the next one is due later. */
   boolean takeRenewal(long now) {
-    if (!outdated || now - nextRenewal < 0) {
+    if (!(outdated || hasMoved) || now - nextRenewal < 0) {
       return false;
     }
     nextRenewal = now + RENEWAL_RETRY_NANOS;
@@ -163,7 +217,7 @@ final class OutboundLink extends Link {
 
   private void closeIfDrained() {
     if (renewed && pending.isEmpty()) {
-      close("the certificates have changed");
+      close("the connection was replaced");
     }
   }
 
@@ -184,8 +238,10 @@ final class OutboundLink extends Link {
     closeIfDrained();
     if (!overdue.isEmpty() && now - lastEvent > MAX_SILENCE_NANOS) {
       close("the request timed out");
-    } else if (reachesOtherNode && (pending.isEmpty() || now - created > MAX_DETOUR_NANOS)) {
-      close("its address resolves to another node"); // the next request looks the name up again
+    } else if (otherNode != null && (pending.isEmpty() || now - created > MAX_DETOUR_NANOS)) {
+      close("its address resolves to another node"); // which may be a stale answer
+    } else if (service == BusService.LOCATE && pending.isEmpty() && now - lastEvent > IDLE_NANOS) {
+      drain(); // a firewall may forget an idle connection, and a client would wait for it
     }
   }
 
@@ -215,8 +271,12 @@ final class OutboundLink extends Link {
       channel.close();
     }
     List.copyOf(pending.keySet()).forEach(id -> remove(id).completeExceptionally(error));
-    if (authenticated && !reachesOtherNode && !renewed) {
-      bus.disconnected(node);
+    if (authenticated && otherNode == null) {
+      if (!renewed) {
+        bus.disconnected(node);
+      }
+    } else if (address != null) {
+      bus.resolver.missed(node, address);
     }
   }
 

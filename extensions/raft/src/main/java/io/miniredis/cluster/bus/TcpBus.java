@@ -1,9 +1,11 @@
 package io.miniredis.cluster.bus;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.miniredis.server.admission.PreAuthBudget;
+import io.miniredis.server.cluster.dns.NodeResolver;
 import io.miniredis.server.cluster.spi.BusAccess;
 import io.miniredis.server.cluster.spi.ClusterBus;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -33,7 +35,6 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -46,6 +47,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +56,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The cluster bus over TCP. One thread serves all connections, and runs the handlers and responses
- * of Raft. The server's own messages have a second thread, since they take its locks.
+ * of Raft. The server's own messages have a second thread, since they take its locks. It never
+ * waits for DNS: addresses come from the {@link NodeResolver}.
  */
 public final class TcpBus implements ClusterBus {
   private static final Logger LOG = LoggerFactory.getLogger(TcpBus.class);
@@ -71,11 +74,12 @@ public final class TcpBus implements ClusterBus {
   final AtomicLong refused = new AtomicLong();
   final NodeAddress self;
   final ChannelGroup channels;
+  final NodeResolver resolver = new NodeResolver(Scheduler.system(), this::lookupEnded);
+  volatile String group = ""; // the id of this node's Raft group, once it has one
   private final Config config;
   private final int port;
   private final String bind;
   private final EventLoopGroup loop;
-  private final ExecutorService resolver = Executors.newCachedThreadPool(threads("resolver"));
   private final ExecutorService nodeThread = Executors.newSingleThreadExecutor(threads("messages"));
   private final Map<BusService, Function<byte[], CompletableFuture<byte[]>>> handlers =
       new ConcurrentHashMap<>();
@@ -101,6 +105,8 @@ public final class TcpBus implements ClusterBus {
     this.port = listeningPort(config, self);
     this.loop = new MultiThreadIoEventLoopGroup(1, threads("io"), NioIoHandler.newFactory());
     this.channels = new DefaultChannelGroup(loop.next(), true);
+    resolver.load(NodeResolver.fileIn(config.get(Settings.DIR)));
+    serve(BusService.LOCATE, CompletableFuture::completedFuture);
   }
 
   /** An announced port is the outer one of a NAT, so the inner one has Redis's default. */
@@ -157,6 +163,7 @@ public final class TcpBus implements ClusterBus {
               + reason(bound.cause()));
     }
     channels.add(bound.channel());
+    resolver.listensOn(self, address.getAddress());
     loop.scheduleWithFixedDelay(this::expire, EXPIRY_MILLIS, EXPIRY_MILLIS, MILLISECONDS);
     LOG.info("The cluster bus listens on {}:{}", address.getHostString(), port);
     if (!security.authenticates() && !address.getAddress().isLoopbackAddress()) {
@@ -171,15 +178,13 @@ public final class TcpBus implements ClusterBus {
    * may get another address, or stand for a loopback address here only, so it follows {@code bind
    * *}.
    */
-  private InetSocketAddress listeningAddress() throws IOException {
+  private InetSocketAddress listeningAddress() {
     if (self.hasName() && bind.endsWith("*")) {
       return new InetSocketAddress(port);
     }
-    InetSocketAddress own = new InetSocketAddress(self.host(), port);
-    InetAddress host = own.getAddress();
-    if (host != null
-        && (host.isLoopbackAddress() || NetworkInterface.getByInetAddress(host) != null)) {
-      return own;
+    InetAddress own = resolver.ownAddress(self);
+    if (own != null) {
+      return new InetSocketAddress(own, port);
     }
     return bind.endsWith("*") ? new InetSocketAddress(port) : new InetSocketAddress(bind, port);
   }
@@ -231,6 +236,15 @@ public final class TcpBus implements ClusterBus {
     quarantined = false;
   }
 
+  /** Sets the id of this node's Raft group, which is part of its identity. */
+  public void joined(String groupId) {
+    group = groupId;
+  }
+
+  public NodeResolver resolver() {
+    return resolver;
+  }
+
   public boolean isQuarantined() {
     return quarantined;
   }
@@ -248,13 +262,39 @@ public final class TcpBus implements ClusterBus {
 
   @Override
   public CompletableFuture<byte[]> request(NodeAddress node, byte[] message) {
+    return request(node, message, /* byAnyName= */ false);
+  }
+
+  @Override
+  public CompletableFuture<byte[]> requestByAnyName(NodeAddress address, byte[] message) {
+    return request(address, message, /* byAnyName= */ true);
+  }
+
+  private CompletableFuture<byte[]> request(NodeAddress node, byte[] message, boolean byAnyName) {
     if (quarantined) {
       return CompletableFuture.failedFuture(
           new IOException("this node has not joined the other members yet"));
     }
     CompletableFuture<byte[]> response = new CompletableFuture<>();
-    send(node, BusService.NODE, message, REQUEST_MILLIS, response);
+    onLink(
+        new Route(node, BusService.NODE),
+        response,
+        link -> link.request(message, byAnyName, REQUEST_MILLIS, response));
     return response.whenCompleteAsync((result, error) -> {}, nodeThread);
+  }
+
+  @Override
+  public CompletableFuture<InetAddress> locate(NodeAddress member) {
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
+    AtomicReference<OutboundLink> used = new AtomicReference<>();
+    onLink(
+        new Route(member, BusService.LOCATE),
+        response,
+        link -> {
+          used.set(link);
+          link.request(new byte[0], /* byAnyName= */ false, REQUEST_MILLIS, response);
+        });
+    return response.thenApply(empty -> requireNonNull(requireNonNull(used.get()).address()));
   }
 
   @Override
@@ -271,8 +311,15 @@ public final class TcpBus implements ClusterBus {
       byte[] message,
       long timeoutMillis,
       CompletableFuture<byte[]> response) {
+    onLink(
+        new Route(node, service),
+        response,
+        link -> link.request(message, /* byAnyName= */ false, timeoutMillis, response));
+  }
+
+  private void onLink(Route route, CompletableFuture<?> response, Consumer<OutboundLink> action) {
     try {
-      loop.execute(() -> link(new Route(node, service)).request(message, timeoutMillis, response));
+      loop.execute(() -> action.accept(link(route)));
     } catch (RejectedExecutionException e) {
       response.completeExceptionally(e);
     }
@@ -291,6 +338,7 @@ public final class TcpBus implements ClusterBus {
   /** Adds the fields of CLUSTER INFO. */
   public void addStatistics(Map<String, Long> fields) {
     fields.put("cluster_bus_refused_connections", refusedConnections());
+    fields.put("cluster_bus_unresolved_names", resolver.failingNames());
     security.addStatistics(fields);
     fields.put(
         "cluster_bus_previous_certificate_connections",
@@ -317,18 +365,27 @@ public final class TcpBus implements ClusterBus {
     if (closed) {
       link.close("this node is shutting down");
     } else {
-      CompletableFuture.supplyAsync(
-              () -> new InetSocketAddress(route.node.host(), route.node.busPort()), resolver)
-          .thenAcceptAsync(address -> connect(address, link), loop);
+      link.follow();
     }
     return link;
   }
 
-  private void connect(InetSocketAddress address, OutboundLink link) {
-    if (address.isUnresolved() || closed) {
-      link.close("unknown host");
-      return;
+  private void lookupEnded() {
+    try {
+      loop.execute(this::followAddresses);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("A DNS lookup has outlasted the cluster bus", e);
     }
+  }
+
+  private void followAddresses() {
+    links.values().forEach(OutboundLink::follow);
+    if (renewal != null) {
+      renewal.link.follow();
+    }
+  }
+
+  void connect(InetSocketAddress address, OutboundLink link) {
     security.addKnownHost(address.getAddress());
     InetSocketAddress source = config.sourceAddress();
     ChannelFuture connecting =
@@ -359,6 +416,7 @@ public final class TcpBus implements ClusterBus {
     long now = System.nanoTime();
     security.reloadTlsIfDue(now);
     reviewLinks();
+    followAddresses();
     links.values().forEach(link -> link.expire(now));
     links.values().removeIf(OutboundLink::isSpent);
     draining.forEach(link -> link.expire(now));
@@ -367,8 +425,8 @@ public final class TcpBus implements ClusterBus {
   }
 
   /**
-   * Replaces the links with outdated certificates one by one, since handshakes delay heartbeats. An
-   * old link serves until the new one is ready, and stays if the peer refuses that.
+   * Replaces the links with an outdated handshake or address one by one, since handshakes delay
+   * heartbeats. An old link serves until the new one is ready, and stays if the peer refuses that.
    */
   private void renewNext(long now) {
     Renewal current = renewal;
@@ -405,7 +463,7 @@ public final class TcpBus implements ClusterBus {
       Link link = channel.pipeline().get(Link.class);
       if (link != null && link.authenticated) {
         link.review(channel);
-        if (!link.isAskedToRenew && hasOldCertificates(channel)) {
+        if (!link.isAskedToRenew && (hasOldCertificates(channel) || link.hasOldIdentity())) {
           link.isAskedToRenew = true;
           link.renew(channel);
         }
@@ -437,7 +495,6 @@ public final class TcpBus implements ClusterBus {
         .awaitUninterruptibly(REQUEST_MILLIS);
     channels.close().awaitUninterruptibly(REQUEST_MILLIS);
     loop.shutdownGracefully(0, 1, SECONDS).awaitUninterruptibly(REQUEST_MILLIS);
-    resolver.shutdown();
     nodeThread.shutdown();
   }
 }

@@ -12,6 +12,7 @@ import io.miniredis.cluster.storage.MemberIdentity;
 import io.miniredis.cluster.storage.RaftLogStorage;
 import io.miniredis.cluster.storage.RaftSnapshotStorage;
 import io.miniredis.cluster.storage.WatchedDisk;
+import io.miniredis.server.cluster.dns.NodeResolver;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.spi.StateMachine;
@@ -64,6 +65,7 @@ public final class RaftGroupLog implements GroupLog {
   private final Path memberFile;
   private final Path metadataFile;
   private final Path divergedFile;
+  private final Path addressFile;
   private final Path logDirectory;
   private final Path snapshotDirectory;
   private final ExecutorService workers =
@@ -87,6 +89,7 @@ public final class RaftGroupLog implements GroupLog {
     this.memberFile = directory.resolve("member");
     this.metadataFile = directory.resolve("metadata");
     this.divergedFile = directory.resolve("diverged");
+    this.addressFile = NodeResolver.fileIn(config.get(Settings.DIR));
     this.logDirectory = directory.resolve("log");
     this.snapshotDirectory = directory.resolve("snapshots");
     this.disk = new WatchedDisk(disk.ownerOnly(), logDirectory, System::nanoTime);
@@ -236,6 +239,8 @@ public final class RaftGroupLog implements GroupLog {
   }
 
   private void startMember(MemberFile file, StateMachine machine) throws IOException {
+    bus.joined(file.identity().groupId());
+    bus.resolver().saveTo(addressFile);
     if (!file.identity().initialMembers().isEmpty()) {
       machine.membersChanged(file.identity().initialMembers());
     }
@@ -428,6 +433,7 @@ public final class RaftGroupLog implements GroupLog {
     closed = true;
     RaftMember running = member;
     member = null;
+    bus.resolver().stopSaving();
     try (Closeable held = lock) {
       lock = null;
       if (running != null) {

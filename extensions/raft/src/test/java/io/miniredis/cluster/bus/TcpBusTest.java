@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.cluster.testing.Addresses;
 import io.miniredis.server.admission.PreAuthBudget;
+import io.miniredis.server.cluster.dns.NodeResolver;
 import io.miniredis.server.cluster.spi.BusSecrets;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
@@ -279,7 +280,7 @@ class TcpBusTest {
   }
 
   @Test
-  void anAddressThatLeadsToAnotherNodeGetsNoRaftMessagesAndNoLastingConnection()
+  void anAddressThatLeadsToAnotherNodeGetsOnlyRequestsForSeedsAndNoLastingConnection()
       throws IOException {
     echo(address, new Config()).serve(BusService.RAFT, CompletableFuture::completedFuture);
     TcpBus sender = echo(Addresses.next(), new Config());
@@ -289,8 +290,45 @@ class TcpBusTest {
     sender.send(moved, BusService.RAFT, MESSAGE, 60_000, vote);
     assertThatThrownBy(vote::join).hasCauseInstanceOf(IOException.class);
 
-    assertThat(sender.request(moved, MESSAGE).join()).isEqualTo(MESSAGE);
+    assertThatThrownBy(sender.request(moved, MESSAGE)::join).hasMessageContaining("resolves to");
+    assertThatThrownBy(sender.locate(moved)::join).hasCauseInstanceOf(IOException.class);
+    assertThat(handled).hasValue(0);
+
+    until(
+        "a request for a seed has passed",
+        () -> sender.requestByAnyName(moved, MESSAGE).handle((r, e) -> e == null).join());
     until("the connection has ended", () -> sender.channels.size() == 1); // its listener
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ours, true", "theirs, false", "'', false"})
+  void onlyAMemberOfTheSameGroupIsLocated(String group, boolean isLocated) throws IOException {
+    echo(address, secret("same")).joined(group);
+    TcpBus follower = echo(Addresses.next(), secret("same"));
+    follower.joined("ours");
+
+    assertThat(follower.locate(address).exceptionally(error -> null).join())
+        .isEqualTo(isLocated ? InetAddress.getByName(address.host()) : null);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ours, true", "theirs, false"})
+  void aSavedAddressNeedsNoLookupButTheSameGroup(String group, boolean isReached)
+      throws IOException {
+    NodeAddress named =
+        new NodeAddress("a..b", address.port(), address.busPort()); // invalid in DNS
+    Config config = new Config();
+    config.put(Settings.DIR, directory);
+    config.put(Settings.BIND, List.of("127.0.0.1"));
+    Path file = NodeResolver.fileIn(directory);
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, named.endpoint() + " 127.0.0.1 myself\n");
+    echo(named, config).joined(group);
+    Files.writeString(file, named.endpoint() + " 127.0.0.1 ours\n");
+    TcpBus sender = echo(Addresses.next(), config);
+
+    assertThat(sender.request(named, MESSAGE).exceptionally(error -> null).join())
+        .isEqualTo(isReached ? MESSAGE : null);
   }
 
   @Test

@@ -22,6 +22,7 @@ final class ChaosCluster implements Closeable {
   final Path directory;
   final boolean hasSlots;
   final FaultyNetwork network = new FaultyNetwork();
+  final FaultyDns dns;
 
   /** The members of all groups, and the spare machines. */
   final List<NodeProcess> machines = new ArrayList<>();
@@ -41,6 +42,7 @@ final class ChaosCluster implements Closeable {
   ChaosCluster(Path directory, int size, boolean hasSlots, List<String> extraSettings) {
     this.directory = directory;
     this.hasSlots = hasSlots;
+    dns = new FaultyDns(directory, machines);
     this.extraSettings = extraSettings;
     // slots 3300 and 15495: one in each of two groups
     workloads =
@@ -67,6 +69,7 @@ final class ChaosCluster implements Closeable {
   }
 
   void start() throws IOException {
+    dns.answer();
     for (NodeProcess node : members()) {
       start(node);
     }
@@ -83,6 +86,7 @@ final class ChaosCluster implements Closeable {
     List<String> settings = new ArrayList<>();
     settings.addAll(List.of("--cluster-enabled", hasSlots ? "yes" : "no"));
     settings.addAll(List.of("--cluster-nodes", nodes));
+    settings.addAll(List.of("--leader-port", hasSlots ? "0" : String.valueOf(node.leaderPort)));
     settings.addAll(List.of("--cluster-secret", secret));
     settings.addAll(List.of("--cluster-previous-secret", previousSecret));
     settings.addAll(List.of("--cluster-snapshot-log-size", "16kb"));

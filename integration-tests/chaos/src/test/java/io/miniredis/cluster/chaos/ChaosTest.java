@@ -26,7 +26,7 @@ class ChaosTest {
   @ParameterizedTest(name = "slots: {0}")
   @CsvSource({
     "true, PAUSE ROTATE_SECRET EMPTY_DISK",
-    "false, DIVERGE CUT HAND_OVER REPLACE_MEMBER"
+    "false, DIVERGE CUT DNS_DOWN HAND_OVER REPLACE_MEMBER"
   })
   void faultsLoseNothingUnlessRepliesLeaveBeforeTheCommit(boolean hasSlots, String faults)
       throws IOException {

@@ -15,6 +15,8 @@ enum Fault {
   PAUSE_GROUP,
   /** A cut from all other nodes, but not from the clients. */
   CUT,
+  /** The name server falls silent or forgets all names, then SIGKILL and a restart. */
+  DNS_DOWN,
   /** SIGKILL, and a restart without files. */
   EMPTY_DISK,
   /** The same while a follower is cut off, so that one node alone has the latest writes. */

@@ -50,6 +50,7 @@ final class Nemesis {
       case PAUSE_FOLLOWER_AND_KILL -> pauseAndKill(follower, leader);
       case PAUSE_GROUP -> pauseAll(group);
       case CUT -> cut(leader);
+      case DNS_DOWN -> killWithoutDns(leader);
       case EMPTY_DISK -> emptyDisk(leader);
       case EMPTY_DISK_BEHIND_CUT -> emptyDiskBehindCut(leader);
       case FULL_DISK -> fillDisk(pick(List.of(leader, follower)));
@@ -121,6 +122,27 @@ final class Nemesis {
     network.isolate(node.address);
     cluster.awaitProgress();
     network.heal();
+  }
+
+  private void killWithoutDns(NodeProcess leader) throws IOException {
+    if (random.nextBoolean()) {
+      cluster.dns.fallSilent();
+    } else {
+      cluster.dns.forgetNames();
+    }
+    kill(leader);
+    cluster.awaitReady();
+    for (NodeProcess node : cluster.group(leader)) {
+      if (node != leader) {
+        patiently(
+            node.address + " has logged the loss of DNS",
+            () -> node.log().contains("The DNS lookup of"));
+      }
+      if (!cluster.hasSlots) {
+        patiently(node.address + " relays to the leader", node::relays);
+      }
+    }
+    cluster.dns.answer();
   }
 
   private void handOver(NodeProcess successor) {

@@ -27,7 +27,8 @@ final class NodeProcess {
       "-XX:-UsePerfData -Dio.netty.leakDetection.level=simple --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow"
           + " -Dslf4j.provider=io.miniredis.standalone.logging.LogProvider -Dslf4j.internal.verbosity=WARN";
 
-  final NodeAddress address = Addresses.next();
+  final NodeAddress address = FaultyDns.named(Addresses.next());
+  final int leaderPort = FreePorts.next();
   final int realBusPort = FreePorts.next();
 
   // for the next start
@@ -37,12 +38,14 @@ final class NodeProcess {
 
   private final Path directory;
   private final Path clockFile;
+  private final Path hostsFile;
   private final String status; // the command that reports the state
   private final List<ChildProcess> runs = new CopyOnWriteArrayList<>();
 
   NodeProcess(Path parent, boolean hasSlots) {
     status = hasSlots ? "CLUSTER INFO" : "INFO cluster";
     directory = parent.resolve(String.valueOf(address.port()));
+    hostsFile = FaultyDns.hostsFile(parent);
     clockFile = parent.resolve(address.port() + ".clock");
   }
 
@@ -50,8 +53,9 @@ final class NodeProcess {
     runs.add(
         Launcher.java("-Xmx" + heapMegabytes + "m", JVM_FLAGS.split(" "), "-cp", build.classPath())
             .environment(hasFakeClock ? fakeClock() : Map.of())
+            .arguments("-Djdk.net.hosts.file=" + hostsFile)
             .arguments("io.miniredis.standalone.Main", "--dir", Files.createDirectories(directory))
-            .arguments("--bind", address.host(), "--port", address.port())
+            .arguments("--bind", "127.0.0.1", "--port", address.port())
             .arguments("--cluster-port", realBusPort, settings)
             .start());
   }
@@ -129,6 +133,15 @@ final class NodeProcess {
     return Pattern.compile("state=\\S*" + name + "[^,]*myself=yes")
         .matcher(call("CLUSTER MEMBERS"))
         .find();
+  }
+
+  /** Whether a new connection to {@code leader-port} reaches a leader. */
+  boolean relays() {
+    try (RespClient client = new RespClient(leaderPort, 10_000)) {
+      return client.call("INFO replication").contains("role:master");
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   boolean leads() {

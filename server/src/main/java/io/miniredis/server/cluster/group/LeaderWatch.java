@@ -1,13 +1,15 @@
 package io.miniredis.server.cluster.group;
 
-import io.miniredis.server.cluster.control.ControlLoop;
+import io.miniredis.server.cluster.spi.ClusterBus;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,25 +19,28 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaderWatch {
   private final NodeAddress self;
-  private final GroupMember member;
+  private final Supplier<@Nullable NodeAddress> elected;
   private final BooleanSupplier lacksMajority;
   private final Supplier<String> refusal;
-  private final ControlLoop loop;
+  private final Function<NodeAddress, CompletableFuture<InetAddress>> locator;
   private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
   private volatile @Nullable NodeAddress leader;
   private volatile boolean down;
 
+  /**
+   * @param locator see {@link ClusterBus#locate}
+   */
   public LeaderWatch(
       NodeAddress self,
-      GroupMember member,
+      Supplier<@Nullable NodeAddress> elected,
       BooleanSupplier lacksMajority,
       Supplier<String> refusal,
-      ControlLoop loop) {
+      Function<NodeAddress, CompletableFuture<InetAddress>> locator) {
     this.self = self;
-    this.member = member;
+    this.elected = elected;
     this.lacksMajority = lacksMajority;
     this.refusal = refusal;
-    this.loop = loop;
+    this.locator = locator;
   }
 
   public NodeAddress self() {
@@ -67,14 +72,14 @@ public final class LeaderWatch {
     return () -> listeners.remove(listener);
   }
 
-  /** Looks up the port for clients of a node, without blocking. The result may be unresolved. */
-  public CompletableFuture<InetSocketAddress> resolve(NodeAddress node) {
-    return loop.inBackground(() -> new InetSocketAddress(node.host(), node.port()));
+  /** The port for clients of a member, at the address where it answers now. It does not block. */
+  public CompletableFuture<InetSocketAddress> locate(NodeAddress node) {
+    return locator.apply(node).thenApply(address -> new InetSocketAddress(address, node.port()));
   }
 
   /** Adopts the state of the group. For the control loop. */
   public void update() {
-    NodeAddress next = member.leader();
+    NodeAddress next = elected.get();
     boolean nextDown = next == null && lacksMajority.getAsBoolean();
     if (!Objects.equals(next, leader) || nextDown != down) {
       down = nextDown;

@@ -1,10 +1,15 @@
 package io.miniredis.server.cluster.local;
 
+import io.miniredis.server.config.type.IpNetwork;
+import java.util.Objects;
+import io.miniredis.server.cluster.dns.NodeResolver;
 import io.miniredis.server.cluster.spi.ClusterBus;
 import io.miniredis.server.cluster.spi.ClusterProvider;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
+import io.miniredis.server.engine.clock.Scheduler;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +86,18 @@ public final class LocalNetwork implements ClusterProvider {
       return handler != null && isConnected(self) && isConnected(node)
           ? handler.apply(message)
           : CompletableFuture.failedFuture(new IOException(node.endpoint() + " is unreachable"));
+    }
+
+    /** The host of a member is its setting {@code bind}, which is rarely a name. */
+    @Override
+    public CompletableFuture<InetAddress> locate(NodeAddress member) {
+      InetAddress address = IpNetwork.address(member.host());
+      Scheduler system = Scheduler.system();
+      return address != null
+          ? CompletableFuture.completedFuture(address)
+          : CompletableFuture.supplyAsync(
+              () -> Objects.requireNonNull(new NodeResolver(system, () -> {}).ownAddress(member)),
+              system.background());
     }
 
     @Override

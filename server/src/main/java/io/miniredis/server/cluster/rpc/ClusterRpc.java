@@ -87,6 +87,11 @@ public final class ClusterRpc {
     public int featureVersion() {
       return featureVersion;
     }
+
+    /** Whether it also goes to nodes whose identity is not known yet. */
+    private boolean isForSeeds() {
+      return this == HEARTBEAT || this == DESCRIBE || this == FEATURE_VERSIONS;
+    }
   }
 
   private final ClusterBus bus;
@@ -183,7 +188,9 @@ public final class ClusterRpc {
     sent.increment();
     WireWriter out = new WireWriter().text(request);
     arguments.accept(out);
-    return bus.request(node, out.toBytes()).thenApply(ClusterRpc::open);
+    byte[] message = out.toBytes();
+    return (request.isForSeeds() ? bus.requestByAnyName(node, message) : bus.request(node, message))
+        .thenApply(ClusterRpc::open);
   }
 
   /** Passes a request to the handler of this node. */

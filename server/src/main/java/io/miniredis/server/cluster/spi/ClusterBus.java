@@ -2,6 +2,7 @@ package io.miniredis.server.cluster.spi;
 
 import io.miniredis.server.admission.PreAuthBudget;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,23 @@ public interface ClusterBus extends AutoCloseable {
    * Messages have about 1 MB at most, unless a client publishes a larger one.
    */
   CompletableFuture<byte[]> request(NodeAddress node, byte[] message);
+
+  /**
+   * As {@link #request}, which only the node with that identity gets. Here the address may also be
+   * any other name of a node, as in CLUSTER MEET and {@code cluster-join}.
+   */
+  default CompletableFuture<byte[]> requestByAnyName(NodeAddress address, byte[] message) {
+    return request(address, message);
+  }
+
+  /**
+   * Has a member of this node's group prove that it is there, and yields the IP address at which it
+   * has done so after this call. It never waits for DNS while that address is known, and fails as a
+   * request does.
+   */
+  default CompletableFuture<InetAddress> locate(NodeAddress member) {
+    return CompletableFuture.failedFuture(new IOException("this bus has no IP addresses"));
+  }
 
   /** Sets the budget for peers that have not authenticated, before {@link #start}. */
   default void share(PreAuthBudget budget) {}

@@ -1,16 +1,15 @@
 package io.miniredis.server.cluster.topology;
 
+import io.miniredis.server.cluster.dns.NodeResolver;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.persistence.InitialData;
 import io.miniredis.server.persistence.backup.BackupManifest.Origin;
 import io.miniredis.server.settings.ConfigException;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -93,7 +92,7 @@ public record ClusterLayout(
                 + " yes; separate the members of a replication group with commas");
       }
       return withoutSlots(
-          findSelf(groups.get(0), announced, own, busPort), groups.get(0), initialData);
+          findSelf(config, groups.get(0), own, busPort), groups.get(0), initialData);
     }
     if (groups.isEmpty()) {
       NodeAddress self =
@@ -105,7 +104,7 @@ public record ClusterLayout(
           self, List.of(self), SlotSet.EMPTY, 0, join, List.of(), initialData, true);
     }
     NodeAddress self =
-        findSelf(groups.stream().flatMap(List::stream).toList(), announced, own, busPort);
+        findSelf(config, groups.stream().flatMap(List::stream).toList(), own, busPort);
     ClusterLayout layout = amongShards(self, groups, initialData);
     if (!join.isEmpty()) {
       return new ClusterLayout(
@@ -154,7 +153,8 @@ public record ClusterLayout(
   }
 
   private static NodeAddress findSelf(
-      List<NodeAddress> nodes, String announced, List<Integer> ports, int busPort) {
+      Config config, List<NodeAddress> nodes, List<Integer> ports, int busPort) {
+    String announced = config.get(Settings.CLUSTER_ANNOUNCE_IP);
     if (nodes.stream().map(NodeAddress::endpoint).distinct().count() < nodes.size()) {
       throw new ConfigException("cluster-nodes names a node twice");
     }
@@ -162,7 +162,7 @@ public record ClusterLayout(
         nodes.stream().filter(node -> ports.contains(node.port())).toList();
     List<NodeAddress> matches =
         announced.isEmpty()
-            ? awaitLocal(candidates, ClusterLayout::isLocal, ClusterLayout::pause)
+            ? findLocal(config, candidates)
             : candidates.stream().filter(node -> announced.equals(node.host())).toList();
     if (matches.size() != 1) {
       throw new ConfigException(
@@ -188,6 +188,13 @@ public record ClusterLayout(
     return self;
   }
 
+  private static List<NodeAddress> findLocal(Config config, List<NodeAddress> nodes) {
+    NodeResolver resolver = new NodeResolver(Scheduler.system(), () -> {});
+    resolver.load(NodeResolver.fileIn(config.get(Settings.DIR)));
+    resolver.awaitLookups(nodes);
+    return awaitLocal(nodes, resolver::localNodes, ClusterLayout::pause);
+  }
+
   /**
    * The nodes on this machine. The own name may appear in the DNS only after the start, or still
    * have an earlier address, as that of a pod does.
@@ -195,11 +202,11 @@ public record ClusterLayout(
    * @param pause waits for a second
    */
   static List<NodeAddress> awaitLocal(
-      List<NodeAddress> nodes, Predicate<String> isLocal, Runnable pause) {
+      List<NodeAddress> nodes, UnaryOperator<List<NodeAddress>> localNodes, Runnable pause) {
     List<String> names =
         nodes.stream().filter(NodeAddress::hasName).map(NodeAddress::host).toList();
     for (int seconds = 0; ; seconds++) {
-      List<NodeAddress> local = nodes.stream().filter(node -> isLocal.test(node.host())).toList();
+      List<NodeAddress> local = localNodes.apply(nodes);
       if (!local.isEmpty() || names.isEmpty() || seconds == MAX_NAME_SECONDS) {
         return local;
       }
@@ -220,19 +227,6 @@ public record ClusterLayout(
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ConfigException("the start was interrupted");
-    }
-  }
-
-  private static boolean isLocal(String host) {
-    try {
-      for (InetAddress address : InetAddress.getAllByName(host)) {
-        if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
-          return true;
-        }
-      }
-      return false;
-    } catch (IOException e) {
-      return false; // the name of a node that has not started yet
     }
   }
 

@@ -58,17 +58,19 @@ class ClusterLayoutTest {
     AtomicInteger seconds = new AtomicInteger();
     assertThat(
             ClusterLayout.awaitLocal(
-                nodes, host -> host.equals("own") && seconds.get() >= 3, seconds::incrementAndGet))
+                nodes,
+                all -> seconds.get() >= 3 ? List.of(own) : List.of(),
+                seconds::incrementAndGet))
         .containsExactly(own);
     assertThat(seconds).hasValue(3);
-    assertThat(ClusterLayout.awaitLocal(nodes, host -> false, () -> {})).isEmpty();
+    assertThat(ClusterLayout.awaitLocal(nodes, all -> List.of(), () -> {})).isEmpty();
   }
 
   @Test
   void aNodeDoesNotWaitForAnIpAddress() {
     List<NodeAddress> nodes =
         List.of(new NodeAddress("192.0.2.7", 1), new NodeAddress("fd00::7", 1));
-    assertThat(ClusterLayout.awaitLocal(nodes, host -> false, () -> fail("it waits"))).isEmpty();
+    assertThat(ClusterLayout.awaitLocal(nodes, all -> List.of(), () -> fail("it waits"))).isEmpty();
   }
 
   @Test

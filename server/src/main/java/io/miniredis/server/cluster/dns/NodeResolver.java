@@ -1,0 +1,455 @@
+package io.miniredis.server.cluster.dns;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.config.AtomicFileWriter;
+import io.miniredis.server.config.type.FileErrors;
+import io.miniredis.server.config.type.IpNetwork;
+import io.miniredis.server.engine.clock.Scheduler;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Turns the names of nodes into IP addresses, without putting DNS on the data path. Nothing else
+ * looks up the name of a node. Thread-safe; only the methods for the start block.
+ *
+ * <p>{@link #address} answers from memory, and begins a lookup in the background if one is due. An
+ * address is only a candidate: it becomes the <em>last good address</em> of a node when that node
+ * has identified itself there, and is then saved for the next start. A failed connection moves on
+ * to the next candidate. These are the addresses of the last DNS answer, the last good one, and,
+ * while lookups fail, the one from which the node has last connected.
+ *
+ * <p>DNS has the last word: a changed answer is tried at once, and it replaces a saved address that
+ * has not worked since the start. An address that DNS does not confirm may belong to a node of the
+ * same name in another deployment, so the node there must also have the same Raft group as before.
+ */
+public final class NodeResolver {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeResolver.class);
+  private static final long REFRESH_NANOS = SECONDS.toNanos(5);
+  private static final long RETRY_NANOS = MILLISECONDS.toNanos(250);
+  private static final long OVERDUE_MILLIS = 1000;
+  private static final long FIRST_START_MILLIS = 30_000;
+  private static final long WARNING_NANOS = MINUTES.toNanos(1);
+  private static final long UNUSED_NANOS = MINUTES.toNanos(60);
+
+  /** In the place of the group, it marks the line of the node that has written the file. */
+  private static final String SELF = "myself";
+
+  /** The system's resolver. It may block for any time. */
+  interface Lookup {
+    InetAddress[] addresses(String host) throws IOException;
+  }
+
+  private final class Name {
+    final String host;
+    long usedNanos = now();
+    @Nullable InetAddress current;
+
+    // what connections have shown
+    @Nullable InetAddress good;
+    String group = "";
+    boolean isOnlySaved;
+    @Nullable InetAddress source;
+    boolean isUnreachable;
+
+    // what lookups have shown
+    List<InetAddress> answer = List.of();
+    CompletableFuture<Boolean> lookup = CompletableFuture.completedFuture(true);
+    long lookupNanos = now() - REFRESH_NANOS;
+    boolean isFailing;
+    boolean isReported;
+    long warningNanos = now() - WARNING_NANOS;
+
+    Name(String host) {
+      this.host = host;
+    }
+
+    boolean isConfirmed(InetAddress address) {
+      return !isFailing && answer.contains(address);
+    }
+
+    List<InetAddress> candidates() {
+      return Stream.concat(Stream.of(good, isFailing ? source : null), answer.stream())
+          .filter(Objects::nonNull)
+          .distinct()
+          .toList();
+    }
+  }
+
+  private final Scheduler scheduler;
+  private final Executor background;
+  private final Lookup dns;
+  private final Runnable onAnswer;
+  private final Map<String, Name> names = new TreeMap<>(); // by endpoint
+  private @Nullable Path file;
+  private CompletableFuture<?> saving = CompletableFuture.completedFuture(true);
+  private boolean isUnsaved;
+  private long failedSaveNanos;
+
+  /**
+   * @param onAnswer runs after a lookup has ended, in any thread; it must not block
+   */
+  public NodeResolver(Scheduler scheduler, Runnable onAnswer) {
+    this(scheduler, InetAddress::getAllByName, onAnswer);
+  }
+
+  NodeResolver(Scheduler scheduler, Lookup dns, Runnable onAnswer) {
+    this.scheduler = scheduler;
+    this.background = scheduler.background("mini-redis-dns");
+    this.dns = dns;
+    this.onAnswer = onAnswer;
+    failedSaveNanos = now() - WARNING_NANOS;
+  }
+
+  /** The file with the last good addresses, for the setting {@code dir}. */
+  public static Path fileIn(Path dir) {
+    return dir.toAbsolutePath().resolve("raft").resolve("addresses");
+  }
+
+  private long now() {
+    return scheduler.ticker().nanos();
+  }
+
+  // ---- connections
+
+  /** The address to connect to; null if none is known. Calls keep the name up to date. */
+  public synchronized @Nullable InetAddress address(NodeAddress node) {
+    InetAddress own = savedOwnAddress(node);
+    if (own != null) {
+      return own.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : own;
+    }
+    Name name = use(node);
+    saveIfDue();
+    return name == null ? IpNetwork.address(node.host()) : name.current;
+  }
+
+  /** Whether the last lookup of a node has failed, or is overdue. */
+  public synchronized boolean isFailing(NodeAddress node) {
+    Name name = names.get(node.endpoint());
+    return name != null && name.isFailing;
+  }
+
+  /** The number of names in use whose lookups fail. */
+  public synchronized long failingNames() {
+    return names.values().stream()
+        .filter(name -> name.isFailing && now() - name.usedNanos < REFRESH_NANOS)
+        .count();
+  }
+
+  /**
+   * Whether the peer at an address, which has the name of a node, can be that node.
+   *
+   * @param group the id of the peer's Raft group; empty if it has none yet
+   */
+  public synchronized boolean mayBe(NodeAddress node, InetAddress address, String group) {
+    Name name = names.get(node.endpoint());
+    return name == null
+        || name.isConfirmed(address)
+        || name.group.isEmpty()
+        || name.group.equals(SELF)
+        || name.group.equals(group);
+  }
+
+  /** Whether a name may be just another one for the peer at an address, as that of a seed is. */
+  public synchronized boolean mayBeAlias(NodeAddress node, InetAddress address) {
+    Name name = names.get(node.endpoint());
+    return name == null || (name.good == null && name.isConfirmed(address));
+  }
+
+  /** Notes that a node has identified itself at an address, and has authenticated. */
+  public synchronized void reached(NodeAddress node, InetAddress address, String group) {
+    Name name = names.get(node.endpoint());
+    if (name != null && !name.group.equals(SELF)) {
+      name.isUnreachable = false;
+      setGood(node, name, address, group);
+    }
+  }
+
+  /** Notes that a connection to an address has not led to the node. */
+  public synchronized void missed(NodeAddress node, InetAddress address) {
+    Name name = names.get(node.endpoint());
+    if (name != null && address.equals(name.current)) {
+      name.isUnreachable = true;
+      List<InetAddress> all = name.candidates();
+      name.current = all.isEmpty() ? null : all.get((all.indexOf(address) + 1) % all.size());
+    }
+  }
+
+  /** Notes the source address of an authenticated connection from the node with this endpoint. */
+  public synchronized void heardFrom(String endpoint, InetAddress source) {
+    Name name = names.get(endpoint);
+    if (name != null) {
+      name.source = source;
+      if (name.isFailing && name.current == null) {
+        name.current = source;
+      }
+    }
+  }
+
+  private void setGood(NodeAddress node, Name name, InetAddress address, String group) {
+    isUnsaved |= node.hasName() && !(address.equals(name.good) && group.equals(name.group));
+    name.good = address;
+    name.group = group;
+    name.isOnlySaved = false;
+    saveIfDue();
+  }
+
+  // ---- lookups
+
+  /** Returns the state of a node's name, and refreshes it; null if the node has an IP address. */
+  private @Nullable Name use(NodeAddress node) {
+    Name name = names.get(node.endpoint());
+    if (name == null) {
+      if (IpNetwork.address(node.host()) != null) {
+        return null;
+      }
+      name = new Name(node.host());
+      names.put(node.endpoint(), name);
+    }
+    name.usedNanos = now();
+    refresh(name);
+    return name;
+  }
+
+  /** A name has one lookup at a time, so a silent name server holds one thread for each. */
+  private void refresh(Name name) {
+    long age = now() - name.lookupNanos;
+    if (!name.lookup.isDone()) {
+      if (age >= MILLISECONDS.toNanos(OVERDUE_MILLIS)) {
+        lookupFailed(name, "the name server does not answer");
+      }
+    } else if (age >= (name.isUnreachable || name.current == null ? RETRY_NANOS : REFRESH_NANOS)) {
+      name.lookupNanos = now();
+      name.lookup = CompletableFuture.supplyAsync(() -> lookUp(name), background);
+    }
+  }
+
+  private boolean lookUp(Name name) {
+    try {
+      answered(name, List.of(dns.addresses(name.host)));
+    } catch (IOException e) {
+      lookupFailed(name, String.valueOf(e.getMessage()).replace(name.host + ": ", ""));
+    }
+    onAnswer.run();
+    return true;
+  }
+
+  private synchronized void answered(Name name, List<InetAddress> answer) {
+    if (name.isReported) {
+      LOG.info("The DNS lookup of {} works again", name.host);
+    }
+    name.isReported = false;
+    name.isFailing = false;
+    InetAddress good = name.good;
+    boolean hasMoved = good == null || !answer.contains(good);
+    if (hasMoved && name.isOnlySaved) {
+      name.good = null;
+    }
+    if (!Set.copyOf(answer).equals(Set.copyOf(name.answer))) {
+      name.answer = answer;
+      name.current = hasMoved ? answer.get(0) : good;
+      if (hasMoved && good != null && !name.group.equals(SELF)) {
+        LOG.info(
+            "The address of {} has changed from {} to {}",
+            name.host,
+            good.getHostAddress(),
+            answer.get(0).getHostAddress());
+      }
+    }
+  }
+
+  private synchronized void lookupFailed(Name name, String reason) {
+    name.isFailing = true;
+    if (now() - name.warningNanos >= WARNING_NANOS) {
+      name.warningNanos = now();
+      name.isReported = true;
+      InetAddress known = name.good == null ? name.current : name.good;
+      LOG.warn(
+          "The DNS lookup of {} has failed: {}. {}",
+          name.host,
+          reason,
+          known == null
+              ? "This node knows no address for it, and keeps trying"
+              : "This node goes on with its last known address, " + known.getHostAddress());
+    }
+  }
+
+  // ---- the start of a node
+
+  /** Begins to look up nodes, and waits up to a second for the answers. */
+  public void awaitLookups(List<NodeAddress> nodes) {
+    await(lookups(nodes), OVERDUE_MILLIS);
+  }
+
+  private synchronized CompletableFuture<?> lookups(List<NodeAddress> nodes) {
+    return CompletableFuture.allOf(
+        nodes.stream()
+            .map(this::use)
+            .filter(Objects::nonNull)
+            .map(name -> name.lookup)
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  /**
+   * The nodes on this machine, as far as lookups have ended. If there is none, it is the node that
+   * has saved the addresses, provided that its name cannot be looked up.
+   */
+  public synchronized List<NodeAddress> localNodes(List<NodeAddress> nodes) {
+    List<NodeAddress> local = nodes.stream().filter(node -> localAddress(node) != null).toList();
+    return local.isEmpty()
+        ? nodes.stream().filter(node -> isFailing(node) && savedOwnAddress(node) != null).toList()
+        : local;
+  }
+
+  /**
+   * The address of this node if the machine has it, or null. It waits for the lookup, but only for
+   * a second if the address is known from the last start.
+   */
+  public @Nullable InetAddress ownAddress(NodeAddress self) {
+    InetAddress saved = savedOwnAddress(self);
+    await(lookups(List.of(self)), saved == null ? FIRST_START_MILLIS : OVERDUE_MILLIS);
+    InetAddress found = localAddress(self);
+    return found == null && saved != null && isFailing(self) && isLocal(saved) ? saved : found;
+  }
+
+  /** Notes the address on which this node listens, which may be the wildcard. */
+  public synchronized void listensOn(NodeAddress self, InetAddress address) {
+    if (self.hasName()) {
+      setGood(
+          self, names.computeIfAbsent(self.endpoint(), e -> new Name(self.host())), address, SELF);
+    }
+  }
+
+  private synchronized @Nullable InetAddress savedOwnAddress(NodeAddress node) {
+    Name name = names.get(node.endpoint());
+    return name != null && name.group.equals(SELF) ? name.good : null;
+  }
+
+  private synchronized @Nullable InetAddress localAddress(NodeAddress node) {
+    Name name = use(node);
+    return (name == null ? Stream.ofNullable(IpNetwork.address(node.host())) : name.answer.stream())
+        .filter(NodeResolver::isLocal)
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static boolean isLocal(InetAddress address) {
+    try {
+      return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+    } catch (SocketException e) {
+      return false;
+    }
+  }
+
+  private static void await(CompletableFuture<?> work, long millis) {
+    try {
+      work.get(millis, MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.debug("Going on without the result of the resolver", e);
+    }
+  }
+
+  // ---- the file: one line for each node, with its endpoint, its address and its group
+
+  /** Reads the saved addresses, before any other call. A file that cannot be read stops nothing. */
+  public synchronized void load(Path saved) {
+    List<String> lines = List.of();
+    try {
+      if (Files.exists(saved)) {
+        lines = Files.readAllLines(saved, UTF_8);
+      }
+    } catch (IOException e) {
+      LOG.warn("Ignoring the last known addresses in {}: {}", saved, FileErrors.describe(e));
+    }
+    for (String line : lines) {
+      String[] words = line.split(" ", -1);
+      InetAddress address = words.length == 3 ? IpNetwork.address(words[1]) : null;
+      if (address == null || words[0].lastIndexOf(':') < 1) {
+        LOG.warn("Ignoring a damaged line of {}: {}", saved, line);
+        continue;
+      }
+      Name name = new Name(words[0].substring(0, words[0].lastIndexOf(':')));
+      name.good = address;
+      name.current = address;
+      name.group = words[2];
+      name.isOnlySaved = true;
+      names.put(words[0], name);
+    }
+  }
+
+  /** Saves the addresses from now on. The caller has locked the directory of the file. */
+  public synchronized void saveTo(Path target) {
+    file = target;
+    saveIfDue();
+  }
+
+  /** Stops saving, and waits a moment for a write that has begun. */
+  public void stopSaving() {
+    CompletableFuture<?> last;
+    synchronized (this) {
+      file = null;
+      last = saving;
+    }
+    await(last, 5 * OVERDUE_MILLIS);
+  }
+
+  private void saveIfDue() {
+    Path target = file;
+    if (target == null
+        || !isUnsaved
+        || !saving.isDone()
+        || now() - failedSaveNanos < WARNING_NANOS) {
+      return;
+    }
+    isUnsaved = false;
+    names.values().removeIf(n -> !n.group.equals(SELF) && now() - n.usedNanos > UNUSED_NANOS);
+    String text = names.entrySet().stream().map(NodeResolver::line).collect(Collectors.joining());
+    saving = CompletableFuture.runAsync(() -> write(target, text), background);
+  }
+
+  private static String line(Map.Entry<String, Name> entry) {
+    InetAddress good = entry.getValue().good;
+    return good == null
+        ? ""
+        : entry.getKey() + " " + good.getHostAddress() + " " + entry.getValue().group + "\n";
+  }
+
+  private void write(Path target, String text) {
+    try {
+      AtomicFileWriter.replace(target, text.getBytes(UTF_8));
+    } catch (IOException e) {
+      LOG.warn(
+          "Cannot save the addresses of the other nodes in {}, so a restart may need DNS: {}",
+          target,
+          FileErrors.describe(e));
+      synchronized (this) {
+        isUnsaved = true;
+        failedSaveNanos = now();
+      }
+    }
+  }
+}

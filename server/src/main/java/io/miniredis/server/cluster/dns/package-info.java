@@ -1,0 +1,5 @@
+/** Resolves the host names of nodes in the background, and keeps their last good addresses. */
+@NullMarked
+package io.miniredis.server.cluster.dns;
+
+import org.jspecify.annotations.NullMarked;
