@@ -253,9 +253,11 @@ class BackupRestoreTest {
     added.memberOf(next).start().assertIsFilled();
     Await.patiently(
         "the old group ends", () -> !old.running.isRunning() || !other.running.isRunning());
+    Server ended = old.running.isRunning() ? other : old;
     old.stop();
     other.stop();
     assertThat(TestLogs.takeErrors()).isNotEmpty().allMatch(line -> line.contains("has replaced"));
+    assertThatThrownBy(ended::start).hasMessageContaining("has replaced the group of this member");
     for (Server member : List.of(kept, added)) {
       assertThat(member.send("EXISTS later")).isEqualTo(":0");
       assertThat(member.send("ACL USERS")).isEqualTo("[app default]");

@@ -119,6 +119,7 @@ final class InfoMetrics {
       counter cluster_digest_checks_total cluster_digest_checks Consistency checks, including incomplete ones.
       counter cluster_digest_mismatches_total cluster_digest_mismatches Consistency checks that found a difference.
       gauge cluster_digest_mismatch cluster_digest_mismatch 1 from a difference between members until a check finds all of them equal.
+      gauge cluster_digest_disputed cluster_digest_disputed 1 while the members differ, and only CLUSTER REPAIR may choose a copy.
       counter cluster_digest_repairs_total cluster_digest_repairs Replacements of this member's diverged data by the leader's.
       gauge cluster_digest_last_match_timestamp_seconds cluster_digest_last_match_time When a check last found all members equal; 0 if none has since the start.
       counter cluster_reloads_total cluster_reloads Reloads of the data after this node lost leadership.

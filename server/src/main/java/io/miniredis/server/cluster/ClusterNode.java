@@ -249,7 +249,16 @@ public final class ClusterNode {
     endpoints = new ClientEndpoints(self, heartbeats, config);
     bootstrap =
         new GroupBootstrap(
-            layout, member, state, gossip, rpc, loop, keyspace, engine.users(), files.lines());
+            layout,
+            member,
+            services.log(),
+            state,
+            gossip,
+            rpc,
+            loop,
+            keyspace,
+            engine.users(),
+            files.lines());
     editor =
         new GroupStateEditor(
             layout,
@@ -331,7 +340,9 @@ public final class ClusterNode {
             loop,
             config,
             clock,
-            node -> heartbeats.hasAlarm(node, Alarm.DIVERGED));
+            node -> heartbeats.hasAlarm(node, Alarm.DIVERGED),
+            () -> view.state().isDisputed,
+            isDisputed -> editor.update(next -> next.isDisputed = isDisputed));
     definitions =
         new SharedDefinitions(view, member, longRequests, loop, keyspace, engine.extensions());
     RequestRunner runner =
@@ -464,6 +475,7 @@ public final class ClusterNode {
     engine.settingReplication().join(node.configCommands::set);
     engine.follow(node.member);
     engine.pubsub().eventGate(node.messages);
+    node.bootstrap.requireNotReplaced();
     node.metadataFile.load();
 
     node.busGuard.checkStoredUsers();
@@ -681,6 +693,11 @@ public final class ClusterNode {
   /** Compares the data of all members; fails with a {@link CommandError} unless they are equal. */
   public CompletableFuture<Void> verify() {
     return consistency.verify();
+  }
+
+  /** Makes the data of all members equal to that of the leader, which the operator has named. */
+  public CompletableFuture<Void> repair(String source) {
+    return consistency.repairFrom(source);
   }
 
   /** Completes when the changes of this node are committed if it leads, or when it is current. */

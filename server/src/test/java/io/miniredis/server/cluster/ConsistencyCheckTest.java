@@ -102,6 +102,26 @@ class ConsistencyCheckTest {
   }
 
   @Test
+  void aMajorityThatOnlyASnapshotHasDelayedStillRepairs() {
+    EmbeddedReplicationGroup group = groups.start();
+    group.execute("SET", "k", "right");
+    changeLocally(group.node(2), "k wrong");
+    ServerParts busy = EngineAccess.parts(group.node(1));
+
+    GroupSnapshot snapshot =
+        requireNonNull(GroupSnapshot.begin(busy.engine(), busy.scripting(), busy.persistence()));
+    try (snapshot) {
+      assertThat(send(group.leader(), "CLUSTER VERIFY")).contains("nothing is overwritten");
+      assertThat(field(group.leader(), "disputed")).isOne();
+    }
+
+    awaitMatch(group.nodes());
+    assertThat(send(group.node(2), "GET k")).isEqualTo("right");
+    assertThat(field(group.leader(), "disputed")).isZero();
+    assertThat(TestLogs.takeErrors()).isNotEmpty();
+  }
+
+  @Test
   void aCheckCannotWaitInATransactionOrScript() {
     TestClient client = groups.client(groups.start().leader());
 

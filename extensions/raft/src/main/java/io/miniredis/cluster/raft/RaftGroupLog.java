@@ -31,6 +31,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -64,7 +65,6 @@ public final class RaftGroupLog implements GroupLog {
   private final Path directory;
   private final Path memberFile;
   private final Path metadataFile;
-  private final Path divergedFile;
   private final Path addressFile;
   private final Path logDirectory;
   private final Path snapshotDirectory;
@@ -88,7 +88,6 @@ public final class RaftGroupLog implements GroupLog {
     this.directory = config.get(Settings.DIR).toAbsolutePath().resolve("raft");
     this.memberFile = directory.resolve("member");
     this.metadataFile = directory.resolve("metadata");
-    this.divergedFile = directory.resolve("diverged");
     this.addressFile = NodeResolver.fileIn(config.get(Settings.DIR));
     this.logDirectory = directory.resolve("log");
     this.snapshotDirectory = directory.resolve("snapshots");
@@ -393,18 +392,23 @@ public final class RaftGroupLog implements GroupLog {
   }
 
   @Override
-  public boolean isMarkedDiverged() {
-    return disk.exists(divergedFile);
+  public boolean hasMark(Mark mark) {
+    return disk.exists(fileOf(mark));
+  }
+
+  private Path fileOf(Mark mark) {
+    return directory.resolve(mark.name().toLowerCase(Locale.ROOT));
   }
 
   @Override
-  public void markDiverged(boolean isDiverged) throws IOException {
-    if (isDiverged) {
-      try (Disk.Appender mark = disk.append(divergedFile)) {
-        mark.force();
+  public void setMark(Mark mark, boolean isSet) throws IOException {
+    Path file = fileOf(mark);
+    if (isSet) {
+      try (Disk.Appender empty = disk.append(file)) {
+        empty.force();
       }
-    } else if (disk.exists(divergedFile)) {
-      disk.delete(divergedFile);
+    } else if (disk.exists(file)) {
+      disk.delete(file);
     }
     disk.forceDirectory(directory);
   }

@@ -4,6 +4,7 @@ import static io.miniredis.cluster.chaos.ClientThreads.isError;
 import static io.miniredis.testkit.Await.patiently;
 import static java.util.stream.Collectors.joining;
 
+import io.miniredis.cluster.testing.Addresses;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ final class ChaosCluster implements Closeable {
                 new QueueWorkload(),
                 new UserWorkload());
     for (int i = 0; i < size + SPARE_MACHINES; i++) {
-      NodeProcess node = new NodeProcess(directory, hasSlots);
+      NodeProcess node = new NodeProcess(directory, hasSlots, FaultyDns.named(Addresses.next()));
       machines.add(node);
       network.proxy(node.address, node.realBusPort);
     }

@@ -58,7 +58,7 @@ final class Nemesis {
       case UNEQUAL_HEAPS -> fillLargerLeader(tag, follower);
       case CLOCK_SKEW -> startWithWrongClock(tag, follower);
       case CLOCK_JUMP -> jumpClock(tag, follower);
-      case DIVERGE -> diverge(tag, follower);
+      case DIVERGE -> diverge(tag, leader, follower);
       case KILL_GROUP -> killAll(group);
       case HAND_OVER -> handOver(follower);
       case ROLLING_RESTART -> changeBuild(group);
@@ -283,16 +283,21 @@ final class Nemesis {
 
   // ---- consistency checks
 
-  private void diverge(String tag, NodeProcess follower) {
+  private void diverge(String tag, NodeProcess leader, NodeProcess follower) {
     cluster.requireNoMismatch();
     long repairs = follower.number("cluster_digest_repairs");
     String reply = follower.call("DEBUG SET-LOCAL " + tag + "foreign value");
     require(reply.equals("OK"), reply);
     patiently(
         follower.address + " is mended",
-        () ->
-            follower.number("cluster_digest_repairs") > repairs
-                && follower.call("CLUSTER VERIFY").equals("OK"));
+        () -> {
+          if (follower.number("cluster_digest_disputed") == 1) { // a member has missed the check
+            leader.call("CLUSTER FAILOVER");
+            leader.call("CLUSTER REPAIR " + leader.address.endpoint());
+          }
+          return follower.number("cluster_digest_repairs") > repairs
+              && follower.call("CLUSTER VERIFY").equals("OK");
+        });
     require(cluster.reply(0, "EXISTS " + tag + "foreign").equals("0"), "the wrong copy has won");
     cluster.explainMismatches();
   }

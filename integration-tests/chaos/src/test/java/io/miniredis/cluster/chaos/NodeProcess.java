@@ -27,7 +27,7 @@ final class NodeProcess {
       "-XX:-UsePerfData -Dio.netty.leakDetection.level=simple --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow"
           + " -Dslf4j.provider=io.miniredis.standalone.logging.LogProvider -Dslf4j.internal.verbosity=WARN";
 
-  final NodeAddress address = FaultyDns.named(Addresses.next());
+  final NodeAddress address;
   final int leaderPort = FreePorts.next();
   final int realBusPort = FreePorts.next();
 
@@ -43,6 +43,12 @@ final class NodeProcess {
   private final List<ChildProcess> runs = new CopyOnWriteArrayList<>();
 
   NodeProcess(Path parent, boolean hasSlots) {
+    this(parent, hasSlots, Addresses.next());
+  }
+
+  /** If the address has a name, {@link FaultyDns} must resolve it. */
+  NodeProcess(Path parent, boolean hasSlots, NodeAddress address) {
+    this.address = address;
     status = hasSlots ? "CLUSTER INFO" : "INFO cluster";
     directory = parent.resolve(String.valueOf(address.port()));
     hostsFile = FaultyDns.hostsFile(parent);
@@ -53,7 +59,7 @@ final class NodeProcess {
     runs.add(
         Launcher.java("-Xmx" + heapMegabytes + "m", JVM_FLAGS.split(" "), "-cp", build.classPath())
             .environment(hasFakeClock ? fakeClock() : Map.of())
-            .arguments("-Djdk.net.hosts.file=" + hostsFile)
+            .arguments(address.hasName() ? "-Djdk.net.hosts.file=" + hostsFile : List.of())
             .arguments("io.miniredis.standalone.Main", "--dir", Files.createDirectories(directory))
             .arguments("--bind", "127.0.0.1", "--port", address.port())
             .arguments("--cluster-port", realBusPort, settings)

@@ -44,8 +44,7 @@ class ConsistencyChecksPageTest {
       List<String> steps = PAGE.blocks(DECIDE);
       shell.run(steps.get(0));
       assertThat(shell.run("grep -al leaders */dump.rdb")).isEqualTo("7000/dump.rdb\n");
-      shell.run("grep -r leaders '" + shell.run(steps.get(2)).strip() + "'");
-      shell.run(steps.get(1));
+      assertThat(shell.run(steps.get(1))).isEqualTo("OK\nOK\n");
       shell.await("redis-cli -p 7000 GET drill", "right");
       shell.run("grep leaders 7000/diverged-*.rdb");
     }

@@ -9,11 +9,13 @@ import io.miniredis.server.cluster.gossip.GroupStateCopy;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.ReplicatedKeyspace;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
+import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.cluster.topology.ClusterMetadata;
 import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.cluster.topology.GroupState;
+import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.persistence.InitialData;
@@ -48,9 +50,14 @@ public final class GroupBootstrap {
   private static final Logger LOG = LoggerFactory.getLogger(GroupBootstrap.class);
   private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long RETRY_MILLIS = 200;
+  private static final long MARK_MILLIS = 3000;
+  private static final String REPLACED =
+      "a restore from a backup has replaced the group of this member, so its data is out of date."
+          + " To join the restored group, move the directory raft away, and start again";
 
   private final ClusterLayout layout;
   private final GroupMember member;
+  private final GroupLog log;
   private final GroupStateCopy copy;
   private final GossipState gossip;
   private final ClusterRpc rpc;
@@ -62,6 +69,7 @@ public final class GroupBootstrap {
   private volatile @Nullable BootstrapPlan plan;
   private volatile boolean otherShardsHaveFile;
   private long warnedNanos;
+  private boolean isReplaced;
 
   /**
    * @param users those of the configuration, before the node has learned others
@@ -70,6 +78,7 @@ public final class GroupBootstrap {
   public GroupBootstrap(
       ClusterLayout layout,
       GroupMember member,
+      GroupLog log,
       GroupStateCopy copy,
       GossipState gossip,
       ClusterRpc rpc,
@@ -79,6 +88,7 @@ public final class GroupBootstrap {
       Map<String, String> files) {
     this.layout = layout;
     this.member = member;
+    this.log = log;
     this.copy = copy;
     this.gossip = gossip;
     this.rpc = rpc;
@@ -145,12 +155,41 @@ public final class GroupBootstrap {
     ClusterMetadata known = gossip.metadata();
     String own = groupOfLog(known);
     if (!own.isEmpty() && known.merge(news).isReplaced(own)) {
-      member.failed(
-          "a restore from a backup has replaced the group of this member, so its data is out of"
-              + " date. To join the restored group, move the directory raft away, and start again");
+      exitAsReplaced();
       return false;
     }
     return news.groups().keySet().stream().noneMatch(known::isReplaced);
+  }
+
+  /** The mark comes first, since the restored group may be out of reach at the next start. */
+  private void exitAsReplaced() {
+    if (!isReplaced) {
+      isReplaced = true;
+      CompletableFuture<Void> marked = loop.run(this::markReplaced);
+      var unused = loop.when(marked::isDone, MARK_MILLIS).thenRun(() -> member.failed(REPLACED));
+    }
+  }
+
+  private void markReplaced() {
+    try {
+      log.setMark(GroupLog.Mark.REPLACED, true);
+    } catch (IOException e) {
+      LOG.error(
+          "Could not record on disk that a restore has replaced the group of this member. Do not"
+              + " start it with its directory raft again: {}",
+          FileErrors.describe(e));
+    }
+  }
+
+  /**
+   * Refuses the start of a member that has learned of a restore in an earlier run.
+   *
+   * @throws IOException with one line for the operator
+   */
+  public void requireNotReplaced() throws IOException {
+    if (log.hasMark(GroupLog.Mark.REPLACED)) {
+      throw new IOException("Cannot use the Raft log: " + REPLACED);
+    }
   }
 
   /** The id of the group whose data this node has; empty if it has none. */

@@ -2,9 +2,11 @@ package io.miniredis.server.cluster.group;
 
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
+import io.miniredis.server.cluster.control.Sequence;
 import io.miniredis.server.cluster.group.DigestReport.State;
 import io.miniredis.server.cluster.rpc.ClusterRpc;
 import io.miniredis.server.cluster.rpc.LongRequests;
+import io.miniredis.server.cluster.rpc.WireWriter;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
@@ -19,6 +21,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,6 +35,10 @@ import org.slf4j.LoggerFactory;
  * of that moment in the background ({@link MemberDigests}). The leader collects the digests, tells
  * all members the {@link Verdict}, and has diverged followers repaired, one after the other ({@link
  * DataRepair}). That is one operation of the control loop, so checks and repairs never overlap.
+ *
+ * <p>A dispute is recorded in the log before anyone hears of it, so that it binds all later
+ * leaders. If the majority was missed only because members were busy, the same leadership may still
+ * get it in the repetition, which ends the dispute.
  *
  * <p>A check that a snapshot has prevented, or that has led to a repair, is repeated with
  * exponential backoff.
@@ -56,11 +64,15 @@ public final class ConsistencyCheck {
   private final Config config;
   private final Clock clock;
   private final Predicate<NodeAddress> reportsDivergence;
+  private final BooleanSupplier isDisputed;
+  private final Consumer<Boolean> recordDispute;
+  private final Sequence operations;
   private final DataRepair repair;
   private final MemberDigests digests;
   private final Runnable work;
   private final List<CompletableFuture<Verdict>> requests = new ArrayList<>();
   private boolean isRepeatWanted;
+  private @Nullable Leadership mayEndDispute;
   private long backoffNanos = FIRST_RETRY_NANOS;
   private long earliestNanos; // of the next check without a request
 
@@ -69,6 +81,8 @@ public final class ConsistencyCheck {
 
   /**
    * @param reportsDivergence whether a member's last heartbeat had the alarm
+   * @param isDisputed see {@link Verdict}; it is part of the group's replicated state
+   * @param recordDispute changes that, within {@link GroupMember#commit}
    */
   public ConsistencyCheck(
       NodeAddress self,
@@ -80,7 +94,9 @@ public final class ConsistencyCheck {
       ControlLoop loop,
       Config config,
       Clock clock,
-      Predicate<NodeAddress> reportsDivergence) {
+      Predicate<NodeAddress> reportsDivergence,
+      BooleanSupplier isDisputed,
+      Consumer<Boolean> recordDispute) {
     this.self = self;
     this.member = member;
     this.rpc = rpc;
@@ -89,12 +105,16 @@ public final class ConsistencyCheck {
     this.config = config;
     this.clock = clock;
     this.reportsDivergence = reportsDivergence;
+    this.isDisputed = isDisputed;
+    this.recordDispute = recordDispute;
+    operations = new Sequence(loop);
     repair = new DataRepair(self, member, log, keyspace, rpc, loop);
     earliestNanos = loop.nanos();
     digests = new MemberDigests(member, keyspace, repair, rpc, loop, clock);
-    work = loop.coalescing(this::work);
+    work = loop.coalescing(() -> operations.run(this::work));
     member.reportChecksTo(digests);
-    longRequests.handleAsync(ClusterRpc.Request.VERIFY, in -> verifyAsLeader());
+    longRequests.handleAsync(
+        ClusterRpc.Request.VERIFY, in -> in.flag() ? repairAsLeader(in.text()) : verifyAsLeader());
   }
 
   /**
@@ -106,7 +126,7 @@ public final class ConsistencyCheck {
 
   /** Adds the fields of CLUSTER INFO. */
   public void addStatistics(Map<String, Long> fields) {
-    digests.addStatistics(fields);
+    digests.addStatistics(fields, isDisputed.getAsBoolean());
   }
 
   /**
@@ -114,6 +134,20 @@ public final class ConsistencyCheck {
    * CommandError} unless all members were compared, and are equal.
    */
   public CompletableFuture<Void> verify() {
+    return askLeader(out -> out.flag(false));
+  }
+
+  /**
+   * Has the leader repair all members that differ from it, whatever the majority. The result fails
+   * as that of {@link #verify} unless all are equal afterwards.
+   *
+   * @param source the endpoint or id of the leader, so that a failover cannot change the choice
+   */
+  public CompletableFuture<Void> repairFrom(String source) {
+    return askLeader(out -> out.flag(true).text(source));
+  }
+
+  private CompletableFuture<Void> askLeader(Consumer<WireWriter> arguments) {
     return member
         .whenElected()
         .thenCompose(
@@ -124,7 +158,7 @@ public final class ConsistencyCheck {
               }
               return Futures.withoutResult(
                   loop.adopt(
-                      longRequests.send(leader, ClusterRpc.Request.VERIFY, out -> {}),
+                      longRequests.send(leader, ClusterRpc.Request.VERIFY, arguments),
                       failure ->
                           incomplete("the leader " + leader.endpoint() + " does not respond")));
             });
@@ -135,6 +169,40 @@ public final class ConsistencyCheck {
     requests.add(request);
     work.run();
     return request.thenApply(ConsistencyCheck::response);
+  }
+
+  private CompletableFuture<byte[]> repairAsLeader(String source) {
+    NodeAddress chosen =
+        member.members().stream()
+            .filter(node -> node.endpoint().equals(source) || node.id().equals(source))
+            .findAny()
+            .orElseThrow(
+                () -> CommandError.of("ERR Unknown member: use an address from CLUSTER MEMBERS"));
+    Leadership own = member.serving();
+    if (own == null) {
+      throw NO_LEADER;
+    }
+    if (!chosen.equals(self)) {
+      throw CommandError.of(
+          "ERR Only the leader's data can repair the others. Run CLUSTER FAILOVER on "
+              + chosen.endpoint()
+              + " first");
+    }
+    return operations
+        .run(() -> repairAll(own, member.members().size()))
+        .thenApply(ConsistencyCheck::response);
+  }
+
+  /** Alternates checks and repairs, and yields the last verdict. */
+  private CompletableFuture<Verdict> repairAll(Leadership own, int repairsLeft) {
+    mayEndDispute = null;
+    return check(own, 1, ATTEMPTS_PER_REQUEST, /* isLeaderChosen= */ true)
+        .thenCompose(
+            attempt ->
+                attempt.toRepair.isEmpty() || repairsLeft == 0
+                    ? CompletableFuture.completedFuture(attempt.verdict)
+                    : repair(own, attempt.toRepair.get(0))
+                        .thenCompose(done -> repairAll(own, repairsLeft - 1)));
   }
 
   private static byte[] response(Verdict verdict) {
@@ -167,7 +235,7 @@ public final class ConsistencyCheck {
         || members.stream().anyMatch(reportsDivergence);
   }
 
-  private CompletableFuture<?> work() {
+  private CompletableFuture<Void> work() {
     List<CompletableFuture<Verdict>> waiting = List.copyOf(requests);
     requests.clear();
     if (waiting.isEmpty() && !isDue()) {
@@ -178,13 +246,14 @@ public final class ConsistencyCheck {
             (isSettled, failure) -> {
               waiting.forEach(request -> request.completeExceptionally(NO_LEADER));
               backOff(failure == null && isSettled);
-            });
+            })
+        .thenAccept(isSettled -> {});
   }
 
   /** Yields whether nothing is left to do. */
   private CompletableFuture<Boolean> checkAndRepair(
       Leadership own, List<CompletableFuture<Verdict>> waiting) {
-    return check(own, 1, waiting.isEmpty() ? 1 : ATTEMPTS_PER_REQUEST)
+    return check(own, 1, waiting.isEmpty() ? 1 : ATTEMPTS_PER_REQUEST, /* isLeaderChosen= */ false)
         .thenCompose(
             attempt -> {
               waiting.forEach(request -> request.complete(attempt.verdict));
@@ -209,14 +278,15 @@ public final class ConsistencyCheck {
     backoffNanos = isSettled ? FIRST_RETRY_NANOS : Math.min(2 * backoffNanos, longest);
   }
 
-  private CompletableFuture<Attempt> check(Leadership own, int number, int attempts) {
-    return attempt(own)
+  private CompletableFuture<Attempt> check(
+      Leadership own, int number, int attempts, boolean isLeaderChosen) {
+    return attempt(own, isLeaderChosen)
         .thenCompose(
             attempt -> {
               Verdict.Outcome outcome = attempt.verdict.outcome();
               if (attempt.wasBusy && number < attempts && outcome != Verdict.Outcome.DIFFERENT) {
                 return loop.delay(TimeUnit.NANOSECONDS.toMillis(FIRST_RETRY_NANOS) << (number - 1))
-                    .thenCompose(later -> check(own, number + 1, attempts));
+                    .thenCompose(later -> check(own, number + 1, attempts, isLeaderChosen));
               }
               if (outcome == Verdict.Outcome.INCOMPLETE) {
                 LOG.info("Consistency check incomplete: {}", attempt.verdict.details());
@@ -225,7 +295,7 @@ public final class ConsistencyCheck {
             });
   }
 
-  private CompletableFuture<Attempt> attempt(Leadership own) {
+  private CompletableFuture<Attempt> attempt(Leadership own, boolean isLeaderChosen) {
     AtomicReference<@Nullable LogPosition> proposed = new AtomicReference<>();
     return member
         .commit(own, () -> proposed.set(digests.propose(own)))
@@ -235,10 +305,11 @@ public final class ConsistencyCheck {
               return position == null
                   ? CompletableFuture.completedFuture(
                       new Attempt(
-                          Verdict.of(self, Map.of(), Map.of(self, State.BUSY.reason)),
+                          compare(Map.of(self, DigestReport.of(State.BUSY)), false, isLeaderChosen),
                           true,
                           List.of()))
-                  : collect(own, position).thenCompose(reports -> judge(position, reports));
+                  : collect(own, position)
+                      .thenCompose(reports -> judge(own, position, reports, isLeaderChosen));
             });
   }
 
@@ -255,9 +326,37 @@ public final class ConsistencyCheck {
   }
 
   private CompletableFuture<Attempt> judge(
-      LogPosition position, Map<NodeAddress, DigestReport> reports) {
-    Verdict verdict = compare(reports);
-    return announce(position, verdict, reports).thenApply(done -> attemptOf(verdict, reports));
+      Leadership own,
+      LogPosition position,
+      Map<NodeAddress, DigestReport> reports,
+      boolean isLeaderChosen) {
+    boolean wasDisputed = isDisputed.getAsBoolean();
+    if (member.serving() != own) { // the state of the group may be being rebuilt
+      throw NO_LEADER;
+    }
+    boolean isBinding = wasDisputed && mayEndDispute != own;
+    Verdict verdict = compare(reports, isBinding, isLeaderChosen);
+    if (verdict.isDisputed()) {
+      mayEndDispute = !isBinding && busyMembersCanDecide(reports) ? own : null;
+    }
+    boolean staysDisputed = verdict.isDisputed() || (wasDisputed && !verdict.isLeaderConfirmed());
+    return (staysDisputed == wasDisputed
+            ? Futures.done()
+            : member.commit(own, () -> recordDispute.accept(staysDisputed)))
+        .thenCompose(recorded -> announce(position, verdict, reports))
+        .thenApply(done -> attemptOf(verdict, reports));
+  }
+
+  private boolean busyMembersCanDecide(Map<NodeAddress, DigestReport> reports) {
+    DigestReport own = reports.get(self);
+    DataDigest digest = own == null ? null : own.digest();
+    long mayAgree =
+        reports.values().stream()
+            .filter(
+                each ->
+                    each.state() == State.BUSY || (digest != null && digest.equals(each.digest())))
+            .count();
+    return 2 * mayAgree > reports.size();
   }
 
   private Attempt attemptOf(Verdict verdict, Map<NodeAddress, DigestReport> reports) {
@@ -272,7 +371,8 @@ public final class ConsistencyCheck {
             .toList());
   }
 
-  private Verdict compare(Map<NodeAddress, DigestReport> reports) {
+  private Verdict compare(
+      Map<NodeAddress, DigestReport> reports, boolean wasDisputed, boolean isLeaderChosen) {
     Map<NodeAddress, DataDigest> known = new LinkedHashMap<>();
     Map<NodeAddress, String> missing = new LinkedHashMap<>();
     reports.forEach(
@@ -284,7 +384,7 @@ public final class ConsistencyCheck {
             known.put(node, digest);
           }
         });
-    return Verdict.of(self, known, missing);
+    return Verdict.of(self, known, missing, wasDisputed, isLeaderChosen);
   }
 
   /** Waits until a member is done with an entry, for as long as it works on it. */

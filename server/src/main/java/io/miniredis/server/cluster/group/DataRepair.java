@@ -152,7 +152,7 @@ final class DataRepair {
 
   /** Raises the alarm again if this member had it before its restart. */
   void recallAlarm() {
-    if (log.isMarkedDiverged()) {
+    if (log.hasMark(GroupLog.Mark.DIVERGED)) {
       raiseAlarm();
     }
   }
@@ -165,7 +165,7 @@ final class DataRepair {
 
   private void markDiverged() {
     try {
-      log.markDiverged(true);
+      log.setMark(GroupLog.Mark.DIVERGED, true);
     } catch (IOException e) {
       LOG.error(
           "Could not record on disk that this member has diverged. Do not restart it before it is"
@@ -265,7 +265,7 @@ final class DataRepair {
       return;
     }
     try {
-      log.markDiverged(false);
+      log.setMark(GroupLog.Mark.DIVERGED, false);
       repairs.increment();
       member.alarms().clear(Alarm.DIVERGED);
     } catch (IOException e) {

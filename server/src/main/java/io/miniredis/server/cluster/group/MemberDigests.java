@@ -181,10 +181,11 @@ final class MemberDigests {
     return lastCheckNanos;
   }
 
-  void addStatistics(Map<String, Long> fields) {
+  void addStatistics(Map<String, Long> fields, boolean isDisputed) {
     fields.put("cluster_digest_checks", checks.sum());
     fields.put("cluster_digest_mismatches", mismatches.sum());
-    fields.put("cluster_digest_mismatch", differs ? 1L : 0L);
+    fields.put("cluster_digest_mismatch", differs || isDisputed ? 1L : 0L);
+    fields.put("cluster_digest_disputed", isDisputed ? 1L : 0L);
     fields.put("cluster_digest_repairs", repair.repairs());
     fields.put("cluster_digest_last_match_time", TimeUnit.MILLISECONDS.toSeconds(lastMatchMillis));
   }

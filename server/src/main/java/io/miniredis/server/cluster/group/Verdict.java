@@ -11,14 +11,20 @@ import java.util.stream.Collectors;
  *
  * <p>Only the leader has run the commands; the followers have all replayed them with the same code.
  * So followers that agree with each other prove nothing against the leader, and data is overwritten
- * only if the leader and a majority agree.
+ * only if the leader and a majority agree. After a check without such a majority, a failover would
+ * only give the other side its turn. The data is then <em>disputed</em>, and the operator decides.
  *
  * @param details for the operator: who differs in what, and who was not compared and why
- * @param isLeaderConfirmed whether a majority of all members, the leader included, has its digest
+ * @param isLeaderConfirmed whether the leader's data may replace that of followers
  * @param diverged the followers whose data must be replaced; none unless the leader is confirmed
+ * @param isDisputed whether the data is disputed after this check
  */
 record Verdict(
-    Outcome outcome, String details, boolean isLeaderConfirmed, List<NodeAddress> diverged) {
+    Outcome outcome,
+    String details,
+    boolean isLeaderConfirmed,
+    List<NodeAddress> diverged,
+    boolean isDisputed) {
   enum Outcome {
     /** All members have the same digest. */
     EQUAL,
@@ -30,23 +36,33 @@ record Verdict(
   /**
    * @param digests those of the leader and of the members that have one
    * @param missing the reason for each other member
+   * @param wasDisputed whether the data was disputed before this check
+   * @param isLeaderChosen whether the operator has chosen the leader's data. Followers are then
+   *     taken out one at a time, so that the group can still fail over
    */
   static Verdict of(
-      NodeAddress leader, Map<NodeAddress, DataDigest> digests, Map<NodeAddress, String> missing) {
+      NodeAddress leader,
+      Map<NodeAddress, DataDigest> digests,
+      Map<NodeAddress, String> missing,
+      boolean wasDisputed,
+      boolean isLeaderChosen) {
     String absent =
         missing.entrySet().stream()
             .map(each -> each.getKey().endpoint() + " " + each.getValue())
             .collect(Collectors.joining("; "));
     DataDigest own = digests.get(leader);
     if (own == null) {
-      return new Verdict(Outcome.INCOMPLETE, absent, false, List.of());
+      return new Verdict(Outcome.INCOMPLETE, absent, false, List.of(), wasDisputed);
     }
     List<NodeAddress> different =
         digests.keySet().stream().filter(node -> !own.equals(digests.get(node))).toList();
-    boolean confirmed = 2 * (digests.size() - different.size()) > digests.size() + missing.size();
+    boolean hasMajority = 2 * (digests.size() - different.size()) > digests.size() + missing.size();
+    if (different.isEmpty() && missing.isEmpty()) {
+      return new Verdict(Outcome.EQUAL, "", true, List.of(), false);
+    }
+    boolean confirmed = isLeaderChosen || (hasMajority && !wasDisputed);
     if (different.isEmpty()) {
-      Outcome outcome = missing.isEmpty() ? Outcome.EQUAL : Outcome.INCOMPLETE;
-      return new Verdict(outcome, absent, confirmed, List.of());
+      return new Verdict(Outcome.INCOMPLETE, absent, confirmed, List.of(), wasDisputed);
     }
     StringBuilder details = new StringBuilder("the leader " + leader.endpoint() + " has " + own);
     digests.forEach(
@@ -60,13 +76,24 @@ record Verdict(
           }
         });
     details.append(absent.isEmpty() ? "" : "; " + absent);
-    details.append(
-        confirmed
-            ? ". A majority agrees with the leader, so the others are repaired from its data"
-            : ". No majority agrees with the leader, so nothing is overwritten. Run SAVE on each"
-                + " member before any restart or failover, and see"
-                + " docs/guides/cluster-consistency-checks.md");
+    List<NodeAddress> diverged = List.of();
+    if (isLeaderChosen) {
+      diverged = different.subList(0, 1);
+      details.append(". CLUSTER REPAIR has chosen the leader's data");
+    } else if (confirmed) {
+      diverged = different;
+      details.append(
+          ". A majority agrees with the leader, so the others are repaired from its data");
+    } else {
+      details.append(
+          hasMajority
+              ? ". An earlier check had no majority"
+              : ". No majority agrees with the leader");
+      details.append(
+          ", so nothing is overwritten until CLUSTER REPAIR chooses a copy. Run SAVE on each member"
+              + " before any restart or failover, and see docs/guides/cluster-consistency-checks.md");
+    }
     return new Verdict(
-        Outcome.DIFFERENT, details.toString(), confirmed, confirmed ? different : List.of());
+        Outcome.DIFFERENT, details.toString(), confirmed, diverged, wasDisputed || !hasMajority);
   }
 }

@@ -1,18 +1,18 @@
 package io.miniredis.server.cluster.local;
 
-import io.miniredis.server.config.type.IpNetwork;
-import java.util.Objects;
 import io.miniredis.server.cluster.dns.NodeResolver;
 import io.miniredis.server.cluster.spi.ClusterBus;
 import io.miniredis.server.cluster.spi.ClusterProvider;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
+import io.miniredis.server.config.type.IpNetwork;
 import io.miniredis.server.engine.clock.Scheduler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

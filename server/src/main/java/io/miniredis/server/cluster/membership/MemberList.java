@@ -34,6 +34,7 @@ public final class MemberList {
   private static final long TIMEOUT_MILLIS = 1000;
 
   private static final String OK = "ok";
+  private static final String DISPUTED = "disputed";
   private static final String CATCHING_UP = "catching-up";
   private static final String NO_LEADER = "no-leader";
   private static final String DOWN = "down";
@@ -64,12 +65,12 @@ public final class MemberList {
       @Nullable Long silentMillis) {
     /** Whether the member can be relied on for a majority. */
     boolean isUsable() {
-      return state.equals(OK) || state.equals(CATCHING_UP);
+      return isCurrent() || state.equals(CATCHING_UP);
     }
 
     /** Whether the member could take over as the leader now. */
     boolean isCurrent() {
-      return state.equals(OK);
+      return state.equals(OK) || state.equals(DISPUTED);
     }
 
     /** Whether the member is in one of the states that all followers pass after an election. */
@@ -249,8 +250,10 @@ public final class MemberList {
       state = NOT_ADDED;
     } else if (!hasLeader) {
       state = NO_LEADER;
+    } else if (!isCaughtUp.getAsBoolean()) {
+      state = CATCHING_UP;
     } else {
-      state = isCaughtUp.getAsBoolean() ? OK : CATCHING_UP;
+      state = view.state().isDisputed ? DISPUTED : OK;
     }
     out.flag(hasLeader).flag(member.serving() != null);
     out.text(state).number(member.offset()).text(own.release());

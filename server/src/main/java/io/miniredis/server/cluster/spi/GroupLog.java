@@ -81,16 +81,23 @@ public interface GroupLog extends AutoCloseable {
     return false;
   }
 
-  /** Whether {@link #markDiverged} has left its mark. It may precede {@link #start}. */
-  default boolean isMarkedDiverged() {
+  /** A fact about the data of this member that must outlast its restart. */
+  enum Mark {
+    /** Its snapshot cannot be trusted. */
+    DIVERGED,
+    /** A restore from a backup has replaced its group. */
+    REPLACED
+  }
+
+  /** Whether {@link #setMark} has left a mark. It may precede {@link #start}. */
+  default boolean hasMark(Mark mark) {
     return false;
   }
 
   /**
-   * Records that the snapshot of this member cannot be trusted, or that it can again, and waits for
-   * the disk. A member without files of its own needs no mark.
+   * Sets or removes a mark, and waits for the disk. A member without files of its own needs none.
    */
-  default void markDiverged(boolean isDiverged) throws IOException {}
+  default void setMark(Mark mark, boolean isSet) throws IOException {}
 
   /**
    * Looks for an operation of the disk that is overdue, and keeps an idle disk under test. Time in

@@ -51,6 +51,12 @@ public final class GroupState {
   /** The fingerprints of the data files that the first members had. */
   public List<String> initialData = List.of();
 
+  /**
+   * Whether a consistency check has found a difference without a majority for the leader, and none
+   * has found all members equal since. Only the operator repairs members meanwhile.
+   */
+  public boolean isDisputed;
+
   public GroupState(GroupForm form, GroupInfo group) {
     this.form = form;
     this.group = group;
@@ -112,7 +118,7 @@ public final class GroupState {
     out.map(memoryLimits, (member, limit) -> limit.write(out.text(member)));
     out.value(users::write).value(settings::write).texts(files);
     out.map(savedFiles, (member, lines) -> out.text(member).texts(lines));
-    out.list(initialData, out::text).flag(handoff != null);
+    out.list(initialData, out::text).flag(isDisputed).flag(handoff != null);
     return handoff == null
         ? out
         : out.text(handoff.attempt).text(handoff.target).value(handoff.slots::write);
@@ -133,6 +139,7 @@ public final class GroupState {
     state.files = in.texts();
     state.savedFiles = in.map(in::address, in::texts);
     state.initialData = in.list(in::text);
+    state.isDisputed = in.flag();
     state.handoff = in.flag() ? new Handoff(in.text(), in.text(), SlotSet.read(in)) : null;
     return state;
   }

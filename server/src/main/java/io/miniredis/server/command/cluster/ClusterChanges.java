@@ -192,6 +192,18 @@ final class ClusterChanges {
     change(call, node, node::verify);
   }
 
+  static final CommandSpec CLUSTER_REPAIR =
+      ClusterCommands.change("CLUSTER REPAIR", 3, "member")
+          .docs(
+              "1.0.0",
+              "O(N) for N bytes of data, for each member that differs",
+              "Replaces the data of the members that differ by that of the named member.");
+
+  /** Replies OK only if a check after the repairs has found all members equal. */
+  static void repair(Call call, ClusterNode node) {
+    change(call, node, node::repair, call.arg(2).toString());
+  }
+
   private static <T> void change(
       Call call, ClusterNode node, Function<T, CompletableFuture<Void>> operation, T argument) {
     change(call, node, () -> operation.apply(argument));

@@ -124,6 +124,8 @@ public final class ClusterCommands {
                 ClusterRefusals.CLUSTER_SYNCSLOTS,
                 inCluster(ClusterRefusals::syncslots, server.cluster())),
             command(
+                ClusterChanges.CLUSTER_REPAIR, onMember(ClusterChanges::repair, server.cluster())),
+            command(
                 ClusterChanges.CLUSTER_VERIFY, onMember(ClusterChanges::verify, server.cluster()))),
         command(ClusterChanges.TRIMSLOTS, onNode(ClusterChanges::trimSlots, server.cluster())),
         command(ClusterClientMode.ASKING, inCluster(ClusterClientMode::asking, server.cluster())),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.persistence.digest.DataDigest;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,28 @@ class VerdictTest {
         .isEqualTo(diverged);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "aab, false, false, false, 2",
+    "abb, false, false, true, ''",
+    "ab-, false, false, true, ''",
+    "aab, true, false, true, ''",
+    "aa-, true, false, true, ''",
+    "-aa, true, false, true, ''",
+    "aaa, true, false, false, ''",
+    "abb, false, true, true, 1",
+    "aab, true, true, true, 2"
+  })
+  void aDisputeLastsUntilAllAreEqualAndOnlyTheOperatorOverwritesMeanwhile(
+      String members, boolean wasDisputed, boolean isChosen, boolean isDisputed, String diverged) {
+    Verdict verdict = verdict(members, wasDisputed, isChosen);
+
+    assertThat(verdict.isDisputed()).isEqualTo(isDisputed);
+    assertThat(verdict.isLeaderConfirmed()).isEqualTo(isChosen || !isDisputed);
+    assertThat(verdict.diverged())
+        .isEqualTo(diverged.isEmpty() ? List.of() : List.of(node(Integer.parseInt(diverged))));
+  }
+
   @Test
   void theDetailsSayWhoDiffersInWhatAndWhatFollows() {
     assertThat(verdict("ab-").details())
@@ -58,6 +81,10 @@ class VerdictTest {
   }
 
   private static Verdict verdict(String members) {
+    return verdict(members, false, false);
+  }
+
+  private static Verdict verdict(String members, boolean wasDisputed, boolean isChosen) {
     Map<NodeAddress, DataDigest> digests = new LinkedHashMap<>();
     Map<NodeAddress, String> missing = new LinkedHashMap<>();
     for (int i = 0; i < members.length(); i++) {
@@ -68,7 +95,7 @@ class VerdictTest {
         digests.put(node(i), new DataDigest(Map.of("string", 1L, "hash", letter)));
       }
     }
-    return Verdict.of(node(0), digests, missing);
+    return Verdict.of(node(0), digests, missing, wasDisputed, isChosen);
   }
 
   private static NodeAddress node(int index) {

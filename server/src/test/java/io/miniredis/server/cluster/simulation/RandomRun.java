@@ -6,6 +6,7 @@ import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.group.Alarms;
 import io.miniredis.server.cluster.group.EntryKinds;
 import io.miniredis.server.cluster.simulation.Simulation.Shape;
+import io.miniredis.server.cluster.spi.GroupLog;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -203,7 +204,7 @@ final class RandomRun {
   private void checkAlarms(SimulatedNode node) {
     Alarms alarms = node.server().cluster().alarms();
     simulation.require(
-        alarms.isActive(Alarm.DIVERGED) || !node.server().log().isMarkedDiverged(),
+        alarms.isActive(Alarm.DIVERGED) || !node.server().log().hasMark(GroupLog.Mark.DIVERGED),
         () -> node + " has forgotten that its data has diverged");
     if (!alarms.isEmpty() && !(node.leads() && alarms.allowLeading())) {
       simulation.require(

@@ -12,9 +12,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -50,7 +52,7 @@ final class SimulatedLog implements GroupLog {
     private long term;
     private Entry last;
     private byte @Nullable [] metadata;
-    private boolean isDiverged;
+    private final Set<Mark> marks = EnumSet.noneOf(Mark.class);
     @Nullable Snapshot snapshot;
 
     Storage(SimulatedGroup group, NodeAddress self) {
@@ -64,7 +66,7 @@ final class SimulatedLog implements GroupLog {
     void wipe(List<NodeAddress> members) {
       initialMembers = members;
       metadata = null;
-      isDiverged = false;
+      marks.clear();
       snapshot = null;
     }
   }
@@ -568,13 +570,17 @@ final class SimulatedLog implements GroupLog {
   }
 
   @Override
-  public boolean isMarkedDiverged() {
-    return storage.isDiverged;
+  public boolean hasMark(Mark mark) {
+    return storage.marks.contains(mark);
   }
 
   @Override
-  public void markDiverged(boolean isDiverged) {
-    storage.isDiverged = isDiverged;
+  public void setMark(Mark mark, boolean isSet) {
+    if (isSet) {
+      storage.marks.add(mark);
+    } else {
+      storage.marks.remove(mark);
+    }
     simulation.criticalMoment(self, 1);
   }
 
