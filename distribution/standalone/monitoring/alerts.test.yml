@@ -111,6 +111,7 @@ tests:
     input_series:
       - { series: 'miniredis_cluster_alarm{job="mini-redis", instance="bad", alarm="disk-stalled"}', values: 1x5 }
       - { series: 'miniredis_cluster_alarm{job="mini-redis", instance="good", alarm="disk-stalled"}', values: 0x5 }
+      - { series: 'miniredis_cluster_alarm{job="mini-redis", instance="good", alarm="disk-full"}', values: 1x5 }
     alert_rule_test:
       - { eval_time: 0m, alertname: MiniRedisMemberAlarm }
       - eval_time: 5m
@@ -277,6 +278,20 @@ tests:
             exp_annotations:
               summary: The Raft log of bad is far larger than the size at which a snapshot is due.
               runbook: docs/reference/alerts.md#miniredislognotcompacted
+  - name: MiniRedisDiskFull
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_cluster_alarm{job="mini-redis", instance="bad", alarm="disk-full"}', values: 1x5 }
+      - { series: 'miniredis_cluster_alarm{job="mini-redis", instance="good", alarm="disk-full"}', values: 0x5 }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: MiniRedisDiskFull }
+      - eval_time: 5m
+        alertname: MiniRedisDiskFull
+        exp_alerts:
+          - exp_labels: { severity: critical, job: mini-redis, instance: bad, alarm: disk-full }
+            exp_annotations:
+              summary: The disk of bad has no room for more data.
+              runbook: docs/reference/alerts.md#miniredisdiskfull
   - name: MiniRedisDiskSpaceLow
     interval: 1m
     input_series:

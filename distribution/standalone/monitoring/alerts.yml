@@ -57,7 +57,7 @@ groups:
           summary: "The member {{ $labels.member }} is down, behind, or has an alarm."
           runbook: docs/reference/alerts.md#miniredismemberunhealthy
       - alert: MiniRedisMemberAlarm
-        expr: miniredis_cluster_alarm == 1
+        expr: miniredis_cluster_alarm{alarm!="disk-full"} == 1
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -138,6 +138,13 @@ groups:
         annotations:
           summary: "The Raft log of {{ $labels.instance }} is far larger than the size at which a snapshot is due."
           runbook: docs/reference/alerts.md#miniredislognotcompacted
+      - alert: MiniRedisDiskFull
+        expr: miniredis_cluster_alarm{alarm="disk-full"} == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has no room for more data."
+          runbook: docs/reference/alerts.md#miniredisdiskfull
       - alert: MiniRedisDiskSpaceLow
         expr: miniredis_cluster_disk_free_bytes < 2 * miniredis_cluster_snapshot_threshold_bytes + 256 * 1024 * 1024
         for: 5m

@@ -44,6 +44,7 @@ class MemberFilesTest {
     try (Stream<Path> all = Files.walk(directory)) {
       return all.filter(Files::isRegularFile)
           .filter(file -> !file.toString().endsWith(".lock") && !file.endsWith("probe"))
+          .filter(file -> !file.endsWith("reserve"))
           .map(directory::relativize)
           .sorted()
           .toList();

@@ -136,7 +136,12 @@ final class ConsoleDiagnosis {
         info.appendingFailed()
             ? "The append-only file cannot be written"
             : "The last snapshot could not be written";
-    if (engine.writeRefusal().isDiskFailing()) {
+    if (engine.memory().disk().isFull()) {
+      critical(
+          "disk",
+          "The disks of the group are full",
+          "Writes that add data get OOM errors. Delete keys or jobs, or free or add disk space.");
+    } else if (engine.writeRefusal().isDiskFailing()) {
       critical("disk", title, "Writes get MISCONF errors. " + advice);
     } else if (info.appendingFailed() || info.lastSaveFailed()) {
       boolean hasLog = server.cluster().hasLog() || (info.isAppending() && !info.appendingFailed());
@@ -186,7 +191,7 @@ final class ConsoleDiagnosis {
           .forEach(
               (alarm, reason) ->
                   warning(
-                      alarm == Alarm.DISK_STALLED ? "disk" : "alarm",
+                      alarm == Alarm.DISK_STALLED || alarm == Alarm.DISK_FULL ? "disk" : "alarm",
                       "A member has the alarm " + alarm,
                       Character.toUpperCase(reason.charAt(0)) + reason.substring(1) + "."));
     }

@@ -38,6 +38,7 @@ import io.miniredis.server.cluster.group.ReplicatedKeyspace;
 import io.miniredis.server.cluster.group.SnapshotOffers;
 import io.miniredis.server.cluster.group.UncommittedMessages;
 import io.miniredis.server.cluster.health.AlarmHandover;
+import io.miniredis.server.cluster.health.DiskLimits;
 import io.miniredis.server.cluster.health.Eligibility;
 import io.miniredis.server.cluster.health.GroupHealth;
 import io.miniredis.server.cluster.health.StartupCheck;
@@ -122,6 +123,7 @@ public final class ClusterNode {
   private final Heartbeats heartbeats;
   private final ClockSkew clocks;
   private final MemoryLimits memoryLimits;
+  private final DiskLimits diskLimits;
   private final StartupCheck startupCheck;
   private final AlarmHandover alarmHandover;
   private final Eligibility eligibility;
@@ -242,7 +244,10 @@ public final class ClusterNode {
     memoryLimits = new MemoryLimits(view, member, heartbeats, memory);
     member.transferSnapshotsBy(
         new SnapshotOffers(self, member, keyspace, rpc, loop, memoryLimits::lackingMemory));
-    alarmHandover = new AlarmHandover(self, member, heartbeats, engine.busy(), loop);
+    diskLimits =
+        new DiskLimits(
+            self, member, services.log(), heartbeats, memory, writeRefusal, pausedCommands, loop);
+    alarmHandover = new AlarmHandover(self, member, heartbeats, diskLimits, engine.busy(), loop);
     health = new GroupHealth(self, member, readIndex, heartbeats, services.log(), config, loop);
     features =
         new FeatureNegotiation(view, member::members, heartbeats, rpc, config, layout.seeds());
@@ -861,6 +866,7 @@ public final class ClusterNode {
     readIndex.tick();
     heartbeats.tick();
     health.tick();
+    diskLimits.tick();
     features.tick();
     startupCheck.tick();
     alarmHandover.tick();

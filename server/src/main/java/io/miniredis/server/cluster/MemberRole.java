@@ -28,7 +28,7 @@ record MemberRole(
     Alarms alarms = member.alarms();
     return readIndex.isCaughtUp()
         && users.areKnown()
-        && (member.serving() != null || (alarms.isEmpty() && !alarms.arePending()));
+        && (member.serving() != null || (alarms.allowServing() && !alarms.arePending()));
   }
 
   @Override

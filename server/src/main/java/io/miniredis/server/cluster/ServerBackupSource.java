@@ -26,7 +26,7 @@ public record ServerBackupSource(ReplicationRole single, Supplier<@Nullable Clus
       ReplicationRole.Master master = single.master();
       return master == null || master.connected() ? null : "this replica has no link to its master";
     }
-    if (!node.member.alarms().isEmpty()) {
+    if (!node.member.alarms().allowServing()) {
       return "this member has the alarm " + node.member.alarms().active().keySet();
     }
     if (!node.hasLeader() || !node.isCaughtUp()) {

@@ -15,6 +15,7 @@ import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.WriteRefusal;
 import io.miniredis.server.engine.memory.CommandAdmission;
+import io.miniredis.server.engine.memory.DiskQuota;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.memory.MemoryCredit;
 import io.miniredis.server.engine.memory.MemoryLimiter;
@@ -148,6 +149,9 @@ public final class CommandChecks {
         && session.slowWork() == null) { // a resumed command was admitted when it began
       return budget.excessError();
     }
+    if (budget.disk().isTooLarge(bytesToLog(session, spec, call)) && mayWrite(session, row, call)) {
+      return DiskQuota.TOO_LARGE;
+    }
     if (queueing
         && !spec.neverQueued
         && !admission.admitQueued(spec, call, session.transaction().argumentBytes())) {
@@ -213,9 +217,26 @@ public final class CommandChecks {
         || (changes.isOverloaded()
             && mayWrite(session, row, call)
             && pausedCommands.holdWhile(session, HoldReason.CHANGE_LOG, changes::isOverloaded))
+        || isHeldByDisk(session, row, call)
         || (conditions.has(ServerConditions.SNAPSHOT_LAGS)
             && mayWrite(session, row, call)
             && isHeldBySnapshot(session, row.spec));
+  }
+
+  private boolean isHeldByDisk(Session session, CommandTable.Row row, Call call) {
+    long bytes = bytesToLog(session, row.spec, call);
+    return (bytes >= DiskQuota.LARGE || conditions.has(ServerConditions.LOG_FULL))
+        && (!session.isInTransaction() || row.spec.neverQueued)
+        && mayWrite(session, row, call)
+        && pausedCommands.holdWhile(
+            session, HoldReason.CHANGE_LOG, () -> budget.disk().lacksRoomFor(bytes));
+  }
+
+  /** The size of a write in the log, as far as its arguments show it. */
+  private static long bytesToLog(Session session, CommandSpec spec, Call call) {
+    return spec.locks() == CommandSpec.Locks.TRANSACTION && session.isInTransaction()
+        ? session.transaction().argumentBytes()
+        : call.bytes();
   }
 
   /** A script or a transaction may change any key, and cannot wait once it has begun. */

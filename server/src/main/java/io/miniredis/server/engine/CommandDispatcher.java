@@ -18,6 +18,7 @@ import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.server.engine.keyspace.Prefetcher;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shards;
+import io.miniredis.server.engine.memory.DiskQuota;
 import io.miniredis.server.engine.memory.MemoryCredit;
 import io.miniredis.server.engine.memory.MemoryWaits;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -222,7 +223,8 @@ public final class CommandDispatcher {
         && session.isOrdinary()
         && row.spec.acceptsCount(argc)
         && credit.isAvailable()
-        && ((unusual & ServerConditions.LOGGED) == 0 || !changeLog.isOverloaded())) {
+        && ((unusual & ServerConditions.LOGGED) == 0
+            || (!changeLog.isOverloaded() && bytes < DiskQuota.LARGE))) {
       Outcome outcome = run(row, session, reply.mark(), index, bytes);
       if ((unusual & ServerConditions.SUBSCRIBED) != 0) {
         pushMessages.follow();

@@ -48,6 +48,7 @@ import io.miniredis.server.engine.keyspace.Snapshot;
 import io.miniredis.server.engine.keyspace.SnapshotProgress;
 import io.miniredis.server.engine.keyspace.WriteRefusal;
 import io.miniredis.server.engine.memory.ClientEviction;
+import io.miniredis.server.engine.memory.DiskQuota;
 import io.miniredis.server.engine.memory.EvictionSampler;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.engine.memory.KeyEviction;
@@ -223,7 +224,9 @@ public final class Engine {
             sessionRegistry,
             blockedClient -> serverCron().serveAgain(blockedClient),
             id -> unblockedStats.ran(id, 0));
-    memory = new MemoryBudget(heapLimits, shards.array(), sessionRegistry, busy);
+    memory =
+        new MemoryBudget(
+            heapLimits, new DiskQuota(conditions), shards.array(), sessionRegistry, busy);
     preAuthBudget = PreAuthBudget.of(memory.share(MemoryShare.UNAUTHENTICATED), ticker());
     monitorClients = new MonitorClients(clock, conditions, memory::room);
     memory.include(clientSideCaching::heapBytes);

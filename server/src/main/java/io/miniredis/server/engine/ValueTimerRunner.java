@@ -33,7 +33,7 @@ final class ValueTimerRunner {
   private static final Logger LOG = LoggerFactory.getLogger(ValueTimerRunner.class);
   private static final int PER_STEP = 500;
   private static final long PAUSE_NANOS = 200_000; // between two steps, for the clients
-  private static final long LOADING_NANOS = 20_000_000; // between two tries while data is loaded
+  private static final long RETRY_NANOS = 20_000_000; // while nothing may change
 
   private final BlockedClientRunner blockedClientRunner;
   private final CommandTable commands;
@@ -108,9 +108,9 @@ final class ValueTimerRunner {
       } else if (pausedCommands.isOn()) {
         shard.alarm.fired();
         pausedCommands.onEnd(() -> fireSoon(index));
-      } else if (loading.isOn()) {
+      } else if (loading.isOn() || conditions.has(ServerConditions.LOG_FULL)) {
         shard.alarm.fired();
-        shard.alarm.scheduleAtNanos(nanos + LOADING_NANOS);
+        shard.alarm.scheduleAtNanos(nanos + RETRY_NANOS);
       } else {
         long tick = monotonicMillis.now();
         long next = run(shard, tick);

@@ -85,7 +85,9 @@ class AlarmsTest {
 
     Await.until(
         "the member has rejoined",
-        () -> leader.send("SET", "k", "v").equals("+OK") && node(group.node(1)).alarms().isEmpty());
+        () ->
+            leader.send("SET", "k", "v").equals("+OK")
+                && node(group.node(1)).alarms().active().isEmpty());
     assertThat(groups.client(group.node(1)).send("GET", "k")).isEqualTo("v");
   }
 

@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroup;
 import io.miniredis.cluster.bus.TcpBus;
+import io.miniredis.cluster.storage.DiskProbe;
 import io.miniredis.cluster.storage.MemberFile;
 import io.miniredis.cluster.storage.RaftLogStorage;
 import io.miniredis.cluster.storage.RaftSnapshotStorage;
@@ -28,6 +29,7 @@ final class MemberOptions extends NodeOptions implements JRaftServiceFactory {
   final RaftLogStorage log;
   final LeaderLease lease;
   final RaftSnapshotStorage snapshots;
+  final DiskProbe probe;
   final UnappliedEntries unapplied = new UnappliedEntries();
   volatile BooleanSupplier mayCampaign = () -> true;
 
@@ -38,6 +40,7 @@ final class MemberOptions extends NodeOptions implements JRaftServiceFactory {
       RaftLogStorage log,
       LeaderLease lease,
       RaftSnapshotStorage snapshots,
+      DiskProbe probe,
       int electionMillis) {
     this.bus = bus;
     this.disk = disk;
@@ -45,6 +48,7 @@ final class MemberOptions extends NodeOptions implements JRaftServiceFactory {
     this.log = log;
     this.lease = lease;
     this.snapshots = snapshots;
+    this.probe = probe;
     setSnapshotUri(snapshots.directory().toString());
     setServiceFactory(this);
     setInitialConf(Peers.configuration(file.identity().initialMembers()));

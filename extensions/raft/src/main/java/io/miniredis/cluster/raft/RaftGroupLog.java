@@ -13,6 +13,7 @@ import io.miniredis.cluster.storage.RaftLogStorage;
 import io.miniredis.cluster.storage.RaftSnapshotStorage;
 import io.miniredis.cluster.storage.WatchedDisk;
 import io.miniredis.server.cluster.dns.NodeResolver;
+import io.miniredis.server.cluster.spi.DiskSpace;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.spi.StateMachine;
@@ -57,7 +58,6 @@ public final class RaftGroupLog implements GroupLog {
 
   private final Config config;
   private final WatchedDisk disk;
-  private final DiskProbe probe;
   private final TcpBus bus;
   private final NodeAddress self;
   private final List<NodeAddress> configured;
@@ -74,6 +74,7 @@ public final class RaftGroupLog implements GroupLog {
   private final CompletableFuture<String> failure = new CompletableFuture<>();
   private @Nullable Closeable lock;
   private volatile @Nullable RaftMember member;
+  private volatile @Nullable DiskProbe probe;
   private volatile String obstacle = "it is starting";
   private volatile boolean closed;
 
@@ -92,7 +93,6 @@ public final class RaftGroupLog implements GroupLog {
     this.logDirectory = directory.resolve("log");
     this.snapshotDirectory = directory.resolve("snapshots");
     this.disk = new WatchedDisk(disk.ownerOnly(), logDirectory, System::nanoTime);
-    this.probe = new DiskProbe(this.disk, directory, workers);
   }
 
   @Override
@@ -243,14 +243,18 @@ public final class RaftGroupLog implements GroupLog {
     if (!file.identity().initialMembers().isEmpty()) {
       machine.membersChanged(file.identity().initialMembers());
     }
+    RaftLogStorage log = new RaftLogStorage(disk, logDirectory, file, this::fail);
+    RaftSnapshotStorage snapshots = new RaftSnapshotStorage(disk, snapshotDirectory, this::fail);
+    DiskProbe space = new DiskProbe(disk, directory, log, snapshots, workers);
     MemberOptions options =
         new MemberOptions(
             bus,
             disk,
             file,
-            new RaftLogStorage(disk, logDirectory, file, this::fail),
+            log,
             lease,
-            new RaftSnapshotStorage(disk, snapshotDirectory, this::fail),
+            snapshots,
+            space,
             config.integer(Settings.CLUSTER_ELECTION_TIMEOUT));
     RaftMember starting = new RaftMember(options, machine, workers, this::fail);
     member = starting;
@@ -263,6 +267,7 @@ public final class RaftGroupLog implements GroupLog {
                   + " are inconsistent. "
                   + Checksums.RESYNCHRONIZE));
     }
+    probe = space;
     List<NodeAddress> members = starting.status().members();
     if (!members.isEmpty() && !Set.copyOf(members).equals(Set.copyOf(configured))) {
       LOG.warn(
@@ -373,17 +378,32 @@ public final class RaftGroupLog implements GroupLog {
     if (member == null) {
       return false;
     }
-    disk.watch(
+    disk.attempt(
         "write", metadataFile, () -> AtomicFileWriter.replace(metadataFile, Checksums.sign(bytes)));
     return true;
   }
 
   @Override
   public @Nullable String checkDisk(long timeoutMillis) {
-    if (member != null) {
-      probe.startAfter(timeoutMillis / PROBES_PER_TIMEOUT);
+    DiskProbe running = probe;
+    if (running != null) {
+      running.tick(timeoutMillis / PROBES_PER_TIMEOUT);
     }
     return disk.check(timeoutMillis);
+  }
+
+  @Override
+  public DiskSpace diskSpace() {
+    DiskProbe running = probe;
+    return running == null ? DiskSpace.UNLIMITED : running.space();
+  }
+
+  @Override
+  public void keepFree(long bytes) {
+    DiskProbe running = probe;
+    if (running != null) {
+      running.keepFree(bytes);
+    }
   }
 
   @Override
@@ -424,7 +444,10 @@ public final class RaftGroupLog implements GroupLog {
     Map<String, Long> fields = new LinkedHashMap<>();
     bus.addStatistics(fields);
     fields.put("cluster_raft_caught_up", 0L);
-    probe.freeBytes().ifPresent(bytes -> fields.put("cluster_raft_disk_free_bytes", bytes));
+    DiskSpace space = diskSpace();
+    if (!space.equals(DiskSpace.UNLIMITED)) {
+      fields.put("cluster_raft_disk_free_bytes", Math.max(0, space.free()));
+    }
     RaftMember running = member;
     if (running != null) {
       running.addStatistics(fields);
@@ -433,8 +456,14 @@ public final class RaftGroupLog implements GroupLog {
   }
 
   @Override
-  public synchronized void close() {
+  public void close() {
+    disk.reserve().close(); // without the monitor, which a start that waits for space holds
+    stop();
+  }
+
+  private synchronized void stop() {
     closed = true;
+    probe = null;
     RaftMember running = member;
     member = null;
     bus.resolver().stopSaving();

@@ -114,6 +114,9 @@ final class RaftRequestHandler {
   }
 
   private void checkRoom(AppendEntriesRequest request) throws IOException {
+    if (request.getEntriesCount() > 0 && !options.probe.hasRoomFor(request.getData().size())) {
+      throw new IOException("the disk is full");
+    }
     if (!options.unapplied.admit(
         request.getPrevLogIndex() + request.getEntriesCount(),
         request.getData().size(),

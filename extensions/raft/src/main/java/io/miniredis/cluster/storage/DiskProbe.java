@@ -1,69 +1,135 @@
 package io.miniredis.cluster.storage;
 
+import io.miniredis.server.cluster.spi.DiskSpace;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes and fsyncs one byte from time to time, so that the {@link WatchedDisk} of an idle member
- * has an operation that can hang. It also measures the free space, which may hang just as well.
+ * Measures the {@link DiskSpace} in the background, since that may hang. It also writes and fsyncs
+ * one byte from time to time, so that the {@link WatchedDisk} of an idle member has an operation
+ * that can hang.
  */
 public final class DiskProbe {
   private static final Logger LOG = LoggerFactory.getLogger(DiskProbe.class);
+  private static final long IDLE_MILLIS = 250; // between measurements while the log is unchanged
 
-  private final Disk disk;
+  private final WatchedDisk disk;
   private final Path directory;
+  private final RaftLogStorage log;
+  private final RaftSnapshotStorage snapshots;
   private final Executor workers;
   private volatile boolean running;
-  private volatile long endedNanos = System.nanoTime();
-  private volatile long freeBytes = -1;
+  private volatile long measuredNanos = System.nanoTime();
+  private volatile long writtenNanos = System.nanoTime();
+  private volatile DiskSpace measured = DiskSpace.UNLIMITED;
+  private volatile long keptFree;
   private volatile boolean failing;
 
-  public DiskProbe(Disk disk, Path directory, Executor workers) {
+  public DiskProbe(
+      WatchedDisk disk,
+      Path directory,
+      RaftLogStorage log,
+      RaftSnapshotStorage snapshots,
+      Executor workers) {
     this.disk = disk;
     this.directory = directory;
+    this.log = log;
+    this.snapshots = snapshots;
     this.workers = workers;
   }
 
-  /** Starts a probe in the background, if the last one has ended so long ago. For one thread. */
-  public void startAfter(long millis) {
-    long idleMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - endedNanos);
-    if (!running && (freeBytes < 0 || idleMillis >= millis)) {
+  /**
+   * Starts a probe in the background, if one is due. For one thread.
+   *
+   * @param writeMillis the time between two test writes
+   */
+  public void tick(long writeMillis) {
+    boolean writes = millisSince(writtenNanos) >= writeMillis;
+    boolean isStale =
+        measured.equals(DiskSpace.UNLIMITED)
+            || measured.log() != log.bytes()
+            || millisSince(measuredNanos) >= IDLE_MILLIS;
+    if (!running && (writes || isStale)) {
       running = true;
-      workers.execute(this::probe);
+      workers.execute(() -> probe(writes));
     }
   }
 
-  /** The usable space of the file system; empty before the first probe. */
-  public OptionalLong freeBytes() {
-    return freeBytes < 0 ? OptionalLong.empty() : OptionalLong.of(freeBytes);
+  private static long millisSince(long nanos) {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
   }
 
-  private void probe() {
-    freeBytes = directory.toFile().getUsableSpace();
-    try (Disk.Appender out = disk.append(directory.resolve("probe"))) {
-      out.truncate(0);
-      out.write(ByteBuffer.wrap(new byte[] {'\n'}));
-      out.force();
-      failing = false;
+  /** The last measurement, with the entries that have been stored since. */
+  public DiskSpace space() {
+    DiskSpace last = measured;
+    long grown = log.bytes() - last.log();
+    return grown <= 0 || last.equals(DiskSpace.UNLIMITED)
+        ? last
+        : new DiskSpace(last.free() - grown, last.reserve(), last.log() + grown, last.snapshots());
+  }
+
+  /** See {@link io.miniredis.server.cluster.spi.GroupLog#keepFree}. */
+  public void keepFree(long bytes) {
+    keptFree = bytes;
+  }
+
+  /**
+   * Whether a follower may store entries. They may go a little beyond the spare space, at which a
+   * leader stops the writes of clients, so that a new leader can commit its first entry.
+   */
+  public boolean hasRoomFor(long bytes) {
+    DiskSpace now = space();
+    return keptFree > 0 ? now.free() >= keptFree : bytes < now.spare() + DiskReserve.LAST_BYTES / 2;
+  }
+
+  private void probe(boolean writes) {
+    try {
+      disk.watch("measurement", directory, this::measure);
+      if (writes) {
+        write();
+        failing = false;
+      }
     } catch (IOException e) {
       if (!failing) {
         LOG.warn(
-            "A test write has failed: {}. Repair the disk or free space on it, since this node"
-                + " exits when it cannot write its Raft log",
+            "A test of the disk has failed: {}. Repair the disk, since this node exits after an"
+                + " I/O error in its Raft log",
             FileErrors.describe(e));
       }
       failing = true;
     } finally {
-      endedNanos = System.nanoTime();
+      measuredNanos = System.nanoTime();
+      writtenNanos = writes ? measuredNanos : writtenNanos;
       running = false;
+    }
+  }
+
+  private void measure() throws IOException {
+    long borrowed = DiskReserve.BYTES - disk.reserve().refill();
+    long logBytes = log.bytes();
+    long complete = snapshots.completeBytes();
+    long free = snapshots.incompleteBytes() + disk.usableBytes(directory) - borrowed;
+    if (log.bytes() >= logBytes && snapshots.completeBytes() == complete) { // else counted twice
+      measured =
+          new DiskSpace(free, DiskReserve.BYTES - DiskReserve.LAST_BYTES, logBytes, complete);
+      log.fitSegmentsTo(measured);
+    }
+  }
+
+  private void write() throws IOException {
+    try (Disk.Appender out = disk.append(directory.resolve("probe"))) {
+      if (measured.free() >= DiskReserve.LAST_BYTES) {
+        out.truncate(0);
+        out.write(ByteBuffer.wrap(new byte[] {'\n'}));
+      }
+      out.force();
     }
   }
 }

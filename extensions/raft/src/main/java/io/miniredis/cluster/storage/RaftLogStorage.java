@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.entity.codec.LogEntryCodecFactory;
 import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import io.miniredis.server.cluster.spi.DiskSpace;
 import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -96,6 +97,11 @@ public final class RaftLogStorage implements LogStorage {
   /** The size of the log's files. It does not wait for a change in progress. */
   public long bytes() {
     return bytes;
+  }
+
+  /** Keeps the files small on a small disk, since compaction deletes only whole ones. */
+  void fitSegmentsTo(DiskSpace space) {
+    log.segmentBytes((int) Math.min(SEGMENT_BYTES, space.margin() / 4));
   }
 
   /** The index and term of the last entry; zeros if there is none. */

@@ -4,9 +4,13 @@ import static com.alipay.sofa.jraft.storage.snapshot.Snapshot.JRAFT_SNAPSHOT_MET
 import static com.alipay.sofa.jraft.storage.snapshot.Snapshot.JRAFT_SNAPSHOT_PREFIX;
 
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
@@ -23,6 +27,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,7 +45,9 @@ import org.slf4j.LoggerFactory;
 public final class RaftSnapshotStorage extends LocalSnapshotStorage {
   private static final Logger LOG = LoggerFactory.getLogger(RaftSnapshotStorage.class);
 
-  private final Disk disk;
+  private static final long COPY_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final WatchedDisk disk;
   private final Path directory;
   private final Path temporary;
   private final Consumer<IOException> failed;
@@ -49,9 +56,10 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
   private long newest; // 0 if there is no snapshot
   private boolean broken;
   private volatile @Nullable Endpoint address;
+  private volatile long nextCopyNanos = System.nanoTime();
 
   /** Creates the storage; {@code failed} gets each error that the member cannot survive. */
-  public RaftSnapshotStorage(Disk disk, Path directory, Consumer<IOException> failed) {
+  public RaftSnapshotStorage(WatchedDisk disk, Path directory, Consumer<IOException> failed) {
     super(directory.toString(), "", new RaftOptions());
     this.disk = disk;
     this.directory = directory;
@@ -91,6 +99,26 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
         .map(name -> Long.valueOf(name.substring(JRAFT_SNAPSHOT_PREFIX.length())))
         .sorted()
         .toList();
+  }
+
+  /** The size of the published snapshots. */
+  long completeBytes() throws IOException {
+    long bytes = 0;
+    for (long index : indexes()) {
+      bytes += bytesOf(path(index));
+    }
+    return bytes;
+  }
+
+  /** The size of the snapshot that is being written or copied. */
+  long incompleteBytes() throws IOException {
+    return bytesOf(temporary);
+  }
+
+  private long bytesOf(Path snapshot) throws IOException {
+    return disk.list(snapshot).stream()
+        .mapToLong(name -> snapshot.resolve(name).toFile().length())
+        .sum();
   }
 
   /** Checks all files of a snapshot; the one-line message of a failure names the file. */
@@ -155,6 +183,38 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
     return reader;
   }
 
+  @Override
+  public @Nullable SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions copying) {
+    Copier copier = new Copier();
+    copier.setStorage(this);
+    if (System.nanoTime() - nextCopyNanos < 0 || !copier.init(uri, copying)) {
+      return null; // the leader asks again
+    }
+    copier.start();
+    return copier;
+  }
+
+  /**
+   * The library ends the member if it cannot write a copy, and does not tell why. That is usually a
+   * full disk, which only delays the copy.
+   */
+  private final class Copier extends LocalSnapshotCopier {
+    private final long beganNanos = System.nanoTime();
+
+    @Override
+    public void setError(int code, String format, Object... args) {
+      if (code != RaftError.EIO.getNumber()) {
+        super.setError(code, format, args);
+        return;
+      }
+      LOG.warn(
+          "Could not store the leader's snapshot in {}. Check that its disk has room", directory);
+      long now = System.nanoTime();
+      nextCopyNanos = now + COPY_BACKOFF_NANOS + (now - beganNanos);
+      super.setError(RaftError.ECANCELED.getNumber(), "not stored");
+    }
+  }
+
   private final class Reader extends LocalSnapshotReader {
     private final long index;
 
@@ -215,7 +275,7 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
       closed = true;
       try {
         if (isOk() && !listFiles().isEmpty() && getSnapshotIndex() > getLastSnapshotIndex()) {
-          writeMeta();
+          disk.insist("write", temporary, this::writeMeta);
           publish(getSnapshotIndex());
         } else {
           delete(temporary);
@@ -245,7 +305,10 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
 
   private void publish(long index) throws IOException {
     delete(path(index)); // of a cancelled copy
-    Files.move(temporary, path(index), StandardCopyOption.ATOMIC_MOVE);
+    disk.insist(
+        "renaming",
+        temporary,
+        () -> Files.move(temporary, path(index), StandardCopyOption.ATOMIC_MOVE));
     disk.forceDirectory(directory);
     long previous;
     synchronized (this) {

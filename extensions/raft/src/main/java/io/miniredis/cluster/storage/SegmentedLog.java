@@ -27,8 +27,8 @@ final class SegmentedLog implements Closeable {
 
   private final Disk disk;
   private final Path directory;
-  private final int segmentBytes;
   private final NavigableMap<Long, Segment> segments = new TreeMap<>();
+  private volatile int segmentBytes;
   private Disk.@Nullable Appender appender;
   private @Nullable SeekableByteChannel reader;
   private @Nullable Segment readerSegment;
@@ -37,6 +37,11 @@ final class SegmentedLog implements Closeable {
     this.disk = disk;
     this.directory = directory;
     this.segmentBytes = segmentBytes;
+  }
+
+  /** Changes the size at which a new file begins. Any thread. */
+  void segmentBytes(int bytes) {
+    segmentBytes = bytes;
   }
 
   /** Prepares the directory of a new log, so that it is not {@linkplain #isLost lost}. */
@@ -51,7 +56,8 @@ final class SegmentedLog implements Closeable {
   }
 
   /**
-   * Reads and checks all records. A torn write at the end moves into a file of its own.
+   * Reads and checks all records. A torn write at the end moves into a file of its own, if the disk
+   * has room for that.
    *
    * @param syncedIndex an index that the log is known to reach, even after a power cut
    */
@@ -88,6 +94,15 @@ final class SegmentedLog implements Closeable {
 
   private void keepAside(ByteBuffer torn) throws IOException {
     int bytes = torn.remaining();
+    if (disk.usableBytes(directory) < bytes + (long) DiskReserve.LAST_BYTES) {
+      LOG.warn(
+          "The Raft log ends with an incomplete write, which was never acknowledged: {} is truncated"
+              + " at byte {}. The disk has no room for a copy of the {} bytes after it",
+          tail().file,
+          tail().size(),
+          bytes);
+      return;
+    }
     int number = 1;
     while (disk.exists(aside(number))) {
       number++;

@@ -29,7 +29,7 @@ public final class SnapshotFile implements WritableByteChannel {
   @Override
   public int write(ByteBuffer bytes) throws IOException {
     int before = bytes.remaining();
-    disk.watch("write", file, () -> out.write(bytes));
+    disk.attempt("write", file, () -> out.write(bytes));
     int written = before - bytes.remaining();
     unsynced += written;
     if (unsynced >= FSYNC_BYTES) {

@@ -42,7 +42,10 @@ public record StoppedMember(Disk disk, Path directory) {
   /** Returns the index of the last entry that it covers; 0 without a snapshot. */
   private long readSnapshot(History reader) throws IOException {
     RaftSnapshotStorage snapshots =
-        new RaftSnapshotStorage(disk, directory.resolve("snapshots"), e -> {});
+        new RaftSnapshotStorage(
+            new WatchedDisk(disk, directory.resolve("log"), System::nanoTime),
+            directory.resolve("snapshots"),
+            e -> {});
     long index = snapshots.indexes().stream().reduce(0L, Math::max);
     if (index > 0) {
       snapshots.verify(snapshots.path(index));

@@ -1,5 +1,7 @@
 package io.miniredis.cluster.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miniredis.server.metrics.DurationHistogram;
 import io.miniredis.server.persistence.disk.Disk;
 import java.io.Closeable;
@@ -12,11 +14,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk that notices when one of its changes hangs, and measures the fsyncs of the Raft log.
+ * A disk that notices when one of its changes hangs, and measures the fsyncs of the Raft log. Its
+ * changes do not fail for lack of space: they use the {@link DiskReserve}, and then wait.
  *
  * <p>The age of an operation counts only the time in which this process ran: each {@link #check}
  * adds the time since the previous one, but no more than {@link #MAX_STEP_MILLIS}. So an fsync that
@@ -44,6 +48,7 @@ public final class WatchedDisk implements Disk {
   }
 
   private final Disk disk;
+  private final DiskReserve reserve;
   private final Path logDirectory;
   private final LongSupplier nanoTime;
   private final DurationHistogram logFsyncs = new DurationHistogram();
@@ -53,6 +58,7 @@ public final class WatchedDisk implements Disk {
 
   public WatchedDisk(Disk disk, Path logDirectory, LongSupplier nanoTime) {
     this.disk = disk;
+    reserve = new DiskReserve(disk, logDirectory.resolveSibling(""));
     this.logDirectory = logDirectory;
     this.nanoTime = nanoTime;
     checkedNanos = nanoTime.getAsLong();
@@ -81,8 +87,27 @@ public final class WatchedDisk implements Disk {
     return logFsyncs;
   }
 
-  /** Watches a change that does not use the methods of a {@link Disk}. */
-  public void watch(String name, Path file, Change change) throws IOException {
+  public DiskReserve reserve() {
+    return reserve;
+  }
+
+  /**
+   * Watches a change that does not use the methods of a {@link Disk}, and that may fail if the disk
+   * is full.
+   *
+   * @param change must continue, or begin again, after a failure
+   */
+  public void attempt(String name, Path file, Change change) throws IOException {
+    watch(name, file, () -> reserve.spendOn(change, DiskReserve.LAST_BYTES));
+  }
+
+  /** As {@link #attempt}, for a small change that waits if the disk is full. */
+  void insist(String name, Path file, Change change) throws IOException {
+    watch(name, file, () -> reserve.spendOrWait(change));
+  }
+
+  /** Watches a change that needs no space, or that must not be repeated. */
+  void watch(String name, Path file, Change change) throws IOException {
     Operation operation = begin(name, file);
     try {
       change.run();
@@ -99,12 +124,9 @@ public final class WatchedDisk implements Disk {
 
   @Override
   public Appender append(Path file) throws IOException {
-    Operation opening = begin("opening", file);
-    try {
-      return new WatchedAppender(file, disk.append(file));
-    } finally {
-      pending.remove(opening);
-    }
+    AtomicReference<Appender> out = new AtomicReference<>();
+    insist("opening", file, () -> out.set(disk.append(file)));
+    return new WatchedAppender(file, requireNonNull(out.get()));
   }
 
   private final class WatchedAppender implements Appender {
@@ -120,7 +142,7 @@ public final class WatchedDisk implements Disk {
 
     @Override
     public void write(ByteBuffer bytes) throws IOException {
-      watch("write", file, () -> out.write(bytes));
+      insist("write", file, () -> out.write(bytes));
     }
 
     @Override
@@ -150,12 +172,12 @@ public final class WatchedDisk implements Disk {
 
   @Override
   public void createDirectory(Path directory) throws IOException {
-    watch("creation", directory, () -> disk.createDirectory(directory));
+    insist("creation", directory, () -> disk.createDirectory(directory));
   }
 
   @Override
   public void rename(Path from, Path to) throws IOException {
-    watch("renaming", from, () -> disk.rename(from, to));
+    insist("renaming", from, () -> disk.rename(from, to));
   }
 
   @Override
@@ -176,6 +198,11 @@ public final class WatchedDisk implements Disk {
   @Override
   public boolean exists(Path file) {
     return disk.exists(file);
+  }
+
+  @Override
+  public long usableBytes(Path directory) {
+    return disk.usableBytes(directory);
   }
 
   @Override

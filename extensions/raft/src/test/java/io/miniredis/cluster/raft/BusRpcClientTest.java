@@ -13,6 +13,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.miniredis.cluster.bus.BusService;
 import io.miniredis.cluster.bus.TcpBus;
+import io.miniredis.cluster.storage.DiskProbe;
 import io.miniredis.cluster.storage.MemberFile;
 import io.miniredis.cluster.storage.MemberIdentity;
 import io.miniredis.cluster.storage.RaftLogStorage;
@@ -52,15 +53,11 @@ class BusRpcClientTest {
     var identity = new MemberIdentity(self, "group", List.of(self), new LogId());
     var file =
         new MemberFile(new VolatileDisk(), directory.resolve("member"), identity, error -> {});
-    client.init(
-        new MemberOptions(
-            bus,
-            new WatchedDisk(Disk.real(), directory, System::nanoTime),
-            file,
-            new RaftLogStorage(new VolatileDisk(), directory, file, error -> {}),
-            lease,
-            new RaftSnapshotStorage(Disk.real(), directory, error -> {}),
-            ELECTION_MILLIS));
+    var disk = new WatchedDisk(Disk.real(), directory, System::nanoTime);
+    var log = new RaftLogStorage(new VolatileDisk(), directory, file, error -> {});
+    var snapshots = new RaftSnapshotStorage(disk, directory, error -> {});
+    var probe = new DiskProbe(disk, directory, log, snapshots, Runnable::run);
+    client.init(new MemberOptions(bus, disk, file, log, lease, snapshots, probe, ELECTION_MILLIS));
   }
 
   @AfterEach

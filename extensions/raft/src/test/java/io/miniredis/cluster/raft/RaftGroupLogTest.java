@@ -328,19 +328,19 @@ class RaftGroupLogTest {
   }
 
   @Test
-  void aLeaderWithAFullDiskLeavesAndTheOthersGoOn() throws IOException {
+  void aLeaderWithAFailingDiskLeavesAndTheOthersGoOn() throws IOException {
     startGroup();
     makeLeader(a);
     a.disk.beforeEachOperation(
         () -> {
-          throw new IOException("No space left on device");
+          throw new IOException("Input/output error");
         });
 
     commit(List.of(b, c), "one");
     until("the failure is reported", () -> a.failure != null);
     commit(List.of(b, c), "two");
 
-    assertThat(a.failure).isEqualTo("Cannot use " + a.files + ": No space left on device");
+    assertThat(a.failure).isEqualTo("Cannot use " + a.files + ": Input/output error");
   }
 
   @Test

@@ -16,6 +16,8 @@ import java.util.stream.Stream;
 
 /** The program behind {@code integration-tests/cluster-chaos}, which describes its arguments. */
 public final class Chaos {
+  private static final int DISK_MEGABYTES = 256;
+
   private final Map<Fault, List<Long>> gaps = new EnumMap<>(Fault.class);
   private final ChaosCluster cluster;
   private final Nemesis nemesis;
@@ -44,6 +46,11 @@ public final class Chaos {
         new ChaosCluster(directory, size, hasSlots, List.of(args).subList(2, args.length))) {
       boolean passed;
       try {
+        if (kinds.contains(Fault.FULL_DISK) || kinds.contains(Fault.EQUAL_FULL_DISKS)) {
+          for (NodeProcess node : cluster.machines) {
+            node.mountDisk(DISK_MEGABYTES);
+          }
+        }
         cluster.start();
         Chaos chaos = new Chaos(cluster, random);
         chaos.run(kinds, Integer.parseInt(args[1]));

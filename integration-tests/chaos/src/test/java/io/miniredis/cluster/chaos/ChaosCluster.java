@@ -66,7 +66,7 @@ final class ChaosCluster implements Closeable {
     for (int first = 0; first < size; first += GROUP_SIZE) {
       groups.add(new ArrayList<>(machines.subList(first, first + GROUP_SIZE)));
     }
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> machines.forEach(NodeProcess::kill)));
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> machines.forEach(NodeProcess::close)));
   }
 
   void start() throws IOException {
@@ -222,7 +222,7 @@ final class ChaosCluster implements Closeable {
 
   @Override
   public void close() {
-    machines.forEach(NodeProcess::kill);
+    machines.forEach(NodeProcess::close);
     stopClients();
     network.close();
   }

@@ -22,7 +22,11 @@ enum Fault {
   /** The same while a follower is cut off, so that one node alone has the latest writes. */
   EMPTY_DISK_BEHIND_CUT,
   /** For a while, every write to a file fails on any one member. It needs prlimit. */
+  FAILING_DISK,
+  /** Another program fills the disk of any one member. It needs the right to mount a tmpfs. */
   FULL_DISK,
+  /** The same on all members, which are killed and restarted in that state. */
+  EQUAL_FULL_DISKS,
   /** A cache fills the heap until keys are evicted, and the leader is killed in that state. */
   FULL_HEAP,
   /** The leader has three times the heap of the others, and clients write until they get OOM. */

@@ -53,7 +53,9 @@ final class Nemesis {
       case DNS_DOWN -> killWithoutDns(leader);
       case EMPTY_DISK -> emptyDisk(leader);
       case EMPTY_DISK_BEHIND_CUT -> emptyDiskBehindCut(leader);
+      case FAILING_DISK -> breakDisk(pick(List.of(leader, follower)));
       case FULL_DISK -> fillDisk(pick(List.of(leader, follower)));
+      case EQUAL_FULL_DISKS -> fillAllDisks(tag, group);
       case FULL_HEAP -> fillCache(tag);
       case UNEQUAL_HEAPS -> fillLargerLeader(tag, follower);
       case CLOCK_SKEW -> startWithWrongClock(tag, follower);
@@ -184,11 +186,43 @@ final class Nemesis {
   }
 
   /** A member that cannot write its log exits. */
-  private void fillDisk(NodeProcess node) throws IOException {
-    node.fillDisk();
+  private void breakDisk(NodeProcess node) throws IOException {
+    node.breakDisk();
     patiently(node.address + " has exited", () -> !node.isRunning());
     cluster.awaitProgress();
     cluster.start(node);
+  }
+
+  private void fillDisk(NodeProcess node) throws IOException {
+    fillUntilAlarm(List.of(node));
+    cluster.awaitProgress();
+    node.disk.free();
+  }
+
+  private void fillAllDisks(String tag, List<NodeProcess> group) throws IOException {
+    cluster.reply(0, "SET " + tag + "doomed value");
+    fillUntilAlarm(group);
+    killAll(group);
+    cluster.awaitReady();
+    fillUntilAlarm(group);
+    patiently(
+        "writes are refused",
+        () -> cluster.owner(tag).call("SET " + tag + "refused value").startsWith("-OOM"));
+    require(cluster.reply(0, "GET " + tag + "doomed").equals("value"), "a write is lost");
+    cluster.reply(0, "DEL " + tag + "doomed");
+    for (NodeProcess node : group) {
+      node.disk.free();
+    }
+  }
+
+  /** A compaction may free enough space, so this takes that too. */
+  private static void fillUntilAlarm(List<NodeProcess> nodes) {
+    patiently(
+        "the disks are full",
+        () -> {
+          nodes.forEach(node -> node.disk.fill());
+          return nodes.stream().allMatch(node -> node.hasAlarm("disk-full"));
+        });
   }
 
   // ---- memory

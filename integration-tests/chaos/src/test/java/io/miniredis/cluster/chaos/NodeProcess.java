@@ -36,6 +36,9 @@ final class NodeProcess {
   Build build = Build.current();
   boolean hasFakeClock;
 
+  /** Null until {@link #mountDisk}. */
+  SmallDisk disk;
+
   private final Path directory;
   private final Path clockFile;
   private final Path hostsFile;
@@ -50,7 +53,7 @@ final class NodeProcess {
   NodeProcess(Path parent, boolean hasSlots, NodeAddress address) {
     this.address = address;
     status = hasSlots ? "CLUSTER INFO" : "INFO cluster";
-    directory = parent.resolve(String.valueOf(address.port()));
+    directory = parent.resolve(address.port() + "/data");
     hostsFile = FaultyDns.hostsFile(parent);
     clockFile = parent.resolve(address.port() + ".clock");
   }
@@ -81,8 +84,22 @@ final class NodeProcess {
     Files.move(next, clockFile, ATOMIC_MOVE);
   }
 
+  /** Gives it a disk of its own, before its first start. */
+  void mountDisk(int megabytes) throws IOException {
+    disk = new SmallDisk(directory.getParent(), megabytes);
+  }
+
+  /** Kills it, and unmounts its disk. */
+  synchronized void close() {
+    kill();
+    if (disk != null) {
+      disk.close();
+      disk = null;
+    }
+  }
+
   /** Makes every write to a file fail, until the next start. */
-  void fillDisk() {
+  void breakDisk() {
     Launcher.of("prlimit", "--pid", runs.getLast().pid(), "--fsize=0").run();
   }
 

@@ -180,15 +180,15 @@ public final class Heartbeats {
         .max(Comparator.comparingLong(replica -> link(replica).offset()));
   }
 
-  /** Whether a node is connected, promotable, and has reported no alarm. */
+  /** Whether a node is connected, promotable, and fit. */
   public boolean isEligible(NodeAddress node) {
     return link(node).connected() && isPromotable(node) && !hasAlarm(node);
   }
 
-  /** Whether the last report of a node names an alarm. */
+  /** Whether the last report of a node names an alarm that makes it unfit. */
   public boolean hasAlarm(NodeAddress node) {
     MemberReport report = report(node);
-    return report != null && !report.alarms().isEmpty();
+    return report != null && !report.isFit();
   }
 
   /** Whether the last report of a node names this alarm. */
@@ -226,6 +226,7 @@ public final class Heartbeats {
         MiniRedisVersion.own(),
         FeatureSupport.of(config, gossip.metadata()),
         MemoryLimit.of(memory.ownLimits()),
+        member.diskSpace(),
         clocks.systemMillis(),
         clocks.jumps(),
         clocks.isConfirmed(),

@@ -1,7 +1,9 @@
 package io.miniredis.server.cluster.gossip;
 
+import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
+import io.miniredis.server.cluster.spi.DiskSpace;
 import io.miniredis.server.cluster.topology.MemoryLimit;
 import java.util.List;
 
@@ -11,6 +13,7 @@ import java.util.List;
  * @param release its {@code mini_redis_version}
  * @param features the feature versions that it supports
  * @param memoryLimit the limits of its own heap
+ * @param diskSpace of its log
  * @param timeMillis the clock of its machine, since the epoch
  * @param clockJumps how often that clock has jumped since the start of the node
  * @param clockConfirmed see {@link ClockSkew}
@@ -22,14 +25,22 @@ public record MemberReport(
     String release,
     FeatureSupport features,
     MemoryLimit memoryLimit,
+    DiskSpace diskSpace,
     long timeMillis,
     long clockJumps,
     boolean clockConfirmed,
     long caughtUpMillis,
     List<String> alarms,
     long filesId) {
+  /** Whether it has no alarm that makes it unfit to serve. */
+  public boolean isFit() {
+    return alarms.stream().allMatch(Alarm.DISK_FULL.toString()::equals);
+  }
+
   void write(WireWriter out) {
     out.text(release).value(features::write).value(memoryLimit::write);
+    out.number(diskSpace.free()).number(diskSpace.reserve());
+    out.number(diskSpace.log()).number(diskSpace.snapshots());
     out.number(timeMillis)
         .number(clockJumps)
         .flag(clockConfirmed)
@@ -43,6 +54,7 @@ public record MemberReport(
         in.text(),
         FeatureSupport.read(in),
         MemoryLimit.read(in),
+        new DiskSpace(in.number(), in.number(), in.number(), in.number()),
         in.number(),
         in.number(),
         in.flag(),

@@ -2,7 +2,7 @@ package io.miniredis.server.cluster.group;
 
 import java.util.Locale;
 
-/** A condition that makes a member unfit to serve its group. */
+/** A condition of a member that needs the operator. Most make it unfit to serve its group. */
 public enum Alarm {
   /** The member cannot read what the group writes, or the other way round. */
   INCOMPATIBLE_VERSION,
@@ -14,12 +14,19 @@ public enum Alarm {
   DIVERGED,
   /** A write to the member's disk does not complete. */
   DISK_STALLED,
+  /** The member's disk has no room for more data. */
+  DISK_FULL,
   /** CLUSTER FORGET has removed the node, or its shard. */
   REMOVED;
 
+  /** Whether the member stays ready, and serves as usual. */
+  public boolean allowsServing() {
+    return this == DISK_FULL;
+  }
+
   /** Whether the member's data is still right, so that it may lead if no other member can. */
   public boolean keepsDataIntact() {
-    return this == CLOCK_SKEW || this == DISK_STALLED || this == REMOVED;
+    return this == CLOCK_SKEW || this == DISK_STALLED || this == DISK_FULL || this == REMOVED;
   }
 
   /** The name in replies, logs and metrics, such as {@code clock-skew}. */

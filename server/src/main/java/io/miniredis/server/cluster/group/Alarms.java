@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The active {@link Alarm}s of this member. With any of them it is not ready, serves no reads as a
- * follower, and does not lead while another member can. Thread-safe; no method blocks.
+ * The active {@link Alarm}s of this member. Unless they {@link #allowServing}, it is not ready,
+ * serves no reads as a follower, and does not lead while another member can. Thread-safe; no method
+ * blocks.
  */
 public final class Alarms {
   private static final Logger LOG = LoggerFactory.getLogger(Alarms.class);
@@ -63,8 +64,9 @@ public final class Alarms {
     return active.containsKey(alarm);
   }
 
-  public boolean isEmpty() {
-    return active.isEmpty();
+  /** Whether no alarm makes the member unfit. */
+  public boolean allowServing() {
+    return active.isEmpty() || active.keySet().stream().allMatch(Alarm::allowsServing);
   }
 
   /** Whether the member may serve as the leader, if no other member can. */
@@ -72,13 +74,19 @@ public final class Alarms {
     return active.isEmpty() || active.keySet().stream().allMatch(Alarm::keepsDataIntact);
   }
 
-  /** The first active alarm with its reason, as {@code alarm clock-skew: ...}; null if none. */
+  /**
+   * The first alarm that makes the member unfit, with its reason, as {@code alarm clock-skew: ...};
+   * null if none.
+   */
   public @Nullable String describe() {
-    Map.Entry<Alarm, String> first = active.firstEntry();
-    return first == null ? null : "alarm " + first.getKey() + ": " + first.getValue();
+    return active.entrySet().stream()
+        .filter(alarm -> !alarm.getKey().allowsServing())
+        .map(alarm -> "alarm " + alarm.getKey() + ": " + alarm.getValue())
+        .findFirst()
+        .orElse(null);
   }
 
-  /** The error line for a command that needs the data; null without an alarm. */
+  /** The error line for a command that needs the data; null if the member is fit. */
   public @Nullable String refusal() {
     String alarm = describe();
     return alarm == null ? null : "MASTERDOWN This member serves no data because of the " + alarm;

@@ -7,6 +7,7 @@ import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.control.Sequence;
 import io.miniredis.server.cluster.group.ReplicationEntry.Kind;
 import io.miniredis.server.cluster.spi.CommittedEntry;
+import io.miniredis.server.cluster.spi.DiskSpace;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.spi.SpillBuffer;
@@ -84,6 +85,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private volatile boolean hasServed;
   private volatile boolean postponed; // elected, but the listener is not ready
   private volatile long appliedOffset;
+  private volatile boolean compactsEarly;
   private @Nullable MemberDigests digests;
   private @Nullable SnapshotOffers transfer;
   private boolean started; // whether the first entry of the leadership is committed
@@ -183,6 +185,20 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     return data.snapshotThreshold();
   }
 
+  /** The last snapshots of this member. */
+  public SnapshotHistory snapshots() {
+    return data.history();
+  }
+
+  /** Sets whether the log must be compacted before it has reached that threshold. */
+  public void compactEarly(boolean isDue) {
+    compactsEarly = isDue;
+  }
+
+  public DiskSpace diskSpace() {
+    return log.diskSpace();
+  }
+
   /** Waits a while for a leader, as a node that has just started has none. */
   public CompletableFuture<Boolean> whenElected() {
     return loop.when(() -> leader != null, ELECTION_MILLIS);
@@ -228,6 +244,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
       dirty = true;
     } else {
       current.append(bytes, offset, length);
+      memory.disk().log(length);
     }
   }
 
@@ -439,7 +456,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     if (own == null || own.id() != entry.leadership() || entry.kind() == Kind.START) {
       return false;
     }
-    if (!data.advance(entry) || !own.committed(entry.sequence())) {
+    if (!data.advance(entry) || !own.committed(entry)) {
       return false;
     }
     if (!own.isOverloaded() && !pausedCommands.isOn()) {
@@ -469,7 +486,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     Leadership own = leadership;
     if (entry.kind() == Kind.SNAPSHOT) {
       save(data.capture(), committed);
-    } else if (own != null && own.id() == entry.leadership() && own.committed(entry.sequence())) {
+    } else if (own != null && own.id() == entry.leadership() && own.committed(entry)) {
       beginServing(own);
     }
   }
@@ -725,12 +742,13 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   }
 
   private boolean isSnapshotDue() {
-    return data.needsSnapshot() || (transfer != null && transfer.isDue());
+    return data.needsSnapshot() || compactsEarly || (transfer != null && transfer.isDue());
   }
 
   private void beginSnapshot() {
     ReplicatedData.Image image = data.capture();
     if (image != null) {
+      compactsEarly = false;
       nextSnapshot.set(image);
       data.forceSelect();
       Leadership own = requireServing();

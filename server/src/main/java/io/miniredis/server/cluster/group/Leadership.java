@@ -76,6 +76,7 @@ public final class Leadership implements CommitBarrier {
   private long committed = -1;
 
   private long unsentBytes;
+  private long uncommittedBytes; // of payloads
   private volatile long heapBytes;
   private volatile boolean overloaded;
   private volatile boolean ended;
@@ -155,6 +156,7 @@ public final class Leadership implements CommitBarrier {
       closeRound(Kind.EFFECTS);
     }
     sources.add(source);
+    uncommittedBytes += size;
     for (long at = 0; at < size; at += MAX_PAYLOAD) {
       long from = at;
       long to = Math.min(size, from + MAX_PAYLOAD);
@@ -188,6 +190,7 @@ public final class Leadership implements CommitBarrier {
   }
 
   private void write(byte[] bytes, int offset, int size) {
+    uncommittedBytes += size;
     int done = 0;
     while (done < size) {
       if (length == MAX_PAYLOAD) {
@@ -283,11 +286,12 @@ public final class Leadership implements CommitBarrier {
   }
 
   /** Reports the commit of the next entry. Returns false if the leadership has ended before. */
-  synchronized boolean committed(long sequence) {
+  synchronized boolean committed(ReplicationEntry entry) {
     if (ended) {
       return false;
     }
-    committed = sequence;
+    committed = entry.sequence();
+    uncommittedBytes -= entry.payload().limit();
     advance();
     return true;
   }
@@ -306,6 +310,11 @@ public final class Leadership implements CommitBarrier {
     if (!flushScheduled && !open.waiters.isEmpty()) {
       flush();
     }
+  }
+
+  /** The bytes of changes that are in the leader's memory, and not committed yet. */
+  public synchronized long uncommittedBytes() {
+    return uncommittedBytes;
   }
 
   /** Whether writes should pause until more is committed. */

@@ -39,6 +39,7 @@ public final class ReplicatedData implements CommittedEntry.History {
   private final List<ByteBuffer> parts = new ArrayList<>();
   private final AtomicLong partBytes = new AtomicLong();
   private final AtomicLong offset = new AtomicLong();
+  private final SnapshotHistory history = new SnapshotHistory();
   private SpillBuffer dataset; // the heap has no room for the file and its keys
   private @Nullable SpillBuffer imported; // equals the keys, and is not proposed yet
   private long leadership;
@@ -57,6 +58,10 @@ public final class ReplicatedData implements CommittedEntry.History {
   /** The bytes of all committed payloads; equal on members that are up to date. */
   long offset() {
     return offset.get();
+  }
+
+  SnapshotHistory history() {
+    return history;
   }
 
   /** Moves on to an entry without applying it; false if it does not count. For the log's thread. */
@@ -210,6 +215,7 @@ public final class ReplicatedData implements CommittedEntry.History {
     keyspace.replaceScripts(trailer.list(trailer::bytes));
     snapshotOffset = offset();
     snapshotBytes = snapshot.size();
+    history.add(new SnapshotHistory.Snapshot(offset(), snapshotBytes, keyspace.heapBytes()));
     keyspace.requireRoom(0, state.memoryLimit());
     snapshotVersion = state.featureVersion();
   }
@@ -239,10 +245,13 @@ public final class ReplicatedData implements CommittedEntry.History {
     private final List<byte[]> scripts = keyspace.scripts();
     private final WireWriter trailer = new WireWriter();
     private final CompletableFuture<Boolean> stored = new CompletableFuture<>();
+    private final long heapBytes = keyspace.heapBytes();
+    private volatile long savedOffset = -1;
     private volatile SnapshotOffers.@Nullable Copy copy;
 
     private Image(GroupSnapshot keys) {
       this.keys = keys;
+      history.began();
     }
 
     /** Has the image also written to a copy. */
@@ -252,7 +261,8 @@ public final class ReplicatedData implements CommittedEntry.History {
 
     /** Hands the image to the log, which has just reached its moment. */
     void saveAt(CommittedEntry entry) {
-      snapshotOffset = offset();
+      savedOffset = offset();
+      snapshotOffset = savedOffset;
       snapshotVersion = featureVersion;
       captured.accept(trailer.number(leadership).number(sequence).number(offset()));
       trailer.list(scripts, trailer::bytes);
@@ -266,7 +276,12 @@ public final class ReplicatedData implements CommittedEntry.History {
 
     @Override
     public void ended(boolean isStored) {
-      stored.complete(isStored);
+      if (stored.complete(isStored)) {
+        if (isStored) {
+          history.add(new SnapshotHistory.Snapshot(savedOffset, snapshotBytes, heapBytes));
+        }
+        history.ended();
+      }
     }
 
     @Override
@@ -281,6 +296,9 @@ public final class ReplicatedData implements CommittedEntry.History {
     @Override
     public void close() {
       keys.close();
+      if (savedOffset < 0) {
+        ended(false);
+      }
       SnapshotOffers.Copy second = copy;
       if (second != null) {
         second.end();

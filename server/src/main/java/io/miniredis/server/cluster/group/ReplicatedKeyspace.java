@@ -58,6 +58,13 @@ public final class ReplicatedKeyspace {
     return engine.keyCounts().isEmpty();
   }
 
+  /** The heap that the data takes. */
+  long heapBytes() {
+    MemoryBudget memory = engine.memory();
+    memory.recount();
+    return memory.stored() - memory.startup();
+  }
+
   /** Checks all keys of a cluster's node by {@link SlotLinks}. */
   public void requireLinksWithinSlots() {
     KeyReader reader = engine.newKeyReader();

@@ -8,12 +8,16 @@ import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.keyspace.BusyScript;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a member with {@link Alarms} from leading while another member can. */
+/**
+ * Keeps a member with {@link Alarms} from leading while another member can. One with a full disk
+ * may be elected, and hands over if another has room.
+ */
 public final class AlarmHandover {
   private static final Logger LOG = LoggerFactory.getLogger(AlarmHandover.class);
   private static final long RETRY_MILLIS = 3000; // each attempt pauses the clients
@@ -21,7 +25,7 @@ public final class AlarmHandover {
   private final NodeAddress self;
   private final GroupMember member;
   private final Heartbeats heartbeats;
-
+  private final DiskLimits diskLimits;
   private final BusyScript busy;
   private final ControlLoop loop;
   private final Runnable handOver;
@@ -30,12 +34,13 @@ public final class AlarmHandover {
       NodeAddress self,
       GroupMember member,
       Heartbeats heartbeats,
+      DiskLimits diskLimits,
       BusyScript busy,
       ControlLoop loop) {
     this.self = self;
     this.member = member;
     this.heartbeats = heartbeats;
-
+    this.diskLimits = diskLimits;
     this.busy = busy;
     this.loop = loop;
     handOver = loop.coalescing(this::handOver);
@@ -44,7 +49,7 @@ public final class AlarmHandover {
   /** Whether the alarms let this member lead now. For any thread. */
   public boolean mayLead() {
     Alarms alarms = member.alarms();
-    return alarms.isEmpty() || (alarms.allowLeading() && successor().isEmpty());
+    return alarms.allowServing() || (alarms.allowLeading() && successor().isEmpty());
   }
 
   /** Passes on a leadership that this member has won, and must not serve in. */
@@ -56,13 +61,17 @@ public final class AlarmHandover {
   public void tick() {
     if (isDue()) {
       handOver.run();
-    } else if (member.leader() == null && !member.alarms().isEmpty()) {
+    } else if (member.leader() == null && !member.alarms().allowServing()) {
       member.candidacyChanged(); // the other members may have become unfit meanwhile
     }
   }
 
   private boolean isDue() {
-    return member.serving() != null && !member.alarms().isEmpty() && !busy.isRunning();
+    return member.serving() != null && !isWelcome() && !busy.isRunning();
+  }
+
+  private boolean isWelcome() {
+    return member.alarms().allowServing() && diskLimits.successors().isEmpty();
   }
 
   private CompletableFuture<?> handOver() {
@@ -73,12 +82,14 @@ public final class AlarmHandover {
     return Futures.succeeds(
             () -> member.handOver(successor.get()),
             e -> LOG.warn("Could not hand over to {}: {}", successor.get().endpoint(), e.line()))
-        .thenCompose(ended -> loop.when(member.alarms()::isEmpty, RETRY_MILLIS));
+        .thenCompose(ended -> loop.when(this::isWelcome, RETRY_MILLIS));
   }
 
   private Optional<NodeAddress> successor() {
-    return member.members().stream()
-        .filter(other -> !other.equals(self) && heartbeats.isEligible(other))
-        .max(Comparator.comparingLong(other -> heartbeats.link(other).offset()));
+    List<NodeAddress> withRoom = diskLimits.successors();
+    return (withRoom.isEmpty() ? member.members() : withRoom)
+        .stream()
+            .filter(other -> !other.equals(self) && heartbeats.isEligible(other))
+            .max(Comparator.comparingLong(other -> heartbeats.link(other).offset()));
   }
 }

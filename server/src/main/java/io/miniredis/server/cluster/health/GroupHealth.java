@@ -52,19 +52,20 @@ public final class GroupHealth {
   public void tick() {
     diskAlarm.tick();
     Thread thread = Thread.currentThread();
-    if (threadName == null && !member.alarms().isEmpty()) {
+    if (threadName == null && !member.alarms().allowServing()) {
       threadName = thread.getName();
       thread.setName(ALARMED_THREAD + threadName);
-    } else if (threadName != null && member.alarms().isEmpty()) {
+    } else if (threadName != null && member.alarms().allowServing()) {
       thread.setName(threadName);
       threadName = null;
     }
   }
 
-  /** The reasons of this member's active alarms, by their names. */
+  /** The reasons of the alarms that make this member unfit, by their names. */
   public Map<String, String> alarms() {
     Map<String, String> alarms = new LinkedHashMap<>();
     member.alarms().active().forEach((alarm, reason) -> alarms.put(alarm.toString(), reason));
+    alarms.remove(Alarm.DISK_FULL.toString());
     return alarms;
   }
 
@@ -114,7 +115,7 @@ public final class GroupHealth {
   }
 
   /**
-   * Whether a member answers, keeps up with the leader and has no alarm. Without a leader none is
+   * Whether a member answers, keeps up with the leader and is fit. Without a leader none is
    * healthy: that a node answers does not show that it has the data.
    */
   private boolean isHealthy(NodeAddress node) {
@@ -123,6 +124,6 @@ public final class GroupHealth {
         && heartbeats.link(node).connected()
         && report != null
         && report.caughtUpMillis() > 0
-        && report.alarms().isEmpty();
+        && report.isFit();
   }
 }

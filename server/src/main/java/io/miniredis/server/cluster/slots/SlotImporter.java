@@ -331,6 +331,9 @@ public final class SlotImporter {
               || !memory.hasRoom((long) COPIES * batch.length))) {
         throw CommandError.of("ERR the keys do not fit in the memory of the destination");
       }
+      if (batch.length > 0 && memory.disk().isFull()) {
+        throw CommandError.of("ERR the keys do not fit on the disks of the destination");
+      }
       keyspace.execute(batch);
     }
 

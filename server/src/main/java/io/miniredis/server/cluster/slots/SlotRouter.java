@@ -186,7 +186,7 @@ public final class SlotRouter implements ClusterRouting {
   /** Writes are redirected as usual, and reads wait for an election: a handover causes no error. */
   private @Nullable String refusalByAlarm(Access access) {
     Alarms alarms = member.alarms();
-    if (alarms.isEmpty()) {
+    if (alarms.allowServing()) {
       return alarms.arePending() && access == Access.STALE_READ && otherLeader() != null
           ? WAIT
           : null;

@@ -109,6 +109,17 @@ public interface GroupLog extends AutoCloseable {
     return null;
   }
 
+  /** The space on the disk, which {@link #checkDisk} keeps current. Cheap. */
+  default DiskSpace diskSpace() {
+    return DiskSpace.UNLIMITED;
+  }
+
+  /**
+   * Makes this member store no more entries from a leader while fewer bytes are free. With 0 it
+   * stores them as long as it can.
+   */
+  default void keepFree(long bytes) {}
+
   /** The durations of the fsyncs of entries; null if the log is not on a disk. */
   default @Nullable DurationHistogram fsyncTimes() {
     return null;

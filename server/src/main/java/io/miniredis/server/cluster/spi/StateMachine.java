@@ -47,7 +47,7 @@ public interface StateMachine {
   void membersChanged(List<NodeAddress> members);
 
   /**
-   * The log cannot continue, as with a full disk. The node logs the reason and ends. Any thread.
+   * The log cannot continue, as after an I/O error. The node logs the reason and ends. Any thread.
    */
   void failed(String reason);
 }

@@ -12,7 +12,7 @@ public enum HoldReason {
   CLUSTER,
   /** An event loop is far behind with the delivery of published messages. */
   MESSAGES,
-  /** The append-only file or the Raft log is far behind the writes. */
+  /** The append-only file or the Raft log is far behind the writes, or waits for room. */
   CHANGE_LOG,
   /** A write lacks working memory, for itself or for the copies that a snapshot would make. */
   MEMORY,

@@ -61,8 +61,14 @@ public final class ServerConditions {
   /** Keys have hash slots: the server is a node of a cluster. */
   public static final int SLOTS = 1 << 18;
 
+  /** The disks of the group are too full for more data. */
+  public static final int DISK_FULL = 1 << 21;
+
+  /** The Raft log has no room for any change until it is compacted. */
+  public static final int LOG_FULL = 1 << 22;
+
   /** The conditions under which nothing expires or is evicted. */
-  public static final int FROZEN = PAUSED | REPLICA;
+  public static final int FROZEN = PAUSED | REPLICA | LOG_FULL;
 
   /** An extension listens to changes of keys; this holds no command back. */
   public static final int INDEXED = 1 << 20;

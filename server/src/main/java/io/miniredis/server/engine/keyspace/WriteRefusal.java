@@ -5,8 +5,8 @@ import io.miniredis.server.config.table.Settings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reason why writes are refused, if any: a failing disk, too few replicas, or the role of a
- * replica.
+ * The reason why writes are refused, if any: a failing or full disk, too few replicas, or the role
+ * of a replica.
  */
 public final class WriteRefusal {
   public static final String NO_REPLICAS = "NOREPLICAS Not enough good replicas to write.";
@@ -14,6 +14,9 @@ public final class WriteRefusal {
   public static final String READ_ONLY = "READONLY You can't write against a read only replica.";
   private static final String NO_QUEUES =
       "READONLY You can't write to a queue on a replica: only a master runs its timers.";
+
+  private static final String LOG_FULL =
+      "MISCONF The disks of the group have no space left for the Raft log; free or add disk space";
 
   private static final String MASTER_DOWN =
       "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.";
@@ -23,6 +26,7 @@ public final class WriteRefusal {
   private final Config config;
   private final ServerConditions conditions;
   private volatile @Nullable String diskFailure;
+  private volatile boolean logIsFull;
   private volatile int goodReplicas;
   private volatile int goodMembers = Integer.MAX_VALUE;
   private volatile boolean linkIsUp;
@@ -40,6 +44,14 @@ public final class WriteRefusal {
   public void diskFailure(@Nullable String line) {
     diskFailure = line;
     update();
+  }
+
+  /** Sets whether the log of a group has no room even for deletions. */
+  public void logIsFull(boolean isFull) {
+    if (isFull != logIsFull) {
+      logIsFull = isFull;
+      update();
+    }
   }
 
   /** Sets the number of replicas that count for {@code min-replicas-to-write}. */
@@ -74,6 +86,9 @@ public final class WriteRefusal {
     }
     if (followsMaster()) {
       return lineOfRole(false);
+    }
+    if (logIsFull) {
+      return LOG_FULL;
     }
     return lacksReplicas() ? NO_REPLICAS : null;
   }

@@ -171,6 +171,7 @@ public final class CommandAdmission {
       throw CommandError.of(
           "OOM the changes of one command, transaction or script are too large to be logged");
     }
+    budget.disk().require(length);
     long growth = unit.growthFor(bytes + EFFECT_BYTES);
     long needed = growth + (effectCopies(conditions) - 1) * length;
     if (nested && !unit.isEmpty() && effectCopies(conditions) > 1) {

@@ -73,6 +73,7 @@ public final class MemoryBudget {
   private final List<MemoryCredit> loops = new ArrayList<>(); // complete before any command runs
   private final HeapLimits ownLimits;
   private volatile HeapLimits limits;
+  private final DiskQuota disk;
   final BorrowedArrays borrowed;
   private final AtomicBoolean warned = new AtomicBoolean();
   volatile long maxmemory;
@@ -92,9 +93,14 @@ public final class MemoryBudget {
   private final AtomicBoolean evictionDue = new AtomicBoolean();
 
   public MemoryBudget(
-      HeapLimits limits, Shard[] shards, SessionRegistry sessionRegistry, BusyScript busy) {
+      HeapLimits limits,
+      DiskQuota disk,
+      Shard[] shards,
+      SessionRegistry sessionRegistry,
+      BusyScript busy) {
     this.ownLimits = limits;
     this.limits = limits;
+    this.disk = disk;
     this.borrowed = new BorrowedArrays(shards);
     includeWorking(borrowed::workingBytes);
     this.shards = shards;
@@ -249,6 +255,11 @@ public final class MemoryBudget {
     return limits;
   }
 
+  /** The limits that the disks of a group add to those of the heap. They evict nothing. */
+  public DiskQuota disk() {
+    return disk;
+  }
+
   /** The limits of this server's own heap. */
   public HeapLimits ownLimits() {
     return ownLimits;
@@ -293,10 +304,10 @@ public final class MemoryBudget {
 
   /**
    * Whether the {@link #excess} is within the reserve: {@link HeapLimits#reserve}, but at most a
-   * sixteenth of the limit.
+   * sixteenth of the limit. Full disks have a reserve of their own.
    */
   public boolean hasReserveLeft() {
-    return excess() < Math.min(limit() / 16, limits.reserve());
+    return excess() < Math.min(limit() / 16, limits.reserve()) && disk.hasReserveLeft();
   }
 
   /** The lower one of {@code maxmemory} and {@link #heapLimit}. */
@@ -306,9 +317,13 @@ public final class MemoryBudget {
   }
 
   /**
-   * The error line for a command with the flag {@code denyoom} while there is an {@link #excess}.
+   * The error line for a command with the flag {@code denyoom} while there is an {@link #excess},
+   * or the disks are full.
    */
   public String excessError() {
+    if (disk.isFull()) {
+      return DiskQuota.FULL;
+    }
     return maxmemory > 0 && maxmemory <= limits.data()
         ? "OOM command not allowed when used memory > 'maxmemory'."
         : String.format(

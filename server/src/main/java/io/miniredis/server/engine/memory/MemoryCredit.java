@@ -34,15 +34,19 @@ public final class MemoryCredit {
   /**
    * Evicts keys if more than the limit is used. Called before every command, with no shard locked.
    *
-   * @return whether more is still used, so that commands that may need memory are refused
+   * @return whether more is still used, or the disks are full, so that commands that may need
+   *     memory are refused
    */
   public boolean isExhausted() {
-    return evictIfOverLimit() == KeyEviction.Result.FAILED;
+    return evictIfOverLimit() == KeyEviction.Result.FAILED || budget.disk().isFull();
   }
 
-  /** Whether more than the limit is used, and no key may be evicted. Shards may be locked. */
+  /**
+   * Whether more than the limit is used, and no key may be evicted; or the disks are full. Shards
+   * may be locked.
+   */
   public boolean isFull() {
-    return !isAvailable() && !eviction.isOn() && budget.excess() > 0;
+    return (!isAvailable() && !eviction.isOn() && budget.excess() > 0) || budget.disk().isFull();
   }
 
   /** Whether less than an eighth of the limit is left, and no key may be evicted. */
@@ -89,6 +93,7 @@ public final class MemoryCredit {
   /** Adds up the budget, and takes this loop's share of the remaining memory. */
   void renew() {
     creditOf = budget.maxmemory;
+    budget.disk().store(budget.stored());
     long left = Math.min(-budget.excess(), budget.roomAbove(Watermark.MIN));
     credit = Math.min(Math.floorDiv(left, budget.loops()), MAX_CREDIT);
   }

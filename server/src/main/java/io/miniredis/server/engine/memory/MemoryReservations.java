@@ -32,6 +32,9 @@ public final class MemoryReservations {
       credit.requestRecount();
     }
     if (bytes >= MemoryBudget.LARGE) {
+      if (use != MemoryUse.WORKING && use != MemoryUse.REPLICATED) {
+        budget.disk().require(bytes);
+      }
       long taken = HeapSize.ofContent(Math.min(bytes, budget.hardLimit()));
       long forData = use == MemoryUse.WORKING ? 0 : taken;
       take(taken, forData); // first, so that two loops do not get the same room

@@ -127,10 +127,15 @@ public final class DataFileLock implements Closeable {
     return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
   }
 
+  /** The process id only improves a message, so the lock also holds on a full disk. */
   private static void sign(FileChannel channel) throws IOException {
     String text = ProcessHandle.current().pid() + "\n";
     channel.truncate(0);
-    channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII)), 0);
+    try {
+      channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII)), 0);
+    } catch (IOException e) {
+      LOG.debug("The process id cannot be written to a lock file", e);
+    }
   }
 
   private static String owner(FileChannel channel) throws IOException {

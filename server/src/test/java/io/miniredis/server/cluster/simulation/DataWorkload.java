@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** Clients that write, read, publish and take jobs on any node, and check what they are told. */
 final class DataWorkload {
   private static final Pattern REFUSAL =
-      Pattern.compile("-(MOVED|READONLY|MASTERDOWN|CLUSTERDOWN|LOADING|TRYAGAIN|UNBLOCKED) .*");
+      Pattern.compile("-(MOVED|READONLY|MASTERDOWN|CLUSTERDOWN|LOADING|TRYAGAIN|UNBLOCKED|OOM) .*");
   private static final int MAX_REDIRECTIONS = 2;
   private static final int BALLAST_KEYS = 2000;
   private static final String LARGE = "x".repeat(300_000); // more than one entry of the log

@@ -26,6 +26,7 @@ final class Faults {
     ELECTION,
     SLOW_APPLY,
     STALLED_DISK,
+    FULL_DISKS,
     REFUSED_ENTRY,
     CLOCK_DRIFT,
     CLOCK_JUMP,
@@ -117,6 +118,8 @@ final class Faults {
         simulation.expectError("Alarm disk-stalled");
         yield inLog(node, SimulatedLog::stallDisk);
       }
+      case FULL_DISKS ->
+          fillDisks(simulation.oneIn(3) ? List.of(node) : simulation.nodes(node.group));
       case REFUSED_ENTRY -> inLog(node, SimulatedLog::refuseProposal);
       case CLOCK_DRIFT -> skewClock(node, 400);
       case CLOCK_JUMP -> skewClock(node, simulation.oneIn(3) ? 5000 : 7_200_000);
@@ -141,6 +144,12 @@ final class Faults {
       node.storage.wipe(node.group.members());
     }
     return restart;
+  }
+
+  private Runnable fillDisks(List<SimulatedNode> nodes) {
+    simulation.expectError("Alarm disk-full");
+    nodes.forEach(node -> node.storage.fillDisk());
+    return () -> nodes.forEach(node -> node.storage.space.free());
   }
 
   /** Cuts off a node, with a follower if they are still a minority. */

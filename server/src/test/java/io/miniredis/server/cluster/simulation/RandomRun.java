@@ -206,7 +206,7 @@ final class RandomRun {
     simulation.require(
         alarms.isActive(Alarm.DIVERGED) || !node.server().log().hasMark(GroupLog.Mark.DIVERGED),
         () -> node + " has forgotten that its data has diverged");
-    if (!alarms.isEmpty() && !(node.leads() && alarms.allowLeading())) {
+    if (!alarms.allowServing() && !(node.leads() && alarms.allowLeading())) {
       simulation.require(
           requireNonNull(node.server().engine().cluster()).refusalOfDataset() != null,
           () -> node + " serves reads despite the " + alarms.describe());

@@ -213,16 +213,14 @@ final class SimulatedApplier {
 
     private void write(SnapshotSource source) {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-      boolean isStored = simulation.random.nextInt(20) > 0; // a disk may be full
+      boolean isStored = simulation.random.nextInt(20) > 0; // a write may fail
       try (source) {
         source.writeTo(Channels.newChannel(bytes));
       } catch (IOException e) { // a reload of the data aborts it
         isStored = false;
       }
+      isStored = isStored && storage.save(new Snapshot(entry, bytes.toByteArray()));
       simulation.trace.add(self, isStored ? "saves the snapshot" : "fails to save", entry.index);
-      if (isStored) {
-        storage.snapshot = new Snapshot(entry, bytes.toByteArray());
-      }
       isSaving = false;
       source.ended(isStored);
     }

@@ -24,12 +24,16 @@ final class SimulatedGroup {
     /** Null in an entry that states the members, as the first one of each term does. */
     final byte @Nullable [] data;
 
+    /** The size of the data of all entries up to this one. */
+    final long bytes;
+
     Entry(@Nullable Entry previous, long term, List<NodeAddress> members, byte @Nullable [] data) {
       this.previous = previous;
       this.index = previous == null ? 0 : previous.index + 1;
       this.term = term;
       this.members = members;
       this.data = data;
+      bytes = (previous == null ? 0 : previous.bytes) + (data == null ? 0 : data.length);
     }
 
     /** The entry of this log at an index up to its own. */

@@ -3,6 +3,7 @@ package io.miniredis.server.cluster.simulation;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.cluster.simulation.SimulatedGroup.Entry;
+import io.miniredis.server.cluster.spi.DiskSpace;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.spi.StateMachine;
@@ -54,6 +55,7 @@ final class SimulatedLog implements GroupLog {
     private byte @Nullable [] metadata;
     private final Set<Mark> marks = EnumSet.noneOf(Mark.class);
     @Nullable Snapshot snapshot;
+    final SimulatedSpace space = new SimulatedSpace();
 
     Storage(SimulatedGroup group, NodeAddress self) {
       last = group.entry(0);
@@ -68,6 +70,18 @@ final class SimulatedLog implements GroupLog {
       metadata = null;
       marks.clear();
       snapshot = null;
+      space.wipe(last);
+    }
+
+    /** Stores a snapshot of the member's own, if the disk has room. */
+    boolean save(Snapshot next) {
+      boolean fits = space.save(next, last);
+      snapshot = fits ? next : snapshot;
+      return fits;
+    }
+
+    void fillDisk() {
+      space.fill(last);
     }
   }
 
@@ -100,6 +114,7 @@ final class SimulatedLog implements GroupLog {
   private @Nullable NodeAddress laggingCandidate;
   private long stalledMillis = -1;
   private boolean refusesProposal;
+  private long keptFree;
 
   // of a leader
   private final Map<NodeAddress, Progress> followers = new LinkedHashMap<>();
@@ -385,11 +400,19 @@ final class SimulatedLog implements GroupLog {
       return;
     }
     Snapshot snapshot = append.snapshot;
+    DiskSpace space = diskSpace();
+    boolean hasRoom = keptFree > 0 ? space.free() >= keptFree : space.spare() > -(512 << 10);
     if (snapshot != null
         && snapshot.last.index > commitIndex
         && (commitIndex == 0 || !storage.last.contains(snapshot.last))) {
+      if (snapshot.bytes.length > space.free()) {
+        return;
+      }
       commitIndex = snapshot.last.index;
       applier.install(snapshot);
+      storage.space.install(snapshot);
+    } else if (!hasRoom && append.last.isNewerThan(storage.last)) {
+      return;
     }
     if (append.last.isNewerThan(storage.last)) {
       storage.last = append.last;
@@ -587,6 +610,16 @@ final class SimulatedLog implements GroupLog {
   @Override
   public @Nullable String checkDisk(long timeoutMillis) {
     return isStalled() && simulation.now() - stalledMillis > timeoutMillis ? "fsync" : null;
+  }
+
+  @Override
+  public DiskSpace diskSpace() {
+    return storage.space.measure(storage.last);
+  }
+
+  @Override
+  public void keepFree(long bytes) {
+    keptFree = bytes;
   }
 
   @Override

@@ -1,0 +1,138 @@
+package io.miniredis.cluster.storage;
+
+import io.miniredis.cluster.storage.WatchedDisk.Change;
+import io.miniredis.server.config.type.FileErrors;
+import io.miniredis.server.persistence.disk.Disk;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.Path;
+import java.util.Random;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A ballast file, which lets a member start, vote and log deletions on a disk that something else
+ * has filled.
+ *
+ * <p>A write that fails for lack of space cuts a piece off the file, and tries again. The pieces
+ * are small, since the program that has filled the disk may take whatever is left over. The file
+ * grows back as soon as there is room.
+ */
+public final class DiskReserve {
+  static final int BYTES = 4 << 20;
+
+  /** The last part of the file is for elections and starts, not for data. */
+  static final int LAST_BYTES = 1 << 20;
+
+  private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
+  private static final int SMALLEST_PIECE = 4 << 10;
+  private static final int LARGEST_PIECE = 128 << 10;
+  private static final int RETRY_MILLIS = 100;
+  private static final Pattern NO_SPACE =
+      Pattern.compile("No space left|[qQ]uota exceeded|not enough space");
+
+  private final Disk disk;
+  private final Path directory;
+  private final Path file;
+  private volatile boolean closed;
+
+  public DiskReserve(Disk disk, Path directory) {
+    this.disk = disk;
+    this.directory = directory;
+    file = directory.resolve("reserve");
+  }
+
+  /** Whether a lack of space explains an error. Its text may be in the system's language. */
+  private boolean isOutOfSpace(String error) {
+    return NO_SPACE.matcher(error).find()
+        || (disk.exists(directory) && disk.usableBytes(directory) < LARGEST_PIECE);
+  }
+
+  /**
+   * Makes a change, with the reserve if necessary.
+   *
+   * @param change must continue, or begin again, after a failure
+   * @param kept the bytes of the reserve that it may not use
+   */
+  void spendOn(Change change, int kept) throws IOException {
+    for (int piece = SMALLEST_PIECE; ; piece = Math.min(2 * piece, LARGEST_PIECE)) {
+      try {
+        change.run();
+        return;
+      } catch (IOException e) {
+        if (!isOutOfSpace(FileErrors.reason(e)) || !release(piece, kept)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** As {@link #spendOn}, for a change that must not fail: it waits for space if it has to. */
+  void spendOrWait(Change change) throws IOException {
+    for (boolean warned = false; ; warned = true) {
+      try {
+        spendOn(change, 0);
+        return;
+      } catch (IOException e) {
+        if (closed || !NO_SPACE.matcher(FileErrors.reason(e)).find()) {
+          throw e;
+        }
+        if (!warned) {
+          LOG.warn("Waiting for free disk space: {}", FileErrors.describe(e));
+        }
+      }
+      try {
+        Thread.sleep(RETRY_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("interrupted while waiting for free disk space");
+      }
+    }
+  }
+
+  private synchronized boolean release(int bytes, int kept) throws IOException {
+    long size = size();
+    if (size <= kept) {
+      return false;
+    }
+    try (Disk.Appender out = disk.append(file)) {
+      out.truncate(Math.max(kept, size - bytes));
+      out.force(); // some file systems reuse blocks only after a commit of their journal
+    }
+    return true;
+  }
+
+  /** Lets the file grow as far as there is room, and returns its size. */
+  synchronized long refill() throws IOException {
+    long size = size();
+    while (size < BYTES && !closed && disk.usableBytes(directory) >= 2 * LARGEST_PIECE) {
+      byte[] piece = new byte[(int) Math.min(LARGEST_PIECE, BYTES - size)];
+      new Random(System.nanoTime()).nextBytes(piece); // a file system may compress
+      try (Disk.Appender out = disk.append(file)) {
+        out.write(ByteBuffer.wrap(piece));
+      } catch (IOException e) {
+        LOG.debug("{} cannot be filled", file, e);
+        return size();
+      }
+      size += piece.length;
+    }
+    return size;
+  }
+
+  private long size() throws IOException {
+    if (!disk.exists(file)) {
+      return 0;
+    }
+    try (SeekableByteChannel in = disk.read(file)) {
+      return in.size();
+    }
+  }
+
+  /** Ends all waits for space. */
+  public void close() {
+    closed = true;
+  }
+}

@@ -1,0 +1,145 @@
+package io.miniredis.server.engine.memory;
+
+import io.miniredis.server.engine.keyspace.ServerConditions;
+import io.miniredis.server.engine.spec.CommandError;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Keeps the writes of a leader within what the disks of its group can take. It decides nothing: the
+ * group measures its disks several times per second, and each time replaces the {@link Grant}.
+ * Commands meet the quota where they meet the {@link MemoryBudget}. Thread-safe.
+ */
+public final class DiskQuota {
+  /** The size from which a write needs room before it runs. Smaller ones are counted afterwards. */
+  public static final int LARGE = 64 << 10;
+
+  /** The error line for a command with the flag {@code denyoom} while the disks are full. */
+  public static final String FULL =
+      "OOM command not allowed when the disks of the group are full (alarm disk-full); delete"
+          + " keys, or free or add disk space";
+
+  /** The error line for a write that would not fit even after a compaction of the log. */
+  public static final String TOO_LARGE =
+      "OOM the write is too large for the space that is left on the disks of the group; delete"
+          + " keys, or free or add disk space";
+
+  private static final long UNLIMITED = 1L << 60;
+
+  /**
+   * What may be written.
+   *
+   * @param bytes how much the log, or the data, may grow before writes wait for the next grant
+   * @param largest the size of the largest write for which it is worth waiting
+   * @param isFull whether writes that add data are refused
+   * @param hasReserve whether those that {@linkplain MemoryBudget#hasReserveLeft may use the
+   *     reserve} still run then
+   */
+  public record Grant(long bytes, long largest, boolean isFull, boolean hasReserve) {
+    /** A grant that limits no sizes. */
+    public static Grant unlimited(boolean isFull) {
+      return new Grant(UNLIMITED, UNLIMITED, isFull, !isFull);
+    }
+  }
+
+  private record Limits(Grant grant, long logged, long stored) {}
+
+  private final ServerConditions conditions;
+  private final AtomicLong logged = new AtomicLong();
+  private final AtomicLong claimed = new AtomicLong(); // by large writes, under this grant
+  private final AtomicLong wanted = new AtomicLong(); // by the largest write that waits
+  private final AtomicBoolean hasWaiters = new AtomicBoolean();
+  private volatile Limits limits = new Limits(Grant.unlimited(false), UNLIMITED, UNLIMITED);
+  private volatile long stored;
+
+  public DiskQuota(ServerConditions conditions) {
+    this.conditions = conditions;
+  }
+
+  /** The bytes that have been {@linkplain #log logged} so far. */
+  public long logged() {
+    return logged.get();
+  }
+
+  /**
+   * Replaces the grant.
+   *
+   * @param loggedBytes {@link #logged} at the moment of the measurement
+   * @param storedBytes {@link MemoryBudget#stored} at that moment
+   * @return whether writes are waiting, and must be presented again
+   */
+  public boolean grant(Grant next, long loggedBytes, long storedBytes) {
+    stored = storedBytes;
+    limits = new Limits(next, loggedBytes + next.bytes, storedBytes + next.bytes);
+    claimed.set(0);
+    wanted.updateAndGet(bytes -> bytes <= next.bytes || bytes > next.largest ? 0 : bytes);
+    conditions.update(ServerConditions.DISK_FULL, this::isFull);
+    conditions.update(ServerConditions.LOG_FULL, this::isSpent);
+    return hasWaiters.getAndSet(false);
+  }
+
+  /** Counts a change in the log. */
+  public void log(int bytes) {
+    if (logged.addAndGet(bytes) >= limits.logged) {
+      conditions.update(ServerConditions.LOG_FULL, this::isSpent);
+    }
+  }
+
+  /** Notes the size of the data, which may grow faster than the log. */
+  void store(long bytes) {
+    if (bytes >= limits.stored) {
+      stored = bytes;
+      conditions.update(ServerConditions.LOG_FULL, this::isSpent);
+    }
+  }
+
+  private long room() {
+    Limits now = limits;
+    return Math.min(now.logged - logged.get(), now.stored - stored);
+  }
+
+  /** Whether writes wait. Small ones do not overtake a large one, which they could starve. */
+  public boolean isSpent() {
+    return room() <= wanted.get();
+  }
+
+  /** Whether a write of this size has to wait. If not, a large one has claimed its share. */
+  public boolean lacksRoomFor(long bytes) {
+    boolean waits = bytes < LARGE ? isSpent() : !claim(bytes);
+    if (waits) {
+      hasWaiters.set(true);
+    }
+    return waits;
+  }
+
+  private boolean claim(long bytes) {
+    if (claimed.addAndGet(bytes) <= room()) {
+      return true;
+    }
+    claimed.addAndGet(-bytes);
+    wanted.accumulateAndGet(bytes, Math::max);
+    conditions.update(ServerConditions.LOG_FULL, this::isSpent);
+    return false;
+  }
+
+  /** Whether a write of this size must be refused. */
+  public boolean isTooLarge(long bytes) {
+    return bytes >= LARGE && bytes > limits.grant.largest;
+  }
+
+  /** Refuses a write that turns out to be too large while it runs. */
+  void require(long bytes) {
+    if (isTooLarge(bytes)) {
+      throw CommandError.of(TOO_LARGE);
+    }
+  }
+
+  /** Whether writes that add data are refused. */
+  public boolean isFull() {
+    return limits.grant.isFull;
+  }
+
+  boolean hasReserveLeft() {
+    return limits.grant.hasReserve;
+  }
+}
