@@ -71,6 +71,7 @@ final class ClientThreads {
       return Integer.parseInt(reply.substring(reply.lastIndexOf(':') + 1));
     }
     if (isError(reply)
+        && !reply.startsWith("-EXECABORT Transaction discarded because of: OOM")
         && !reply.matches("-(CLUSTERDOWN|MASTERDOWN|READONLY|TRYAGAIN|LOADING|OOM) .*")) {
       unexpectedErrors.add(reply);
     }

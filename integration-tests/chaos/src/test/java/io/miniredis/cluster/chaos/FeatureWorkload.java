@@ -16,4 +16,7 @@ interface FeatureWorkload {
 
   /** The number of operations that were checked, in a few words. */
   String summary();
+
+  /** Notes that the group has been full until now, and may have skipped optional work. */
+  default void wasFull() {}
 }

@@ -213,6 +213,8 @@ final class Nemesis {
     for (NodeProcess node : group) {
       node.disk.free();
     }
+    cluster.awaitProgress();
+    cluster.features.forEach(FeatureWorkload::wasFull);
   }
 
   /** A compaction may free enough space, so this takes that too. */

@@ -29,6 +29,7 @@ final class QueueWorkload implements FeatureWorkload {
   private final Set<String> put = ConcurrentHashMap.newKeySet();
   private final Set<String> maybeDone = ConcurrentHashMap.newKeySet();
   private final Set<String> done = ConcurrentHashMap.newKeySet();
+  private final Set<String> mayLackHistory = ConcurrentHashMap.newKeySet();
   private final Set<String> returned = ConcurrentHashMap.newKeySet();
 
   private final Set<Long> deliveries = new ConcurrentSkipListSet<>();
@@ -75,6 +76,11 @@ final class QueueWorkload implements FeatureWorkload {
   }
 
   @Override
+  public void wasFull() {
+    mayLackHistory.addAll(maybeDone);
+  }
+
+  @Override
   public void check(Query group, KeyHistory.Verdict verdict) {
     put.stream()
         .filter(
@@ -88,6 +94,7 @@ final class QueueWorkload implements FeatureWorkload {
     done.stream()
         .sorted(Comparator.comparingLong(job -> -Long.parseLong(job.substring("job-".length()))))
         .limit(CHECKED_HISTORY)
+        .filter(job -> !mayLackHistory.contains(job))
         .filter(job -> !group.reply(DATABASE, "Q.JOB jobs " + job).contains("done"))
         .forEach(job -> verdict.lost().add("the history of " + job));
     if (done.isEmpty() || deliveries.size() < done.size()) {
