@@ -10,10 +10,12 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConnectionUri;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.net.NetworkServer;
 import io.miniredis.server.persistence.InitialData;
 import io.miniredis.server.settings.ConfigException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.stream.Stream;
@@ -77,17 +79,39 @@ final class ClusterBootstrap {
       if (cluster == null) { // an embedded cluster first collects all ports
         join(server, network.port(), network.tlsPort(), builder.keepsData());
       }
-    } else {
-      int port = config.integer(Settings.PORT);
-      if (cluster == null) {
-        join(server, port, config.integer(Settings.TLS_PORT), builder.keepsData());
-      } else {
-        cluster.join(server, port);
-      }
+    } else if (cluster != null) {
+      cluster.join(server, config.integer(Settings.PORT));
       network.listen(false, false);
+    } else {
+      join(
+          server,
+          config.integer(Settings.PORT),
+          config.integer(Settings.TLS_PORT),
+          builder.keepsData());
+      return; // see listenBeforeLoad
     }
-    if (!config.isOn(Settings.CLUSTER_ENABLED)) {
-      network.listenForReplicationGroup(server.cluster()::node, cluster != null);
+    listenForReplicationGroup(server, network, cluster != null);
+  }
+
+  /**
+   * Opens the fixed ports of a node that has its users, and is about to open its log. As on a
+   * single server, connections wait for the end of the start, unless a load takes long.
+   */
+  static void listenBeforeLoad(ServerParts server, NetworkServer network) {
+    try {
+      network.delayAccepting();
+      network.listen(false, false);
+      listenForReplicationGroup(server, network, false);
+      network.acceptIfLoadingTakesLong();
+    } catch (IOException e) {
+      throw new UncheckedIOException(FileErrors.describe(e), e);
+    }
+  }
+
+  private static void listenForReplicationGroup(
+      ServerParts server, NetworkServer network, boolean freePorts) throws IOException {
+    if (!server.engine().config().isOn(Settings.CLUSTER_ENABLED)) {
+      network.listenForReplicationGroup(server.cluster()::node, freePorts);
     }
   }
 

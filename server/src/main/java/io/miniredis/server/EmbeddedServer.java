@@ -180,19 +180,22 @@ final class EmbeddedServer implements MiniRedis {
   }
 
   /**
-   * Joins the group, and listens. A member with fixed ports loads its snapshot before it listens,
-   * so its console starts first. When that load begins, the node has its users.
+   * Joins the group, and listens. A member with fixed ports may have a snapshot to load, so its
+   * console starts first. When that load begins, the node has its users.
    */
   private void join(Builder builder, @Nullable EmbeddedCluster cluster) throws IOException {
     CountDownLatch joined = new CountDownLatch(1);
+    boolean loadsFirst = cluster == null && !builder.freePort && !builder.freeTlsPort;
     parts
         .cluster()
         .onJoin(
             node -> {
               ConsoleDeployment.answerOthers(node, parts, network);
               joined.countDown();
+              if (loadsFirst) {
+                ClusterBootstrap.listenBeforeLoad(parts, network);
+              }
             });
-    boolean loadsFirst = cluster == null && !builder.freePort && !builder.freeTlsPort;
     if (loadsFirst) {
       network.prepareTls();
       startConsole(builder.freeConsolePort, joined);
@@ -217,7 +220,7 @@ final class EmbeddedServer implements MiniRedis {
     network.listen(builder.freePort, builder.freeTlsPort);
     startConsole(builder.freeConsolePort, new CountDownLatch(0));
     if (keepsData) {
-      network.acceptSoon();
+      network.acceptIfLoadingTakesLong();
     }
     builder.onListening.accept(this);
     if (keepsData) {

@@ -1,5 +1,6 @@
 package io.miniredis.standalone;
 
+import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.config.CommandLine;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConfigDirective;
@@ -28,6 +29,10 @@ public final class Main {
           "disabled", // its samples cost 2 % of the CPU time
           "io.netty.allocator.lowMemory",
           Boolean.toString(isLowOnMemory()),
+          "jraft.max_collector_size_per_thread",
+          "0", // each thread that has sent entries would keep megabytes that nobody counts
+          "jraft.byte_buf.size",
+          "" + GroupLog.MAX_ENTRY_BYTES, // a piece of a snapshot would grow, and be copied, by 1 KB
           "sun.net.inetaddr.ttl",
           "1"); // a node may come back under its name, with another address
 

@@ -4,7 +4,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.MiniRedis;
+import io.miniredis.server.StandaloneAccess;
 import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.config.Config;
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.FreePorts;
 import io.miniredis.testkit.TestClient;
@@ -14,63 +18,74 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The console of a member with Raft, which only this module has together. */
+/** The console and the probes of a member with Raft, which only this module has together. */
 @Tag("slow")
 class ConsoleOnRaftTest {
   @TempDir Path directory;
   private final NodeAddress node = new NodeAddress("127.0.0.1", FreePorts.next(), FreePorts.next());
   private final int consolePort = FreePorts.next();
+  private final int metricsPort = FreePorts.next();
   private String token = "";
 
   @ParameterizedTest
-  @ValueSource(strings = {"no", "yes"})
-  void theConsoleIsUpWhileAMemberLoadsItsSnapshot(String clusterEnabled) {
-    MiniRedis.Builder builder =
-        MiniRedis.builder()
-            .port(node.port())
-            .config("dir", directory.toString())
-            .config("console-port", "" + consolePort)
-            .config("cluster-enabled", clusterEnabled)
-            .config("cluster-nodes", node.toString())
-            .config("cluster-election-timeout", "400")
-            .config("cluster-snapshot-log-size", "1");
-    try (MiniRedis first = builder.start();
-        TestClient client = new TestClient(first.port())) {
-      Await.patiently(
-          "a snapshot has the key",
-          () -> client.send("SET", "saved-key", "1").equals("+OK") && isInSnapshot("saved-key"));
+  @ValueSource(booleans = {false, true})
+  void aMemberAnswersWhileItLoadsItsSnapshot(boolean clusterEnabled) {
+    Config config = new Config();
+    config.put(Settings.PORT, node.port());
+    config.put(Settings.DIR, directory);
+    config.put(Settings.CONSOLE_PORT, consolePort);
+    config.put(Settings.METRICS_PORT, metricsPort);
+    config.put(Settings.CLUSTER_ENABLED, clusterEnabled);
+    config.put(Settings.CLUSTER_NODES, List.of(node.toString()));
+    config.put(Settings.CLUSTER_ELECTION_TIMEOUT, 400);
+    config.put(Settings.CLUSTER_SNAPSHOT_LOG_SIZE, 1L);
+    try (MiniRedis first = start(config.copy())) {
+      Await.patiently("a snapshot has the key", () -> write(first) && isInSnapshot("saved-key"));
     }
 
-    // Nothing can end the delay of a member, so a busy machine gets a longer one.
-    List<String> replies = List.of();
-    for (int seconds = 1; seconds <= 16 && replies.isEmpty(); seconds *= 4) {
-      replies = askWhileLoading(builder.config("key-load-delay", seconds + "000000"));
-    }
-
-    assertThat(replies).hasSize(2);
-    assertThat(replies.get(0)).as("it does not wait for the locks").contains("LOADING The node");
-  }
-
-  /** Returns the overview and the health; nothing if the load has ended before both have come. */
-  private List<String> askWhileLoading(MiniRedis.Builder builder) {
-    CompletableFuture<MiniRedis> starting = CompletableFuture.supplyAsync(builder::start);
+    config.put(Settings.KEY_LOAD_DELAY, Integer.MAX_VALUE);
+    CompletableFuture<MiniRedis> starting = CompletableFuture.supplyAsync(() -> start(config));
     try {
       Await.patiently("the console listens", () -> !signIn().isEmpty());
       assertThat(token).as("a request during the start waits").matches("[\\w-]+");
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(300)); // for ticks of the real cron
-      signIn(); // needs the event loop
-      List<String> replies = List.of(post("overview", "{}"), post("health", "{}"));
-      return replies.get(1).contains("Loading the data") ? replies : List.of();
+      Await.patiently("it loads", () -> post("health", "{}").contains("Loading the data"));
+      try (TestClient client = new TestClient(node.port())) {
+        assertThat(client.send("INFO")).contains("loading:1");
+        assertThat(client.send("PING")).startsWith("-LOADING");
+        assertThat(client.send("CLIENT", "LIST")).startsWith("-LOADING");
+      }
+      assertThat(post("overview", "{}")).contains(" 200 OK");
+      assertThat(get("/metrics")).contains(" 200 OK");
+      assertThat(get("/ready")).contains(" 503 ");
+      Await.patiently("it is alive", () -> get("/live").contains(" 200 OK"));
     } finally {
+      config.put(Settings.KEY_LOAD_DELAY, 0);
       starting.join().close();
+    }
+  }
+
+  /** A member without a leader closes the connection. */
+  private static boolean write(MiniRedis server) {
+    try (TestClient client = new TestClient(server.port())) {
+      return client.send("SET", "saved-key", "1").equals("+OK");
+    }
+  }
+
+  /** The server reads its settings from this very object. */
+  private static MiniRedis start(Config config) {
+    return StandaloneAccess.builder(config, HeapLimits.ofWholeHeap(), listening -> {}).start();
+  }
+
+  private String get(String path) {
+    try (TestClient http = new TestClient(metricsPort)) {
+      http.writeRaw("GET " + path + " HTTP/1.0\r\n\r\n");
+      return http.readToEnd();
     }
   }
 

@@ -81,17 +81,6 @@ public record ConsoleDeployment(
   }
 
   @Override
-  public boolean isLoadingMember() {
-    return takesClients.getCount() > 0 || (server.cluster().hasLog() && isLoading(server));
-  }
-
-  /** A starting member counts too: its load would take the locks in the middle of a request. */
-  static boolean isLoading(ServerParts server) {
-    ClusterNode node = server.cluster().node();
-    return (node != null && !node.hasOpenedLog()) || server.engine().loading().isOn();
-  }
-
-  @Override
   public List<ShardRoute> shards() {
     ClusterNode node = server.cluster().node();
     if (node == null) {

@@ -42,7 +42,7 @@ final class ConsoleDiagnosis {
   static List<NodeProblem> of(ServerParts server, String self) {
     ConsoleDiagnosis diagnosis = new ConsoleDiagnosis(server, self);
     diagnosis.checkScript();
-    if (ConsoleDeployment.isLoading(server)) {
+    if (server.engine().loading().isOn()) {
       diagnosis.reportLoading();
     } else {
       diagnosis.checkMemory();

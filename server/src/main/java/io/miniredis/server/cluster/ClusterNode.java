@@ -174,8 +174,6 @@ public final class ClusterNode {
   private final Runnable checkBus;
   private final Runnable react;
 
-  private volatile boolean hasOpenedLog;
-
   private ClusterNode(
       Engine engine,
       ClusterLayout layout,
@@ -488,14 +486,8 @@ public final class ClusterNode {
     onBuilt.accept(node);
     services.bus().start(node.rpc::receive);
     services.log().start(node.member);
-    node.hasOpenedLog = true;
     node.loop.every(TICK_MILLIS, node::tick);
     return node;
-  }
-
-  /** Whether it has opened its log, and loaded the snapshot that it starts with. */
-  public boolean hasOpenedLog() {
-    return hasOpenedLog;
   }
 
   public ConfigCommands configCommands() {
@@ -846,7 +838,9 @@ public final class ClusterNode {
     if (router.lacksMajority()) {
       formerLeader.electionEnded();
     }
-    router.redirectBlockedClients();
+    if (!member.isLoading()) { // a load passes through old states of the group
+      router.redirectBlockedClients();
+    }
   }
 
   private void enforceConfig() {

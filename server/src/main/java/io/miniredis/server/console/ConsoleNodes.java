@@ -57,12 +57,6 @@ public interface ConsoleNodes {
   /** This node. */
   String self();
 
-  /**
-   * Whether this node loads the data of its group. It holds all locks meanwhile, so INFO would
-   * block an event loop, and with it everybody who signs in.
-   */
-  boolean isLoadingMember();
-
   /** The shards that have slots, in their order, and that of this node in any case. */
   List<ShardRoute> shards();
 

@@ -297,7 +297,7 @@ public final class ClusterGate {
     if (usesData && access != Access.CHANNEL && cluster.needsReadIndex()) {
       return cluster.refusalOfRead(readRound(session));
     }
-    return privileged && cluster.awaitsUsers() ? ClusterRouting.WAIT : null;
+    return privileged ? cluster.refusalOfPrivileged() : null;
   }
 
   private @Nullable String refusalByVersion() {

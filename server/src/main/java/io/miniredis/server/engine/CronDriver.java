@@ -64,18 +64,13 @@ public final class CronDriver {
     tick(true);
   }
 
-  /** Such a load holds all locks, so the cron would block the loop until its end. */
-  private boolean isLoadingMember() {
-    return engine.cluster() != null && engine.loading().isOn();
-  }
-
   /** Without the cron, only connections are looked after: their waits must end in any case. */
   private void tick(boolean withCron) {
     try {
       downtimeDetector.check();
       engine.preAuthBudget().tick();
       hostWork.run();
-      if (withCron && !isLoadingMember()) {
+      if (withCron) {
         engine.serverCron().tick();
         slices.start();
       } else {

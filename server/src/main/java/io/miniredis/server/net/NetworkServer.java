@@ -329,9 +329,21 @@ public final class NetworkServer implements AutoCloseable {
     acceptDelay.complete(null);
   }
 
-  /** Ends the delay in half a second, so that a short load causes no LOADING error, as in Redis. */
-  public void acceptSoon() {
-    schedule(this::accept, ACCEPT_DELAY_MILLIS);
+  /**
+   * Ends the delay once a load has taken half a second, so that a short one causes no LOADING
+   * error, as in Redis.
+   */
+  public void acceptIfLoadingTakesLong() {
+    boolean wasLoading = engine.loading().isOn();
+    schedule(
+        () -> {
+          if (wasLoading && engine.loading().isOn()) {
+            accept();
+          } else if (!acceptDelay.isDone()) {
+            acceptIfLoadingTakesLong();
+          }
+        },
+        ACCEPT_DELAY_MILLIS);
   }
 
   /** Runs a task on the first event loop after a real time, unless the server has ended by then. */

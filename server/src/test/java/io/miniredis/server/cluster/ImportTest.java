@@ -1,7 +1,6 @@
 package io.miniredis.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.cluster.local.LocalNetwork;
@@ -10,10 +9,12 @@ import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
@@ -64,9 +65,11 @@ class ImportTest {
     }
     ClusterNode leader = join(first, log);
     leader.member.leads(1);
-    assertThatThrownBy(() -> log.commit(leader.member, log.nextProposal()))
-        .hasMessageContaining("dump.rdb cannot be imported")
-        .hasMessageContaining("'emails' is linked to 'emails-dead' in another slot");
+    List<String> errors = new ArrayList<>();
+    log.runUntil(leader.member, () -> errors.addAll(TestLogs.takeErrors()) || !errors.isEmpty());
+    assertThat(errors.get(0))
+        .contains("dump.rdb cannot be imported")
+        .contains("'emails' is linked to 'emails-dead' in another slot");
   }
 
   @Test

@@ -50,13 +50,15 @@ final class Overview {
     // a server that may not serve reads leaves the section out
     boolean hasCounts = info != null && info.text().contains("# Keyspace");
     parts.put("countsKeys", hasCounts && request.permissions().mayReadAllKeys());
-    RespValue log = request.tryToRun("SLOWLOG", "GET", "128");
+    // a starting member refuses administrative commands
+    boolean isLoading = info != null && info.text().contains("\nloading:1");
+    RespValue log = isLoading ? null : request.tryToRun("SLOWLOG", "GET", "128");
     parts.put(
         "slow",
         log == null
             ? null
             : SlowCommands.visible(request, log).stream().limit(MAX_SLOW_COMMANDS).toList());
-    parts.put("settings", plain(request.tryToRun("CONFIG", "GET", "save")));
+    parts.put("settings", isLoading ? null : plain(request.tryToRun("CONFIG", "GET", "save")));
     request.exchange().reply(parts);
   }
 

@@ -95,9 +95,6 @@ final class RoutingClient implements AutoCloseable {
   UserClient clientOf(String node) throws IOException {
     UserClient client = clients.get(node);
     if (client == null) {
-      if (node.equals(nodes.self()) && nodes.isLoadingMember()) {
-        throw new Refusal(503, "LOADING The node " + node + " is loading its data.");
-      }
       client = UserClient.ofView(server, node, exchange, credentials);
       clients.put(node, client);
       if (server.permissions(credentials.user()).mayRun(NO_TOUCH)) {

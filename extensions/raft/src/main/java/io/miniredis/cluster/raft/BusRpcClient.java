@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
@@ -57,11 +58,20 @@ final class BusRpcClient implements RpcClient {
         && !member.lease.surrender(handover.getTerm())) {
       throw new RemotingException("the previous leader's lease may still be valid");
     }
+    if (request instanceof InstallSnapshotRequest install
+        && (!member.receivers.admit(endpoint)
+            || member.snapshots.isSuperseded(install.getMeta().getLastIncludedIndex()))) {
+      throw new RemotingException("a newer snapshot may drop the entries after this one");
+    }
     CompletableFuture<byte[]> response = new CompletableFuture<>();
     response
         .thenApply(RaftCodec::decode)
         .whenCompleteAsync(
             (message, error) -> {
+              if (request instanceof AppendEntriesRequest append
+                  && message instanceof AppendEntriesResponse appended) {
+                member.receivers.answered(endpoint, append, appended);
+              }
               if (message instanceof AppendEntriesResponse appended
                   && member.mayWaitForDisk(appended.getTerm())) {
                 ThreadPoolsFactory.runInThread(

@@ -30,7 +30,9 @@ final class MemberOptions extends NodeOptions implements JRaftServiceFactory {
   final LeaderLease lease;
   final RaftSnapshotStorage snapshots;
   final DiskProbe probe;
-  final UnappliedEntries unapplied = new UnappliedEntries();
+  final PendingEntries unapplied = new PendingEntries();
+  final PendingEntries unstored = new PendingEntries();
+  final SnapshotReceivers receivers = new SnapshotReceivers(System::nanoTime);
   volatile BooleanSupplier mayCampaign = () -> true;
 
   MemberOptions(

@@ -434,6 +434,12 @@ public final class RaftGroupLog implements GroupLog {
   }
 
   @Override
+  public boolean isNeededForCatchUp() {
+    RaftMember running = member;
+    return running != null && running.isAnyFollowerCatchingUp();
+  }
+
+  @Override
   public long heapBytes() {
     RaftMember running = member;
     return running == null ? 0 : running.heapBytes();

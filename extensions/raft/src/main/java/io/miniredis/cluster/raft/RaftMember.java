@@ -279,7 +279,14 @@ final class RaftMember {
   }
 
   long heapBytes() {
-    return options.unapplied.bytes();
+    if (options.unstored.bytes() > 0) {
+      options.unstored.dropThrough(lastStored().getIndex());
+    }
+    return options.unapplied.bytes() + options.unstored.bytes();
+  }
+
+  boolean isAnyFollowerCatchingUp() {
+    return options.receivers.isAnyCatchingUp();
   }
 
   void addStatistics(Map<String, Long> fields) {

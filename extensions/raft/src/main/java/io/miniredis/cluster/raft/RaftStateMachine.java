@@ -104,8 +104,12 @@ final class RaftStateMachine extends StateMachineAdapter {
       if (isNoOp(entries.getData()) || deliver(() -> machine.apply(current))) {
         appliedIndex = entries.getIndex();
       }
+      if (entries.getIndex() > options.log.lastId().getIndex() && !isNoOp(entries.getData())) {
+        options.unstored.add(entries.getIndex(), entries.getData().remaining());
+      }
       entries.next();
     }
+    options.unstored.dropThrough(options.log.lastId().getIndex());
     onApplied.run();
   }
 

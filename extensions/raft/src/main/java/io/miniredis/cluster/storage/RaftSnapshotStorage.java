@@ -55,6 +55,7 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
   private final List<Long> beingRead = new ArrayList<>(); // an index for each open reader
   private long newest; // 0 if there is no snapshot
   private boolean broken;
+  private volatile boolean writing;
   private volatile @Nullable Endpoint address;
   private volatile long nextCopyNanos = System.nanoTime();
 
@@ -154,11 +155,17 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
     return newest;
   }
 
+  /** Whether a newer snapshot than the one up to an index exists, or is being written. */
+  public boolean isSuperseded(long index) {
+    return writing || index < getLastSnapshotIndex();
+  }
+
   @Override
   public @Nullable SnapshotWriter create(boolean fromEmpty) {
     try {
       delete(temporary);
       disk.createDirectory(temporary); // durable under its final name
+      writing = true;
       return new Writer();
     } catch (IOException e) {
       fail(e);
@@ -285,6 +292,8 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
           fail(e);
         }
         throw e;
+      } finally {
+        writing = false;
       }
     }
 

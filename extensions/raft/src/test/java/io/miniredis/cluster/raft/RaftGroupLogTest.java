@@ -142,15 +142,20 @@ class RaftGroupLogTest {
   }
 
   @Test
-  void anEmptiedMemberCopiesTheSnapshot() throws IOException {
+  void anEmptiedMemberCopiesTheSnapshotWhileTheLeaderKeepsItsLog() throws IOException {
     startGroup();
     snapshot(1);
     snapshot(2);
     empty(a);
+    a.mayRestore = new CompletableFuture<>();
+    long term = makeLeader(b);
 
     a.start(group);
+    until("the log is kept", () -> b.log.isNeededForCatchUp() || b.leaderTerm != term);
+    a.mayRestore.complete(null);
     commit(group, "one");
 
+    until("it is released", () -> group.stream().noneMatch(each -> each.log.isNeededForCatchUp()));
     assertThat(a.statistic("snapshots_loaded")).isEqualTo(1);
     a.stop();
     a.start(group);

@@ -39,6 +39,7 @@ final class TestMember implements StateMachine {
   volatile boolean mayLead = true;
   volatile boolean hasLedWithoutPermission;
 
+  volatile CompletableFuture<Void> mayRestore = CompletableFuture.completedFuture(null);
   volatile String failure;
   TcpBus bus;
   RaftGroupLog log;
@@ -63,6 +64,7 @@ final class TestMember implements StateMachine {
   }
 
   void stop() {
+    mayRestore.complete(null);
     if (log != null) {
       log.close();
       bus.close();
@@ -132,6 +134,7 @@ final class TestMember implements StateMachine {
 
   @Override
   public void restore(SeekableByteChannel snapshot) throws IOException {
+    mayRestore.join();
     words.clear();
     words.addAll(parse(snapshot));
   }

@@ -211,7 +211,7 @@ public final class GroupBootstrap {
     return copy.get().isBootstrapped()
         || layout.initialData() == null
         || plan != null
-        || (isAlone && agreeAlone());
+        || (isAlone && !self.hasData() && agreeAlone());
   }
 
   private boolean agreeAlone() {
@@ -221,7 +221,7 @@ public final class GroupBootstrap {
       member.failed(conflict);
       return false;
     }
-    return adopt(own, self.hasData());
+    return adopt(own, false);
   }
 
   /** Whether this node has files that a new group would import. */
@@ -241,7 +241,7 @@ public final class GroupBootstrap {
         .thenCompose(
             isAgreed ->
                 isAgreed && data != null && self.hasData()
-                    ? loop.computeExclusively(() -> prepareImport(data))
+                    ? loop.compute(() -> prepareImport(data))
                     : CompletableFuture.completedFuture(isAgreed));
   }
 

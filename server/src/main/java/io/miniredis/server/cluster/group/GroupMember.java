@@ -45,6 +45,10 @@ import org.slf4j.LoggerFactory;
  * <p>The role changes only under the locks of all shards, so never in the middle of a command. The
  * thread of the log applies entries and reports elections. Methods that return a future are for the
  * control loop, which reads the role from volatile fields.
+ *
+ * <p>A load takes long, so it runs without those locks, as on an ordinary replica: an event loop
+ * that waited for them would fail the liveness probe. The monitor of the {@link ReplicatedData}
+ * keeps an import apart from the thread of the log.
  */
 public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private static final Logger LOG = LoggerFactory.getLogger(GroupMember.class);
@@ -88,7 +92,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   private volatile boolean compactsEarly;
   private @Nullable MemberDigests digests;
   private @Nullable SnapshotOffers transfer;
-  private boolean started; // whether the first entry of the leadership is committed
+  private volatile boolean started; // whether the first entry of the leadership is committed
 
   public GroupMember(
       NodeAddress self,
@@ -207,6 +211,11 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   /** Waits a while until this node serves as the leader, and yields whether it does. */
   CompletableFuture<Boolean> whenServing() {
     return loop.when(() -> serving != null, ELECTION_MILLIS);
+  }
+
+  /** Whether this member is rebuilding its memory from a snapshot or from the log. */
+  public boolean isLoading() {
+    return data.isLoading();
   }
 
   /** Whether the memory may differ from the log. */
@@ -340,12 +349,14 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   /**
    * Does the slow part of {@link #importData} in advance, for {@link GroupListener#prepareToServe}.
-   * All shards are locked. A large load may cost the leadership, by pauses of the garbage
-   * collector. Its result then serves the next one, so that the import makes progress.
+   * It blocks. A large load may cost the leadership, by pauses of the garbage collector. Its result
+   * then serves the next one, so that the import makes progress.
    */
   public void prepareImport(InitialData files, Runnable check) throws IOException {
-    if (term != 0 && !dirty) {
-      data.importKeys(files, check);
+    synchronized (data) {
+      if (term != 0 && !dirty) {
+        data.importKeys(files, check);
+      }
     }
   }
 
@@ -416,18 +427,17 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   }
 
   /**
-   * Changes the data, with all shards locked. If the result does not fit, this member drops its
-   * keys and applies no more entries. It still stores them and votes, so the others can commit.
+   * Changes the data. If the result does not fit, this member drops its keys and applies no more
+   * entries. It still stores them and votes, so the others can commit.
    */
   private void withinHeap(Shards.Work<IOException> change) throws IOException {
-    shards.exclusively(
-        () -> {
-          try {
-            change.run();
-          } catch (InsufficientMemoryException | LoadLimit.Exceeded | OutOfMemoryError e) {
-            stayOut();
-          }
-        });
+    synchronized (data) {
+      try {
+        change.run();
+      } catch (InsufficientMemoryException | LoadLimit.Exceeded | OutOfMemoryError e) {
+        shards.exclusively(this::stayOut);
+      }
+    }
   }
 
   private void stayOut() throws IOException {
@@ -470,7 +480,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   private void replay(ReplicationEntry entry, CommittedEntry committed) throws IOException {
     if (started) {
-      stepDown();
+      shards.exclusively(this::stepDown);
     }
     if (isDirty()) {
       LOG.info(
@@ -480,6 +490,14 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
       reloads.increment();
       load(() -> committed.readHistory(data));
     }
+    if (entry.kind() == Kind.DATASET && log.isOnDisk()) {
+      data.apply(entry); // the import of a new group, before which no member serves reads
+    } else { // nobody may see a part of an entry that does not fit
+      shards.exclusively(() -> withinHeap(() -> applyLocked(entry, committed)));
+    }
+  }
+
+  private void applyLocked(ReplicationEntry entry, CommittedEntry committed) throws IOException {
     if (!data.apply(entry)) {
       return;
     }
@@ -498,7 +516,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   /**
    * Replaces the keys of this follower by an RDB file, and its snapshot by the result, while it
-   * applies an entry.
+   * applies an entry. An alarm must keep its clients away.
    *
    * @return completes with whether the snapshot was replaced
    */
@@ -508,7 +526,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     withinHeap(
         () -> {
           data.replaceKeys(rdb);
-          captured.set(data.capture());
+          shards.exclusively(() -> captured.set(data.capture()));
         });
     ReplicatedData.Image image = captured.get();
     save(image, entry);
@@ -525,7 +543,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   public void restore(SeekableByteChannel snapshot) throws IOException {
     withinHeap(
         () -> {
-          stepDown();
+          shards.exclusively(this::stepDown);
           load(() -> data.snapshot(snapshot));
           alarms.clear(Alarm.INSUFFICIENT_MEMORY);
         });
@@ -536,13 +554,14 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     dirty = true;
     Runnable task = beforeReload.getAndSet(null);
     if (task != null) {
-      task.run();
+      shards.exclusively(task::run);
     }
     data.reload(
         () -> {
           source.run();
           dirty = false;
         });
+    listener.changed();
   }
 
   @Override
@@ -742,7 +761,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   }
 
   private boolean isSnapshotDue() {
-    return data.needsSnapshot() || compactsEarly || (transfer != null && transfer.isDue());
+    return data.needsSnapshot(log.isNeededForCatchUp()) || compactsEarly || (transfer != null && transfer.isDue());
   }
 
   private void beginSnapshot() {

@@ -109,6 +109,13 @@ public final class Leadership implements CommitBarrier {
 
   /** Adds a unit of the change log to the open round. */
   synchronized void append(byte[] bytes, int offset, int size) {
+    if (size > MAX_PAYLOAD) { // its array never changes again, so no copy needs to fit the heap
+      Dataset unit = (from, to) -> ByteBuffer.wrap(bytes, offset + (int) from, (int) (to - from));
+      proposePieces(size, unit, Kind.PART, Kind.EFFECTS, bytes.length).proposedNanos =
+          ticker.nanos();
+      send();
+      return;
+    }
     long before = created;
     write(bytes, offset, size);
     if (created != before) {
@@ -140,7 +147,7 @@ public final class Leadership implements CommitBarrier {
     return position;
   }
 
-  /** The bytes of an RDB file, which must not change. */
+  /** The bytes of an RDB file or of a large unit, which must not change. */
   interface Dataset {
     /** Returns those from a position up to another. */
     ByteBuffer read(long from, long to) throws IOException;
@@ -152,23 +159,34 @@ public final class Leadership implements CommitBarrier {
    * @param source is closed after the last piece, or at the end of the leadership
    */
   synchronized void proposeDataset(long size, Dataset file, Closeable source) {
+    proposePieces(size, file, Kind.DATASET_PART, Kind.DATASET, 0);
+    sources.add(source);
+    send();
+  }
+
+  /**
+   * Makes a round of entries, whose bytes are read only when they are sent.
+   *
+   * @param heapBytes those that the source takes until the last entry is sent
+   */
+  private Round proposePieces(long size, Dataset source, Kind part, Kind last, int heapBytes) {
     if (length > 0) {
       closeRound(Kind.EFFECTS);
     }
-    sources.add(source);
     uncommittedBytes += size;
     for (long at = 0; at < size; at += MAX_PAYLOAD) {
       long from = at;
       long to = Math.min(size, from + MAX_PAYLOAD);
-      Kind kind = to < size ? Kind.DATASET_PART : Kind.DATASET;
+      Kind kind = to < size ? part : last;
       long sequence = ++created;
       unsent.add(
           new Unsent(
-              () -> new ReplicationEntry(kind, id, sequence, read(file, from, to)).toBytes(), 0));
+              () -> new ReplicationEntry(kind, id, sequence, read(source, from, to)).toBytes(),
+              to < size ? 0 : heapBytes));
     }
+    unsentBytes += heapBytes;
     lastChange = created;
-    takeOpenRound();
-    send();
+    return takeOpenRound();
   }
 
   private static ByteBuffer read(Dataset file, long from, long to) {
@@ -231,9 +249,15 @@ public final class Leadership implements CommitBarrier {
 
   private void send() {
     while (!ended && !unsent.isEmpty() && proposed - committed < MAX_ENTRIES_IN_FLIGHT) {
+      byte[] entry;
+      try {
+        entry = unsent.element().bytes.get();
+      } catch (OutOfMemoryError e) {
+        break; // nothing is lost: the next commit or flush tries again
+      }
       proposed++;
-      unsentBytes -= unsent.element().heapBytes;
-      log.propose(term, unsent.remove().bytes.get(), this::fail);
+      unsentBytes -= unsent.remove().heapBytes;
+      log.propose(term, entry, this::fail);
     }
     if (ended || unsent.isEmpty()) {
       closeSources();
@@ -263,6 +287,9 @@ public final class Leadership implements CommitBarrier {
   /** Closes the open round, unless it is empty or too many are in flight. */
   synchronized void flush() {
     flushScheduled = false;
+    if (!unsent.isEmpty()) {
+      send();
+    }
     if (length > 0) {
       if (created - committed < MAX_WRITES_IN_FLIGHT) {
         closeRound(Kind.EFFECTS);

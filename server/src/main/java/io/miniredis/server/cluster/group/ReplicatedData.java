@@ -27,12 +27,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys and the {@link ReplicatedState} of a node as the result of its log. The caller holds the
- * locks of all shards to change them.
+ * locks of all shards to change them, except for a load, which takes them for its short steps.
  *
  * <p>An entry counts only if it starts a leadership or continues the last entry that counted. So if
  * the log refuses one entry of a leader, all members skip the later ones alike.
  */
 public final class ReplicatedData implements CommittedEntry.History {
+  private static final int KEPT_THRESHOLDS = 8;
+  private static final long MIN_KEPT_THRESHOLD = 128 << 20;
+
   private final ReplicatedKeyspace keyspace;
   private final ReplicatedState state;
   private final Config config;
@@ -86,7 +89,7 @@ public final class ReplicatedData implements CommittedEntry.History {
     keyspace.load(rdb);
   }
 
-  /** Applies an entry; false if it does not count. */
+  /** Applies an entry; false if it does not count. The end of a dataset is a load. */
   boolean apply(ReplicationEntry entry) throws IOException {
     if (!advance(entry)) {
       return false;
@@ -176,9 +179,14 @@ public final class ReplicatedData implements CommittedEntry.History {
   void reload(Shards.Work<IOException> source) throws IOException {
     keyspace.reload(
         () -> {
-          clear();
+          keyspace.exclusively(this::clear);
           source.run();
         });
+  }
+
+  /** Whether a {@link #reload} is under way, or has failed. Needs no lock. */
+  boolean isLoading() {
+    return keyspace.isLoading();
   }
 
   /** Frees the heap. The state stays, so that the member still knows its group. */
@@ -200,13 +208,23 @@ public final class ReplicatedData implements CommittedEntry.History {
 
   @Override
   public void entry(ByteBuffer data) throws IOException {
-    apply(ReplicationEntry.parse(data));
+    ReplicationEntry entry = ReplicationEntry.parse(data);
+    if (entry.kind() == Kind.DATASET) {
+      apply(entry);
+    } else {
+      keyspace.exclusively(() -> apply(entry));
+    }
   }
 
   @Override
   public void snapshot(SeekableByteChannel snapshot) throws IOException {
     keyspace.load(snapshot);
     WireReader trailer = new WireReader(Channels.newInputStream(snapshot).readAllBytes());
+    snapshotBytes = snapshot.size();
+    keyspace.exclusively(() -> restore(trailer));
+  }
+
+  private void restore(WireReader trailer) throws IOException {
     clearParts();
     leadership = trailer.number();
     sequence = trailer.number();
@@ -214,16 +232,22 @@ public final class ReplicatedData implements CommittedEntry.History {
     state.restore(trailer);
     keyspace.replaceScripts(trailer.list(trailer::bytes));
     snapshotOffset = offset();
-    snapshotBytes = snapshot.size();
     history.add(new SnapshotHistory.Snapshot(offset(), snapshotBytes, keyspace.heapBytes()));
     keyspace.requireRoom(0, state.memoryLimit());
     snapshotVersion = state.featureVersion();
   }
 
-  /** A new feature version needs one at once: a later release may not read the former entries. */
-  boolean needsSnapshot() {
+  /**
+   * A new feature version needs one at once: a later release may not read the former entries.
+   *
+   * @param keepsLog whether a follower needs the log, which may then grow further, but not for ever
+   */
+  boolean needsSnapshot(boolean keepsLog) {
+    long logged = offset() - snapshotOffset;
     return state.featureVersion() > snapshotVersion
-        || offset() - snapshotOffset > snapshotThreshold();
+        || (keepsLog
+            ? logged / KEPT_THRESHOLDS > Math.max(MIN_KEPT_THRESHOLD, snapshotThreshold())
+            : logged > snapshotThreshold());
   }
 
   /** The log must also outgrow the last snapshot, which bounds the write amplification. */

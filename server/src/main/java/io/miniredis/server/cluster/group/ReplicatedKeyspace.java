@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys and functions of a server, with the operations that a replicated log needs. It is the
- * group's only way to the engine. The caller holds the locks of all shards.
+ * group's only way to the engine. The caller holds the locks of all shards, except for a load: that
+ * takes them only at its beginning and its end, so that the event loops keep running.
  */
 public final class ReplicatedKeyspace {
   private final Engine engine;
@@ -63,6 +64,16 @@ public final class ReplicatedKeyspace {
     MemoryBudget memory = engine.memory();
     memory.recount();
     return memory.stored() - memory.startup();
+  }
+
+  /** Whether a {@link #reload} is under way, or has failed. Needs no lock. */
+  boolean isLoading() {
+    return engine.loading().isOn();
+  }
+
+  /** Runs a step of a load with all shards locked. */
+  void exclusively(Shards.Work<IOException> step) throws IOException {
+    engine.shards().exclusively(step);
   }
 
   /** Checks all keys of a cluster's node by {@link SlotLinks}. */
@@ -131,15 +142,8 @@ public final class ReplicatedKeyspace {
    * @return them as an RDB file for the other members; the caller closes it
    */
   SpillBuffer importKeys(InitialData files, Runnable check) throws IOException {
-    persistence
-        .replacer()
-        .replace(
-            DataReplacer.Source.RAFT_DATASET,
-            () -> {
-              dropEffects();
-              files.load();
-            });
-    check.run();
+    replace(DataReplacer.Source.RAFT_DATASET, files::load);
+    exclusively(check::run);
     SpillBuffer rdb = newSpillBuffer();
     try (GroupSnapshot snapshot = beginSnapshot()) {
       if (snapshot == null) {
@@ -210,32 +214,29 @@ public final class ReplicatedKeyspace {
     engine.changeLog().forceSelect();
   }
 
-  /** Replaces keys and functions by those of an RDB file. */
+  /** Replaces keys and functions by those of an RDB file. The caller keeps clients away. */
   void load(SeekableByteChannel in) throws IOException {
-    persistence
-        .replacer()
-        .replace(
-            DataReplacer.Source.RAFT_DATASET,
-            () -> {
-              dropEffects();
-              GroupSnapshot.load(engine, scripting, in);
-            });
+    engine.loading().expect(in.size());
+    replace(DataReplacer.Source.RAFT_DATASET, () -> GroupSnapshot.load(engine, scripting, in));
   }
 
   /**
    * Replaces keys and functions by what a log replays. Commands get the error LOADING meanwhile.
    */
   void reload(Shards.Work<IOException> log) throws IOException {
-    DataReplacer replacer = persistence.replacer();
-    replacer.begin(DataReplacer.Source.RAFT_LOG);
-    dropEffects();
-    log.run();
-    replacer.end(DataReplacer.Source.RAFT_LOG); // not after a failure: a part must not be served
+    replace(DataReplacer.Source.RAFT_LOG, log);
   }
 
-  /** Watched keys may have expired while the old data was removed. */
-  private void dropEffects() {
-    engine.changeLog().unit().clear();
+  private void replace(DataReplacer.Source source, Shards.Work<IOException> load)
+      throws IOException {
+    DataReplacer replacer = persistence.replacer();
+    exclusively(
+        () -> {
+          replacer.begin(source);
+          engine.changeLog().unit().clear(); // watched keys may have expired on the way
+        });
+    load.run();
+    exclusively(() -> replacer.end(source)); // not after a failure: a part must not be served
   }
 
   /** Begins the digest of this moment; null while a snapshot is written. */

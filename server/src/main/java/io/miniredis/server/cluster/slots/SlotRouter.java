@@ -269,7 +269,15 @@ public final class SlotRouter implements ClusterRouting {
   }
 
   @Override
-  public boolean awaitsUsers() {
+  public @Nullable String refusalOfPrivileged() {
+    if (!awaitsUsers()) {
+      return null;
+    }
+    // A node contacts its group only after it has loaded its own snapshot, which may take minutes.
+    return member.isLoading() && member.leader() == null ? LoadingState.REPLY : WAIT;
+  }
+
+  private boolean awaitsUsers() {
     return (readIndex.isStarting() || !users.areKnown())
         && !readIndex.isOverdue()
         && !users.areOverdue()

@@ -57,7 +57,15 @@ public interface GroupLog extends AutoCloseable {
     return null;
   }
 
-  /** The bytes of entries that this member holds on the heap until it has applied them. Cheap. */
+  /**
+   * Whether a snapshot should wait, since it would drop entries that a follower needs after the
+   * snapshot that it installs. For the leader.
+   */
+  default boolean isNeededForCatchUp() {
+    return false;
+  }
+
+  /** The bytes of entries that stay on the heap until they are stored and applied. Cheap. */
   default long heapBytes() {
     return 0;
   }

@@ -67,8 +67,11 @@ public interface ClusterRouting {
   /** The error line of a group without a leader. */
   String noLeader();
 
-  /** Whether this node has just started, and is about to learn of changed users from its group. */
-  boolean awaitsUsers();
+  /**
+   * The error line or {@link #WAIT} for an administrative command, if this node has just started
+   * and is about to learn of changed users from its group; else null.
+   */
+  @Nullable String refusalOfPrivileged();
 
   /**
    * The error line, or {@link #WAIT}, while this node has only the users of its own files. It then

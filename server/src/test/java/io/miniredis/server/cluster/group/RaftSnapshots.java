@@ -20,18 +20,18 @@ public final class RaftSnapshots {
     Files.write(rdb, new WireWriter().number(1).number(1).number(0).number(0).toBytes(), APPEND);
     ReplicatedData data = dataOf(server);
     try (FileChannel in = FileChannel.open(rdb)) {
-      server.engine().shards().exclusively(() -> data.reload(() -> data.snapshot(in)));
+      data.reload(() -> data.snapshot(in));
     }
   }
 
   /** Loads an RDB file as a dataset that the log carries. */
   public static void applyDataset(ServerParts server, Path rdb) throws IOException {
     try (FileChannel in = FileChannel.open(rdb)) {
-      server.engine().shards().exclusively(() -> keyspaceOf(server).load(in));
+      keyspaceOf(server).load(in);
     }
   }
 
-  private static ReplicatedData dataOf(ServerParts server) {
+  static ReplicatedData dataOf(ServerParts server) {
     return new ReplicatedData(keyspaceOf(server), new NoState(), server.engine().config());
   }
 

@@ -9,9 +9,11 @@ import io.miniredis.server.cluster.spi.CommittedEntry;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.spi.StateMachine;
 import io.miniredis.server.engine.clock.Scheduler;
+import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.persistence.disk.ByteBufferChannel;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
@@ -34,6 +36,7 @@ final class SimulatedApplier {
   private final SimulatedGroup group;
   private final NodeAddress self;
   private final Storage storage;
+  private final Shards shards;
   private final Scheduler.OwnedLoop loop;
   private final Scheduler.OwnedLoop writer;
   private final Deque<Event> events = new ArrayDeque<>();
@@ -49,7 +52,9 @@ final class SimulatedApplier {
       SimulatedGroup group,
       NodeAddress self,
       Storage storage,
-      Scheduler scheduler) {
+      Scheduler scheduler,
+      Shards shards) {
+    this.shards = shards;
     this.simulation = simulation;
     this.group = group;
     this.self = self;
@@ -134,13 +139,24 @@ final class SimulatedApplier {
         });
   }
 
-  private static void restore(StateMachine target, Snapshot snapshot) throws IOException {
+  private void restore(StateMachine target, Snapshot snapshot) throws IOException {
     target.restore(open(snapshot));
     target.membersChanged(snapshot.last.members);
   }
 
-  private static SeekableByteChannel open(Snapshot snapshot) {
-    return new ByteBufferChannel(ByteBuffer.wrap(snapshot.bytes));
+  /** A load that holds a lock would block the event loops, and so fail the liveness probe. */
+  private SeekableByteChannel open(Snapshot snapshot) {
+    SeekableByteChannel file = new ByteBufferChannel(ByteBuffer.wrap(snapshot.bytes));
+    return (SeekableByteChannel)
+        Proxy.newProxyInstance(
+            null,
+            new Class<?>[] {SeekableByteChannel.class},
+            (proxy, method, arguments) -> {
+              if (shards.holdsAny()) {
+                throw new AssertionError(self + " reads a snapshot with shards locked");
+              }
+              return method.invoke(file, arguments);
+            });
   }
 
   private void enqueue(Event event) {

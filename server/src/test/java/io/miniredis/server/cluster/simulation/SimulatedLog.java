@@ -8,6 +8,7 @@ import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.spi.StateMachine;
 import io.miniredis.server.engine.clock.Scheduler;
+import io.miniredis.server.engine.keyspace.Shards;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -131,13 +132,14 @@ final class SimulatedLog implements GroupLog {
       SimulatedGroup group,
       NodeAddress self,
       Storage storage,
-      Scheduler scheduler) {
+      Scheduler scheduler,
+      Shards shards) {
     this.simulation = simulation;
     this.group = group;
     this.self = self;
     this.storage = storage;
     loop = scheduler.newLoop("raft");
-    applier = new SimulatedApplier(simulation, group, self, storage, scheduler);
+    applier = new SimulatedApplier(simulation, group, self, storage, scheduler, shards);
   }
 
   @Override

@@ -96,7 +96,7 @@ final class SimulatedNode {
     ServerParts parts = ServerParts.around(engine, disk);
     Commands.define(parts);
     SimulatedTransport transport = new SimulatedTransport(engine);
-    SimulatedLog log = new SimulatedLog(simulation, group, address, storage, host);
+    SimulatedLog log = new SimulatedLog(simulation, group, address, storage, host, engine.shards());
     SimulatedBus bus = new SimulatedBus(simulation, address, host);
     try {
       if (snapshotFile != null) {

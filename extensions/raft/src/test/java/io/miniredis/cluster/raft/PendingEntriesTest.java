@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class UnappliedEntriesTest {
-  private final UnappliedEntries entries = new UnappliedEntries(100);
+class PendingEntriesTest {
+  private final PendingEntries entries = new PendingEntries(100);
 
   @Test
   void aFollowerBeyondItsLimitTakesOnlyHeartbeatsUntilItHasApplied() {
@@ -26,5 +26,15 @@ class UnappliedEntriesTest {
     assertThat(entries.admit(1, 200, 0, 0)).isTrue();
 
     assertThat(entries.bytes()).isEqualTo(200);
+  }
+
+  @Test
+  void entriesCountUntilTheyAreDropped() {
+    entries.add(1, 200);
+    entries.add(2, 30);
+
+    entries.dropThrough(1);
+
+    assertThat(entries.bytes()).isEqualTo(30);
   }
 }

@@ -1,0 +1,68 @@
+package io.miniredis.cluster.raft;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.util.Endpoint;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/**
+ * The followers that need the leader's snapshot, until they have also stored the entries after it.
+ *
+ * <p>With each snapshot, SOFAJRaft drops the log up to the previous one. A follower that still
+ * copies or loads that one would have to begin again, under heavy writes for ever. So the leader
+ * postpones its snapshots for these followers, as long as they answer its heartbeats.
+ */
+final class SnapshotReceivers {
+  static final long SILENCE_NANOS = SECONDS.toNanos(10);
+
+  /** The time in which a snapshot that the leader has decided on begins to be written. */
+  static final long NOTICE_NANOS = MILLISECONDS.toNanos(500);
+
+  private record Answers(long firstNanos, long lastNanos) {}
+
+  private final LongSupplier nanos;
+  private final Map<Endpoint, Answers> receivers = new ConcurrentHashMap<>();
+
+  SnapshotReceivers(LongSupplier nanos) {
+    this.nanos = nanos;
+  }
+
+  /**
+   * Notes that a follower needs the snapshot. Returns whether it may be sent: the follower must
+   * have held back newer ones for a moment.
+   */
+  boolean admit(Endpoint follower) {
+    long now = nanos.getAsLong();
+    long never = now - SILENCE_NANOS;
+    Answers answers = receivers.computeIfAbsent(follower, first -> new Answers(never, never));
+    return isAlive(answers, now) && now - answers.firstNanos >= NOTICE_NANOS;
+  }
+
+  /** Notes the response of any follower to a heartbeat or to entries. */
+  void answered(Endpoint follower, AppendEntriesRequest request, AppendEntriesResponse response) {
+    receivers.computeIfPresent(
+        follower,
+        (key, last) -> {
+          long now = nanos.getAsLong();
+          long stored = request.getPrevLogIndex() + request.getEntriesCount();
+          return response.getSuccess() && stored > 0 && stored >= request.getCommittedIndex()
+              ? null
+              : new Answers(isAlive(last, now) ? last.firstNanos : now, now);
+        });
+  }
+
+  /** Whether a follower that answers has yet to catch up. */
+  boolean isAnyCatchingUp() {
+    long now = nanos.getAsLong();
+    return receivers.values().stream().anyMatch(answers -> isAlive(answers, now));
+  }
+
+  private static boolean isAlive(Answers answers, long now) {
+    return now - answers.lastNanos < SILENCE_NANOS;
+  }
+}
