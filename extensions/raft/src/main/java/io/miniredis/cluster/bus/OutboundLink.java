@@ -87,7 +87,7 @@ final class OutboundLink extends Link {
     Runnable giveUp =
         () -> {
           if (!authenticated) {
-            connection.close();
+            close("it has not completed the handshake in " + HANDSHAKE_SECONDS + " seconds");
           }
         };
     var timeout = connection.eventLoop().schedule(giveUp, HANDSHAKE_SECONDS, SECONDS);
