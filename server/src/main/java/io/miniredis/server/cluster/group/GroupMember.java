@@ -761,7 +761,9 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   }
 
   private boolean isSnapshotDue() {
-    return data.needsSnapshot(log.isNeededForCatchUp()) || compactsEarly || (transfer != null && transfer.isDue());
+    return data.needsSnapshot(log.isNeededForCatchUp())
+        || compactsEarly
+        || (transfer != null && transfer.isDue());
   }
 
   private void beginSnapshot() {
