@@ -1,6 +1,5 @@
 package io.miniredis.standalone;
 
-import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.config.CommandLine;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConfigDirective;
@@ -31,8 +30,6 @@ public final class Main {
           Boolean.toString(isLowOnMemory()),
           "jraft.max_collector_size_per_thread",
           "0", // each thread that has sent entries would keep megabytes that nobody counts
-          "jraft.byte_buf.size",
-          "" + GroupLog.MAX_ENTRY_BYTES, // a piece of a snapshot would grow, and be copied, by 1 KB
           "sun.net.inetaddr.ttl",
           "1"); // a node may come back under its name, with another address
 

@@ -7,7 +7,6 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
-import com.alipay.sofa.jraft.storage.FileService;
 import com.google.protobuf.Message;
 import io.miniredis.cluster.bus.ThrottledLog;
 import java.io.IOException;
@@ -108,7 +107,7 @@ final class RaftRequestHandler {
     } else if (message instanceof InstallSnapshotRequest request) {
       return install(request, response);
     } else if (message instanceof GetFileRequest request) {
-      return FileService.getInstance().handleGetFile(request, response);
+      return options.snapshots.read(request);
     }
     throw new IOException("the message is not a request");
   }

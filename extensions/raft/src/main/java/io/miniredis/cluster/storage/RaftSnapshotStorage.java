@@ -5,8 +5,12 @@ import static com.alipay.sofa.jraft.storage.snapshot.Snapshot.JRAFT_SNAPSHOT_PRE
 
 import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.error.RetryAgainException;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
+import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileResponse;
+import com.alipay.sofa.jraft.storage.io.FileReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
@@ -15,8 +19,12 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
+import com.alipay.sofa.jraft.storage.snapshot.local.SnapshotFileReader;
+import com.alipay.sofa.jraft.util.ByteBufferCollector;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.disk.OwnerOnly;
@@ -27,6 +35,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +64,7 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
   private final Consumer<IOException> failed;
   private final RaftOptions options = new RaftOptions();
   private final List<Long> beingRead = new ArrayList<>(); // an index for each open reader
+  private final Map<Long, SnapshotFileReader> offered = new ConcurrentHashMap<>(); // by reader ID
   private long newest; // 0 if there is no snapshot
   private boolean broken;
   private volatile boolean writing;
@@ -222,8 +234,32 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
     }
   }
 
+  /**
+   * Reads a piece of a snapshot for a follower. The library's FileService would do that, but it
+   * looks up the machine's name when it is first used, and so stops the leader while DNS is down.
+   */
+  public GetFileResponse read(GetFileRequest request) throws IOException {
+    SnapshotFileReader files = offered.get(request.getReaderId());
+    if (files == null || request.getOffset() < 0 || request.getCount() <= 0) {
+      throw new IOException("no such piece of a snapshot is on offer");
+    }
+    int count = (int) Math.min(request.getCount(), GroupLog.MAX_ENTRY_BYTES);
+    ByteBufferCollector piece = ByteBufferCollector.allocate(count);
+    try {
+      int size = files.readFile(piece, request.getFilename(), request.getOffset(), count);
+      return GetFileResponse.newBuilder()
+          .setData(ByteString.copyFrom(piece.getBuffer().flip()))
+          .setReadSize(size)
+          .setEof(size == FileReader.EOF)
+          .build();
+    } catch (RetryAgainException e) {
+      throw new IOException(e);
+    }
+  }
+
   private final class Reader extends LocalSnapshotReader {
     private final long index;
+    private final long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
 
     Reader(long index) {
       super(RaftSnapshotStorage.this, null, address, options, path(index).toString());
@@ -231,7 +267,22 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
     }
 
     @Override
+    public @Nullable String generateURIForCopy() {
+      SnapshotFileReader files = new SnapshotFileReader(getPath(), null);
+      files.setMetaTable(new LocalSnapshotMetaTable(options));
+      try {
+        files.getMetaTable().loadFromFile(path(index).resolve(JRAFT_SNAPSHOT_META_FILE).toString());
+      } catch (IOException e) {
+        fail(e);
+        return null;
+      }
+      offered.put(id, files);
+      return REMOTE_SNAPSHOT_URI_SCHEME + address + "/" + id;
+    }
+
+    @Override
     public void close() throws IOException {
+      offered.remove(id);
       super.close(); // deletes nothing, since the library has counted no reference
       synchronized (RaftSnapshotStorage.this) {
         beingRead.remove(Long.valueOf(index));
