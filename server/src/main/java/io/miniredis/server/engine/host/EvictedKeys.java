@@ -65,6 +65,10 @@ public final class EvictedKeys implements EvictionSampler.Listener {
   @Override
   public void evicting(int database, long hash, @Nullable Value value) {
     tombstones(database).put(hash, State.EVICTABLE);
+    noteLinks(value);
+  }
+
+  private void noteLinks(@Nullable Value value) {
     if (value != null && !hadLinks) {
       value.forEachLink((linkedKey, linkedReads) -> hadLinks = true);
     }
@@ -96,6 +100,12 @@ public final class EvictedKeys implements EvictionSampler.Listener {
     if (!readsPatterns && keys.stream().noneMatch(k -> k.role != Role.REPLACES && isEvicted(k))) {
       keys.stream().filter(k -> k.role != Role.READS).forEach(k -> put(k, State.NONE));
       return false;
+    }
+    for (Key key : keys) {
+      if (key.role == Role.UPDATES) { // evicted below, so what it links to gets no more updates
+        Dataset.StoredValue stored = engine.dataset().peek(key.database, key.name);
+        noteLinks(stored == null ? null : stored.value());
+      }
     }
     boolean writesOthers =
         spec.derivesKeys(engine.config())
