@@ -10,7 +10,8 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# The name of the resources. By default, the release's name, followed by -mini-redis unless it contains that.
+# The name of the resources, and their label app.kubernetes.io/instance. By default, the release's name,
+# followed by -mini-redis (or a subchart's alias) unless it contains that.
 fullnameOverride: ""
 
 auth:

@@ -1,5 +1,6 @@
+{{/* In a subchart, the chart's name is its alias. */}}
 {{- define "mini-redis.fullname" -}}
-{{- .Values.fullnameOverride | default (ternary .Release.Name (print .Release.Name "-mini-redis") (contains "mini-redis" .Release.Name)) -}}
+{{- .Values.fullnameOverride | default (ternary .Release.Name (print .Release.Name "-" .Chart.Name) (contains .Chart.Name .Release.Name)) -}}
 {{- end }}
 
 {{/* Not empty for a replication group. */}}
@@ -7,9 +8,10 @@
 {{- if gt (int .Values.replicaCount) 1 }}true{{ end -}}
 {{- end }}
 
+{{/* The instance is not the release, which may have this chart twice: a cache and a queue, say. */}}
 {{- define "mini-redis.releaseLabels" -}}
 app.kubernetes.io/name: mini-redis
-app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/instance: {{ include "mini-redis.fullname" . | quote }}
 {{- end }}
 
 {{/* Selects the servers, but not the pod of a restore. */}}

@@ -81,6 +81,34 @@ class HelmChartTest {
         .containsIgnoringWhitespaces("MINI_REDIS_SAVE value: \"\"");
   }
 
+  /** With equal labels, each Service would also send clients to the other's pods. */
+  @Test
+  void twoSubchartsOfOneReleaseHaveTheirOwnNamesAndLabels(@TempDir Path parent) throws IOException {
+    Files.writeString(
+        parent.resolve("Chart.yaml"),
+        """
+        apiVersion: v2
+        name: shop
+        version: 1.0.0
+        dependencies:
+          - { name: mini-redis, version: 1.0.0, alias: cache }
+          - { name: mini-redis, version: 1.0.0, alias: queue }
+        """);
+    Launcher.of(Programs.require("helm"), "package", CHART, "--version=1.0.0")
+        .arguments("--destination", parent.resolve("charts"))
+        .run();
+
+    String rendered =
+        Launcher.of(Programs.require("helm"), "template", "shop", parent)
+            .arguments("--set=cache.auth.existingSecret=a,queue.auth.existingSecret=b")
+            .run();
+
+    assertThat(rendered)
+        .contains("name: shop-cache\n", "name: shop-queue\n")
+        .contains("instance: \"shop-cache\"", "instance: \"shop-queue\"")
+        .doesNotContainPattern("instance: \"?shop\"?\n");
+  }
+
   @Test
   void anEmptyListOfPeersOpensNoPort() {
     assertThat(render("networkpolicy.yaml", "--set-json=networkPolicy.clientsFrom=[]"))
