@@ -18,7 +18,7 @@ public final class EngineAccess {
   }
 
   /** Gives the builder's servers other timers and background threads. */
-  public static MiniRedis.Builder scheduler(MiniRedis.Builder builder, Scheduler scheduler) {
+  public static <B extends ServerOptions<B>> B scheduler(B builder, Scheduler scheduler) {
     builder.environment = builder.environment.withScheduler(scheduler);
     return builder;
   }

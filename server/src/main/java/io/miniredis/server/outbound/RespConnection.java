@@ -10,11 +10,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -41,28 +41,27 @@ public final class RespConnection implements AutoCloseable {
   private boolean mayBeStale;
 
   /**
-   * Connects.
+   * Connects to an address of the server.
    *
    * @param timeoutMillis the maximum time of each wait, more than 0
    * @throws TlsException if the settings for TLS are invalid
    */
-  RespConnection(RemoteServer server, long timeoutMillis) throws IOException, TlsException {
-    this(new Socket(Proxy.NO_PROXY), server, timeoutMillis);
+  RespConnection(RemoteServer server, InetAddress address, long timeoutMillis)
+      throws IOException, TlsException {
+    this(new Socket(Proxy.NO_PROXY), server, address, timeoutMillis);
   }
 
   /** Connects a new socket of the caller, who may close it to end the wait. */
-  public RespConnection(Socket tcp, RemoteServer server, long timeoutMillis)
+  public RespConnection(Socket tcp, RemoteServer server, InetAddress address, long timeoutMillis)
       throws IOException, TlsException {
     this.tcp = tcp;
     setTimeout(timeoutMillis);
-    InetSocketAddress address = new InetSocketAddress(server.host(), server.port());
-    if (address.isUnresolved()) {
-      throw new UnknownHostException(server.host());
-    }
     TlsContext tls = server.tls() == null ? null : TlsContext.of(server.tls());
     try {
       bind(server.source());
-      tcp.connect(address, Math.max(MIN_SEND_MILLIS, this.timeoutMillis));
+      tcp.connect(
+          new InetSocketAddress(address, server.port()),
+          Math.max(MIN_SEND_MILLIS, this.timeoutMillis));
       tcp.setTcpNoDelay(true);
       tcp.setSoTimeout(this.timeoutMillis);
       Socket socket = tls == null ? tcp : tls.connect(tcp, server.host(), server.port());

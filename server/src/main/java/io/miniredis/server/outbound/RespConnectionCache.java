@@ -1,11 +1,20 @@
 package io.miniredis.server.outbound;
 
+import io.miniredis.server.config.type.IpNetwork;
 import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.engine.clock.TimerQueue;
 import io.miniredis.server.engine.clock.TimerQueue.TimerHandle;
 import io.miniredis.server.tls.TlsException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps one idle connection to each server for ten seconds, as Redis does, so that many MIGRATEs in
@@ -13,17 +22,43 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class RespConnectionCache {
   private static final long IDLE_NANOS = 10_000_000_000L;
+  private static final long MIN_LOOKUP_MILLIS = 1000;
 
   private record CachedConnection(RespConnection connection, TimerHandle expiry) {}
 
   private final TimerQueue timerQueue;
   private final Clock clock;
+  private final Executor lookups;
   private final ConcurrentHashMap<RemoteServer, CachedConnection> idle = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
-  public RespConnectionCache(TimerQueue timerQueue, Clock clock) {
+  public RespConnectionCache(TimerQueue timerQueue, Clock clock, Scheduler scheduler) {
+    this.lookups = scheduler.background("mini-redis-lookup");
     this.timerQueue = timerQueue;
     this.clock = clock;
+  }
+
+  /**
+   * Waits for the address of a host. The system's resolver has no timeout, so another thread asks
+   * it.
+   *
+   * @return null if the host is unknown, or the answer is overdue
+   */
+  public @Nullable InetAddress lookUp(String host, long timeoutMillis) {
+    InetAddress literal = IpNetwork.address(host);
+    if (literal != null) {
+      return literal;
+    }
+    FutureTask<InetAddress> lookup = new FutureTask<>(() -> InetAddress.getByName(host));
+    lookups.execute(lookup);
+    try {
+      return lookup.get(Math.max(MIN_LOOKUP_MILLIS, timeoutMillis), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return null;
+    } catch (ExecutionException | TimeoutException e) {
+      return null;
+    }
   }
 
   /**
@@ -33,11 +68,11 @@ public final class RespConnectionCache {
    * @param timeoutMillis the maximum time of each wait, more than 0
    * @throws TlsException if the settings for TLS are invalid
    */
-  public RespConnection open(RemoteServer server, long timeoutMillis)
+  public RespConnection open(RemoteServer server, InetAddress address, long timeoutMillis)
       throws IOException, TlsException {
     CachedConnection found = idle.remove(server);
     if (found == null) {
-      return new RespConnection(server, timeoutMillis);
+      return new RespConnection(server, address, timeoutMillis);
     }
     timerQueue.remove(found.expiry);
     found.connection.reuse(timeoutMillis);

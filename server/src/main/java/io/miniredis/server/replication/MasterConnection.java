@@ -11,6 +11,7 @@ import io.miniredis.server.persistence.SyncFile;
 import io.miniredis.server.tls.TlsException;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
@@ -75,6 +76,7 @@ final class MasterConnection implements AutoCloseable {
           new RespConnection(
               socket,
               new RemoteServer(host, port, List.of(), tls, config.sourceAddress()),
+              InetAddress.getByName(host),
               TimeUnit.SECONDS.toMillis(config.integer(Settings.REPL_TIMEOUT)));
     } catch (TlsException e) {
       throw new IOException(e.getMessage(), e);

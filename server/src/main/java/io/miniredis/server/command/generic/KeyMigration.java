@@ -5,8 +5,8 @@ import io.miniredis.server.outbound.RespConnection;
 import io.miniredis.server.outbound.RespConnectionCache;
 import io.miniredis.server.tls.TlsException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,15 +79,22 @@ record KeyMigration(
     return keys.stream().map(DumpedKey::payload).mapToLong(p -> p == null ? 0 : p.length).sum();
   }
 
-  /** Sends everything and reads the replies. */
-  Outcome run() {
+  /**
+   * Sends everything and reads the replies.
+   *
+   * @param address of the target; null if its lookup has failed
+   */
+  Outcome run(@Nullable InetAddress address) {
     Map<Integer, Long> taken = new TreeMap<>(before == null ? Map.of() : before.taken());
     int rounds = before == null ? 1 : before.rounds() + 1;
     String error = before == null ? null : before.error();
+    if (address == null) {
+      return new Outcome(taken, error, CONNECTING, rounds);
+    }
     String doing = "writing to target instance";
     RespConnection connection = null;
     try {
-      connection = connections.open(target, timeoutMillis);
+      connection = connections.open(target, address, timeoutMillis);
       send(connection);
       doing = "reading to target instance";
       String refused = readRefusal(connection);
@@ -105,14 +112,12 @@ record KeyMigration(
         connection = null;
       }
       return new Outcome(taken, error, null, rounds);
-    } catch (UnknownHostException e) {
-      return new Outcome(taken, error, CONNECTING, rounds);
     } catch (TlsException e) {
       LOG.warn("MIGRATE cannot use TLS: {}", e.getMessage());
       return new Outcome(taken, error, CONNECTING, rounds);
     } catch (IOException | IllegalArgumentException e) {
       if (connection != null && connection.mayBeStale() && !(e instanceof SocketTimeoutException)) {
-        return run(); // retry over a new connection
+        return run(address); // retry over a new connection
       }
       return new Outcome(taken, error, doing, rounds);
     } finally {

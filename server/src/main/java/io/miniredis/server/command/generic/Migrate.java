@@ -10,6 +10,7 @@ import io.miniredis.server.command.generic.KeyMigration.DumpedKey;
 import io.miniredis.server.command.shared.ClusterMode;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.IpNetwork;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.memory.HeapLease;
@@ -28,9 +29,11 @@ import io.miniredis.server.outbound.RespConnectionCache;
 import io.miniredis.server.persistence.KeyDump;
 import io.miniredis.server.value.HeapReservation;
 import io.miniredis.server.value.table.PackedRecord;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  * one is deleted there too, so no change is lost. A key that changes in every round stays here, and
  * the reply is an error. A key created meanwhile stays here.
  *
- * <p>In a cluster the keys stay locked instead, as in Redis: ASK would lead clients to an outdated
- * copy.
+ * <p>In a replication group or a cluster the keys stay locked instead, as in Redis: ASK would lead
+ * clients to an outdated copy. Only the lookup of the host runs without locks there.
  *
  * <p>With the setting {@code tls-cluster} the connection uses TLS.
  *
@@ -111,13 +114,15 @@ final class Migrate implements Command {
     Options options = new Options(call);
     long timeout = call.longArg(5);
     long database = call.longArg(4);
+    InetAddress address = cluster.hasLog() ? lookUpWithoutLocks(call, timeout) : null;
     List<DumpedKey> keys = call.isResumed() ? List.of() : existing(call, options);
     if (keys.isEmpty() && !call.isResumed()) {
       call.reply().simple("NOKEY");
       return;
     }
     KeyMigration migration = migration(call, options, database, timeout, keys, null);
-    KeyMigration.Outcome outcome = cluster.hasLog() ? migration.run() : offload(call, migration);
+    KeyMigration.Outcome outcome =
+        cluster.hasLog() ? migration.run(address) : offload(call, migration);
     List<DumpedKey> changed = options.copy || cluster.hasLog() ? List.of() : changed(call, outcome);
     if (!changed.isEmpty() && outcome.broken() == null && outcome.rounds() < MAX_ROUNDS) {
       // Does not return: the command runs again after this round too.
@@ -129,6 +134,15 @@ final class Migrate implements Command {
     reply(call, outcome, changed);
   }
 
+  /** Where the transfer holds locks, nobody else must wait for the name server. */
+  private @Nullable InetAddress lookUpWithoutLocks(Call call, long timeout) {
+    String host = call.arg(1).toString();
+    InetAddress literal = IpNetwork.address(host);
+    return literal != null
+        ? literal
+        : call.offload(() -> Optional.ofNullable(outbound.lookUp(host, timeout))).orElse(null);
+  }
+
   /** The command's reservations end when it begins to wait, so the transfer has its own. */
   private KeyMigration.Outcome offload(Call call, KeyMigration migration) {
     HeapLease lease = new HeapLease(memoryBudget);
@@ -136,7 +150,8 @@ final class Migrate implements Command {
         () -> {
           try (lease) {
             lease.add(migration.bytes());
-            return migration.run();
+            return migration.run(
+                outbound.lookUp(migration.target().host(), migration.timeoutMillis()));
           }
         });
   }

@@ -29,7 +29,8 @@ public record ServerParts(
   /** Builds the parts around an engine, with files on this disk. */
   public static ServerParts around(Engine engine, Disk disk) {
     LazyScripting scripting = new LazyScripting(engine);
-    RespConnectionCache outbound = new RespConnectionCache(engine.timerQueue(), engine.clock());
+    RespConnectionCache outbound =
+        new RespConnectionCache(engine.timerQueue(), engine.clock(), engine.scheduler());
     engine.atEnd(outbound::close);
     Persistence persistence = new Persistence(engine, disk, scripting);
     Replication replication = new Replication(engine, persistence, scripting);
