@@ -201,7 +201,11 @@ final class RaftStateMachine extends StateMachineAdapter {
 
   @Override
   public boolean onSnapshotLoad(SnapshotReader snapshot) {
-    return deliver(() -> load(snapshot));
+    try {
+      return deliver(() -> load(snapshot));
+    } finally {
+      snapshot.shutdown(); // the library leaves a copied one open, which keeps it on the disk
+    }
   }
 
   private void load(SnapshotReader snapshot) throws IOException {

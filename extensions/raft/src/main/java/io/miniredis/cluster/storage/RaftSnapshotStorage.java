@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -260,6 +261,7 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
   private final class Reader extends LocalSnapshotReader {
     private final long index;
     private final long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    private final AtomicBoolean closed = new AtomicBoolean();
 
     Reader(long index) {
       super(RaftSnapshotStorage.this, null, address, options, path(index).toString());
@@ -282,6 +284,9 @@ public final class RaftSnapshotStorage extends LocalSnapshotStorage {
 
     @Override
     public void close() throws IOException {
+      if (closed.getAndSet(true)) {
+        return;
+      }
       offered.remove(id);
       super.close(); // deletes nothing, since the library has counted no reference
       synchronized (RaftSnapshotStorage.this) {

@@ -3,6 +3,7 @@ package io.miniredis.cluster.raft;
 import static io.miniredis.testkit.Await.until;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +17,7 @@ import io.miniredis.cluster.storage.MemberIdentity;
 import io.miniredis.cluster.storage.RaftLogStorage;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.testkit.Directories;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -164,6 +166,28 @@ class RaftGroupLogTest {
     group.forEach(TestMember::stop);
     assertOnlyTheOwnerCanRead(a.files); // with a copied snapshot
     assertOnlyTheOwnerCanRead(b.files);
+  }
+
+  @Test
+  void aCopiedSnapshotIsDeletedOnceThereIsANewerOne() throws IOException {
+    startGroup();
+    snapshot(1);
+    snapshot(2);
+    empty(a);
+    a.start(group);
+    commit(group, "one");
+    assertThat(a.statistic("snapshots_loaded")).isPositive();
+
+    AtomicInteger number = new AtomicInteger(2);
+    until(
+        "it has saved its own",
+        () -> {
+          commit(group, "snapshot" + number.incrementAndGet());
+          return a.statistic("snapshots_saved") > 0;
+        });
+
+    File snapshots = a.files.resolve("snapshots").toFile();
+    until("only one is left", () -> requireNonNull(snapshots.list()).length == 1);
   }
 
   /** The log and its snapshots have the hashes of the users' passwords. */
