@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * The owner of a group's policy for disk space. For the control loop.
@@ -127,12 +128,7 @@ public final class DiskLimits {
     Member own =
         new Member(
             self, room, updateAlarm(room, kept > 0 && space.free() < kept, others), uncommitted);
-    successors =
-        others.stream()
-            .filter(other -> own.isFull && !other.isFull && !other.room.isFull(true))
-            .map(Member::address)
-            .filter(heartbeats::isEligible)
-            .toList();
+    successors = successors(own, others, quota.wanted());
     boolean isFull = isGroupFull(own, others);
     fullSinceOffset = isFull ? Math.min(fullSinceOffset, offset) : Long.MAX_VALUE;
 
@@ -216,6 +212,32 @@ public final class DiskLimits {
     return member.alarms().isActive(Alarm.DISK_FULL);
   }
 
+  /** A leader gives way if it is full, or if a waiting write fits only on the other members. */
+  private List<NodeAddress> successors(Member own, List<Member> others, long wanted) {
+    boolean isTooSmall =
+        wanted > Math.max(0, own.room.largestWrite(false))
+            && wanted <= largestWriteWithoutLeader(others);
+    return withRoom(others)
+        .filter(other -> own.isFull || (isTooSmall && other.room.largestWrite(false) >= wanted))
+        .map(Member::address)
+        .toList();
+  }
+
+  private Stream<Member> withRoom(List<Member> others) {
+    return others.stream()
+        .filter(other -> !other.isFull && !other.room.isFull(true))
+        .filter(other -> heartbeats.isEligible(other.address));
+  }
+
+  private long largestWriteWithoutLeader(List<Member> others) {
+    return withRoom(others)
+        .map(other -> other.room.largestWrite(false))
+        .sorted(Comparator.reverseOrder())
+        .skip(member.members().size() / 2)
+        .findFirst()
+        .orElse(0L);
+  }
+
   /** Whether there is no majority with room, or no member with room that can lead it. */
   private boolean isGroupFull(Member own, List<Member> others) {
     long full = others.stream().filter(Member::isFull).count() + (own.isFull ? 1 : 0);
@@ -229,7 +251,9 @@ public final class DiskLimits {
     Member sizing = !isFull && own.room.isFull(false) ? own.withoutLimit() : own;
     return new Grant(
         ofMajority(own, counted, each -> each.room.allowance(each.lag, isFull || each.isFull)),
-        ofMajority(sizing, counted, each -> each.room.largestWrite(isFull || each.isFull)),
+        Math.max(
+            ofMajority(sizing, counted, each -> each.room.largestWrite(isFull || each.isFull)),
+            largestWriteWithoutLeader(others)),
         isFull,
         !isFull || ofMajority(own, counted, each -> each.room.reserveForJobs()) > 0);
   }

@@ -98,6 +98,11 @@ public final class DiskQuota {
     return Math.min(now.logged - logged.get(), now.stored - stored);
   }
 
+  /** The size of the largest write that waits for room; 0 if there is none. */
+  public long wanted() {
+    return wanted.get();
+  }
+
   /** Whether writes wait. Small ones do not overtake a large one, which they could starve. */
   public boolean isSpent() {
     return room() <= wanted.get();

@@ -163,6 +163,27 @@ class DiskSpaceTest {
   }
 
   @Test
+  void aLeaderHandsOverForAWriteThatFitsOnlyOnTheOthers() {
+    Scenario.play(
+        simulation -> {
+          simulation.expectError("Alarm disk-full");
+          SimulatedNode small = simulation.leader();
+          small.storage.space.resize(DISK_BYTES);
+          simulation.runFor(1100);
+          String set = "SET large " + value(simulation, 2_400_000);
+
+          assertThat(small.call(set)).doesNotStartWith("-OOM");
+
+          simulation.runUntil(
+              "another member leads",
+              () -> simulation.members().stream().anyMatch(node -> node != small && node.leads()));
+          assertThat(simulation.leader().call(set)).isEqualTo(OK);
+          assertThat(simulation.leader().call("DEL large")).isEqualTo(":1");
+          awaitWrites(simulation);
+        });
+  }
+
+  @Test
   void aSmallFollowerCatchesUpWhenTheDataFitsAgain() {
     Scenario.play(
         simulation -> {
