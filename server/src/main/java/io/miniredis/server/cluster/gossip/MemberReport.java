@@ -34,7 +34,7 @@ public record MemberReport(
     long filesId) {
   /** Whether it has no alarm that makes it unfit to serve. */
   public boolean isFit() {
-    return alarms.stream().allMatch(Alarm.DISK_FULL.toString()::equals);
+    return alarms.stream().allMatch(Alarm::allowsServingByName);
   }
 
   void write(WireWriter out) {

@@ -1,6 +1,7 @@
 package io.miniredis.server.cluster.group;
 
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** A condition of a member that needs the operator. Most make it unfit to serve its group. */
 public enum Alarm {
@@ -22,6 +23,12 @@ public enum Alarm {
   /** Whether the member stays ready, and serves as usual. */
   public boolean allowsServing() {
     return this == DISK_FULL;
+  }
+
+  /** The same for a name in a member's report. An unknown alarm makes the member unfit. */
+  public static boolean allowsServingByName(String name) {
+    return Stream.of(values())
+        .anyMatch(each -> each.allowsServing() && each.toString().equals(name));
   }
 
   /** Whether the member's data is still right, so that it may lead if no other member can. */

@@ -65,7 +65,7 @@ public final class GroupHealth {
   public Map<String, String> alarms() {
     Map<String, String> alarms = new LinkedHashMap<>();
     member.alarms().active().forEach((alarm, reason) -> alarms.put(alarm.toString(), reason));
-    alarms.remove(Alarm.DISK_FULL.toString());
+    alarms.keySet().removeIf(Alarm::allowsServingByName);
     return alarms;
   }
 
