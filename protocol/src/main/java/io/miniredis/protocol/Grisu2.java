@@ -120,8 +120,8 @@ final class Grisu2 {
     long whole = upper >>> point;
     long part = upper & mask;
     int end = at;
-    long unit = 1_000_000_000;
-    for (int kappa = 9; kappa >= 0; kappa--) {
+    for (int kappa = Numbers.stringSize(whole) - 1; kappa >= 0; kappa--) {
+      long unit = Numbers.POWERS_OF_TEN[kappa];
       long digit = whole / unit;
       whole -= digit * unit;
       if (digit != 0 || end > at) {
@@ -132,10 +132,9 @@ final class Grisu2 {
         approach(dst, end - 1, distance, width, left, unit << point);
         return pack(end - at, scale + kappa);
       }
-      unit /= 10;
     }
     int kappa = 0;
-    unit = 1;
+    long unit = 1;
     while (true) {
       part *= 10;
       width *= 10;

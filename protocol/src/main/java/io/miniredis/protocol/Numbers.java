@@ -9,7 +9,7 @@ public final class Numbers {
   public static final int MAX_DOUBLE_BYTES = 32;
 
   private static final short[] PAIRS = pairs();
-  private static final long[] POWERS_OF_TEN = powersOfTen();
+  static final long[] POWERS_OF_TEN = powersOfTen();
 
   private Numbers() {}
 
