@@ -12,7 +12,6 @@ import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
-import io.miniredis.server.value.sortedset.SortedSetBuilder;
 import io.miniredis.server.value.sortedset.SortedSetCursor;
 import io.miniredis.server.value.sortedset.SortedSetValue;
 
@@ -43,7 +42,7 @@ final class ZRangeStore implements Command {
     SortedSetValue stored =
         source == null || c == null
             ? new SortedSetValue(call.limits())
-            : SortedSetBuilder.copyOf(source, from, from + c.remaining(), call.limits());
+            : source.copyRanks(from, from + c.remaining());
     if (source != null && call.propagation().isPropagated() && query.isAmbiguous(source)) {
       propagateRanks(call, from, stored.size());
     }

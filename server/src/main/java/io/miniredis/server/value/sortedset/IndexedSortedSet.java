@@ -73,9 +73,15 @@ final class IndexedSortedSet extends SortedSetEncoding {
 
   @Override
   IndexedSortedSet copy() {
-    IndexedSortedSet copy = new IndexedSortedSet(size());
-    SortedSetTree.TreeCursor c = range(0, size(), false);
-    while (c.next()) {
+    return copy(0, size());
+  }
+
+  /** Copies the elements of ranks {@code from} to before {@code to}. */
+  IndexedSortedSet copy(int from, int to) {
+    IndexedSortedSet copy = new IndexedSortedSet(to - from);
+    SortedSetTree.TreeCursor c = range(from, to, false);
+    for (int rank = from; c.next(); rank++) {
+      prefetchGroups(copy.table, rank, to);
       copy.append(c.record().clone());
     }
     return copy;
@@ -154,9 +160,7 @@ final class IndexedSortedSet extends SortedSetEncoding {
     } else {
       SortedSetTree.TreeCursor c = range(from, to, false);
       for (int rank = from; c.next(); rank++) {
-        if ((rank - from) % PREFETCHED == 0 && to - rank >= PREFETCHED) {
-          prefetchGroups(rank);
-        }
+        prefetchGroups(table, rank, to);
         byte[] r = c.record();
         int at = PackedRecord.keyOffset(r);
         int length = PackedRecord.keyLength(r);
@@ -167,14 +171,17 @@ final class IndexedSortedSet extends SortedSetEncoding {
     tree.removeRange(from, to);
   }
 
-  /** Prefetches the table's groups of the next ranks, which overlaps the cache misses. */
-  private void prefetchGroups(int from) {
+  /** Now and then, prefetches a table's groups of the next ranks, to overlap the cache misses. */
+  private void prefetchGroups(RecordTable of, int from, int to) {
+    if ((to - from) % PREFETCHED != 0) {
+      return;
+    }
     long[] hashes = new long[PREFETCHED];
     SortedSetTree.TreeCursor c = range(from, from + PREFETCHED, false);
     for (int i = 0; c.next(); i++) {
       hashes[i] = RecordTable.hashOf(c.record());
     }
-    table.prefetch(hashes);
+    of.prefetch(hashes);
   }
 
   @Override

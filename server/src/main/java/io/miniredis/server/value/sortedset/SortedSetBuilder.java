@@ -83,19 +83,7 @@ public final class SortedSetBuilder {
 
   /** Returns the set. The builder must not be used afterwards. */
   public SortedSetValue build(ValueLimits limits) {
-    return build(sorted(), limits);
-  }
-
-  /** Returns a new set with the elements of ranks {@code from} to before {@code to}. */
-  public static SortedSetValue copyOf(SortedSetValue set, int from, int to, ValueLimits limits) {
-    SortedSetBuilder builder = new SortedSetBuilder(to - from);
-    for (SortedSetCursor c = set.ranks(from, to, /* reverse= */ false); c.next(); ) {
-      builder.add(c.member(), c.score());
-    }
-    return builder.build(builder.arrived, limits);
-  }
-
-  private SortedSetValue build(List<byte[]> records, ValueLimits limits) {
+    List<byte[]> records = sorted();
     int longest = 0;
     long bytes = 0;
     for (byte[] r : records) {

@@ -105,6 +105,18 @@ public final class SortedSetValue extends Value {
     return new SortedSetValue(limits, form.copy());
   }
 
+  /** Returns a new set with the elements of ranks {@code from} to before {@code to}. */
+  public SortedSetValue copyRanks(int from, int to) {
+    if (form instanceof IndexedSortedSet indexed && !fitsPacked(to - from, 0, limits)) {
+      return new SortedSetValue(limits, indexed.copy(from, to));
+    }
+    SortedSetValue copy = new SortedSetValue(limits);
+    for (SortedSetCursor c = ranks(from, to, /* reverse= */ false); c.next(); ) {
+      copy.append(c.member(), c.score());
+    }
+    return copy;
+  }
+
   /** Whether the set has the packed encoding. */
   public boolean isPacked() {
     return form instanceof PackedSortedSet;

@@ -320,7 +320,7 @@ class SortedSetValueTest {
       for (SortedSetCursor c = set.ranks(from, from + count, false); c.next(); ) {
         inserted.put(c.member(), c.score(), 0);
       }
-      SortedSetValue copy = SortedSetBuilder.copyOf(set, from, from + count, limits);
+      SortedSetValue copy = set.copyRanks(from, from + count);
       SortedSetInvariants.check(copy);
       assertThat(copy.encoding()).isEqualTo(inserted.encoding());
       assertThat(read(copy.all())).isEqualTo(read(inserted.all()));
