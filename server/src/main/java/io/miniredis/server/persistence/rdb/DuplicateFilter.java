@@ -11,7 +11,7 @@ import java.util.Arrays;
  */
 final class DuplicateFilter {
   private static final long FACTOR = 0x9E3779B97F4A7C15L;
-  private static final int MIN_CAPACITY = 64;
+  private static final int MIN_CAPACITY = 8;
 
   private long[] hashes = new long[MIN_CAPACITY]; // 0 is an empty slot
   private int size;

@@ -17,7 +17,7 @@ final class HashDecoder {
   private final Slice value = new Slice();
   private final Slice expiry = new Slice();
   private final DuplicateFilter duplicateFilter = new DuplicateFilter();
-  private byte[] held = new byte[64];
+  private byte[] held = {};
 
   HashDecoder(ValueLimits limits, boolean isStrict) {
     this.isStrict = isStrict;

@@ -22,7 +22,7 @@ final class SortedSetDecoder {
   private final Slice score = new Slice();
   private final Slice last = new Slice();
   private final DuplicateFilter duplicateFilter = new DuplicateFilter();
-  private byte[] held = new byte[64];
+  private byte[] held = {};
 
   SortedSetDecoder(ValueLimits limits) {
     this.limits = limits;
