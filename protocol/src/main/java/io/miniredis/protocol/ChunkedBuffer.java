@@ -27,6 +27,7 @@ final class ChunkedBuffer {
   int at;
 
   private final ReplySizeLimit room;
+  private final ArrayPool pool = new ArrayPool();
   boolean bounded;
   private boolean grown;
   private long limit = FREE; // size at which to call room.grow again
@@ -57,10 +58,15 @@ final class ChunkedBuffer {
       array = Arrays.copyOf(array, Math.min(CHUNK, Math.max(at + n, array.length * 4)));
       return;
     }
+    beginChunk(Math.max(CHUNK, n));
+  }
+
+  private void beginChunk(int length) {
+    byte[] next = pool.acquire(length); // first: after a failure, no array may be two chunks
     if (at > 0) {
       setAside();
     }
-    array = new byte[Math.max(CHUNK, n)];
+    array = next;
   }
 
   /** Sets whether the size limit applies from now on. The buffer may exceed it by one chunk. */
@@ -149,8 +155,7 @@ final class ChunkedBuffer {
       if (left == 0) {
         return;
       }
-      setAside();
-      array = new byte[Math.min(LARGE_CHUNK, Math.max(CHUNK, left))];
+      beginChunk(Math.min(LARGE_CHUNK, Math.max(CHUNK, left)));
     }
   }
 
@@ -239,7 +244,7 @@ final class ChunkedBuffer {
       chunks.add(isBorrowed(i) ? chunk.asReadOnlyBuffer() : chunk);
     }
     chunks.add(ByteBuffer.wrap(Arrays.copyOf(array, at)));
-    clear();
+    forgetChunks();
     return chunks;
   }
 
@@ -254,7 +259,27 @@ final class ChunkedBuffer {
     }
   }
 
+  /** Empties the buffer. It keeps the first chunk, and recycles the others. */
   void clear() {
+    if (fullCount == 0) {
+      forgetChunks();
+      return;
+    }
+    byte[] last = array;
+    byte[][] chunks = full;
+    int[] origins = offsets;
+    int count = fullCount;
+    array = full[0];
+    forgetChunks(); // first: after a failure, no chunk may be both here and in the pool
+    for (int i = 1; i < count; i++) {
+      if (origins[i] == OWN) {
+        pool.release(chunks[i]);
+      }
+    }
+    pool.release(last);
+  }
+
+  private void forgetChunks() {
     forgetRoom();
     at = 0;
     overflowed = false;

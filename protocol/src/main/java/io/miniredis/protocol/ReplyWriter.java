@@ -20,6 +20,7 @@ public final class ReplyWriter {
    */
   private static final int MAX_UNSPLIT_LENGTH = ChunkedBuffer.CHUNK / 16;
 
+  private static final int PLACEHOLDER_BYTES = 4; // a header whose number is not known yet
   private static final int NIL2 = LittleEndian.word('$', '-', '1', '\r');
   private static final int NIL_ARRAY2 = LittleEndian.word('*', '-', '1', '\r');
   private static final int NIL3 = LittleEndian.word('_', '\r', '\n', 0);
@@ -145,19 +146,26 @@ public final class ReplyWriter {
 
   /** Writes a bulk string in UTF-8. */
   public void bulk(String utf8) {
-    int length = utf8.length();
-    if (length > MAX_UNSPLIT_LENGTH || !isAscii(utf8)) {
+    if (utf8.length() > MAX_UNSPLIT_LENGTH || !bulkIfAscii(utf8)) {
       bulk(utf8.getBytes(StandardCharsets.UTF_8));
-      return;
     }
+  }
+
+  private boolean bulkIfAscii(String text) {
+    int length = text.length();
     int at = out.room(NumberLine.ROOM + length);
     byte[] array = out.array;
     at = NumberLine.write(array, at, '$', length);
     for (int i = 0; i < length; i++) {
-      array[at++] = (byte) utf8.charAt(i);
+      char c = text.charAt(i);
+      if (c >= 0x80) {
+        return false;
+      }
+      array[at + i] = (byte) c;
     }
-    LittleEndian.putShort(array, at, LINE_END);
-    out.at = at + 2;
+    LittleEndian.putShort(array, at + length, LINE_END);
+    out.at = at + length + 2;
+    return true;
   }
 
   /** Writes an integer as a bulk string. */
@@ -303,10 +311,10 @@ public final class ReplyWriter {
    * @return a token for {@link #endArray}, {@link #endMap} or {@link #endSet}
    */
   public long beginArray() {
-    int at = out.room(4);
+    int at = out.room(PLACEHOLDER_BYTES);
     long token = out.mark();
     LittleEndian.putInt(out.array, at, LittleEndian.word('*', '0', '\r', '\n'));
-    out.at = at + 4;
+    out.at = at + PLACEHOLDER_BYTES;
     return token;
   }
 
@@ -343,6 +351,53 @@ public final class ReplyWriter {
   /** Ends the integer of {@code token}, whose value {@code n} is not negative. */
   public void endInteger(long token, long n) {
     end(token, ':', n);
+  }
+
+  /**
+   * Begins a {@linkplain #verbatim verbatim string} of the format {@code txt}, whose length is not
+   * known yet. {@code append} and {@link #raw} write its content.
+   */
+  public long beginText() {
+    long token = beginArray();
+    append(resp3 ? "txt:" : "");
+    return token;
+  }
+
+  /** Adds a few ASCII characters to a text. */
+  @SuppressWarnings("deprecation") // the only way to copy a string without an allocation
+  public void append(String ascii) {
+    int at = out.room(ascii.length());
+    ascii.getBytes(0, ascii.length(), out.array, at);
+    out.at = at + ascii.length();
+  }
+
+  /** Adds a decimal number to a text. */
+  public void append(long number) {
+    int at = out.room(Numbers.MAX_LONG_BYTES);
+    out.at = Numbers.write(number, out.array, at);
+  }
+
+  /** Ends the text of {@code token}. */
+  public void endText(long token) {
+    end(token, resp3 ? '=' : '$', sizeSince(token) - PLACEHOLDER_BYTES);
+    lineEnd();
+  }
+
+  /**
+   * Inserts a short bulk string at a {@link #mark}, before what was written since. Later marks and
+   * tokens become invalid.
+   */
+  public void insertBulk(long mark, byte[] a) {
+    if (out.overflowed) {
+      return;
+    }
+    int at = out.widen(mark, 0, 1 + Numbers.stringSize(a.length) + 2 + a.length + 2);
+    byte[] array = out.marked(mark);
+    array[at] = '$';
+    at = Numbers.write(a.length, array, at + 1);
+    LittleEndian.putShort(array, at, LINE_END);
+    System.arraycopy(a, 0, array, at + 2, a.length);
+    LittleEndian.putShort(array, at + 2 + a.length, LINE_END);
   }
 
   private void end(long token, char type, long n) {
@@ -415,8 +470,8 @@ public final class ReplyWriter {
 
   /**
    * Returns chunk {@code i}, whose first {@link #chunkLength} bytes are valid. The output is all
-   * chunks in order. After {@link #clear}, the caller may keep every chunk except the last, which
-   * is reused. Not for content that {@linkplain #hasBorrowed has borrowed bytes}.
+   * chunks in order. The array is valid until {@link #clear}. Not for content that {@linkplain
+   * #hasBorrowed has borrowed bytes}.
    */
   public byte[] chunk(int i) {
     return i == out.fullCount ? out.array : out.array(i);
@@ -438,7 +493,10 @@ public final class ReplyWriter {
     return all;
   }
 
-  /** Removes all content; keeps one chunk of at most 64 KiB for reuse. */
+  /**
+   * Removes all content. It keeps one chunk of at most 64 KiB, and {@linkplain ArrayPool pools} the
+   * others.
+   */
   public void clear() {
     out.clear();
   }
@@ -499,15 +557,6 @@ public final class ReplyWriter {
     String oneLine = text.replace('\r', ' ').replace('\n', ' ');
     boolean latin = oneLine.chars().allMatch(c -> c <= 0xFF);
     return oneLine.getBytes(latin ? StandardCharsets.ISO_8859_1 : StandardCharsets.UTF_8);
-  }
-
-  private static boolean isAscii(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      if (text.charAt(i) >= 0x80) {
-        return false;
-      }
-    }
-    return true;
   }
 
   /**

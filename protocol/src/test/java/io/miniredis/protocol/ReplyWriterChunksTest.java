@@ -3,8 +3,11 @@ package io.miniredis.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the chunks and marks of a writer, and aggregates that end in another chunk. */
@@ -72,16 +75,24 @@ class ReplyWriterChunksTest {
   }
 
   @Test
-  void leavesChunksThatWereTakenAlone() {
-    writer.bulk("a".repeat(60_000));
-    writer.bulk("b".repeat(60_000));
-    byte[] taken = writer.chunk(0);
-    byte[] copy = taken.clone();
+  void recyclesItsChunks() {
+    writer.bulk(new byte[500_000]);
+    List<byte[]> chunks = IntStream.range(0, writer.chunks()).mapToObj(writer::chunk).toList();
     writer.clear();
-    for (int i = 0; i < 10; i++) {
-      writer.bulk("c".repeat(60_000));
+    writer.bulk(new byte[500_000]);
+    for (int i = 0; i < writer.chunks(); i++) {
+      byte[] chunk = writer.chunk(i);
+      assertThat(chunks).anyMatch(earlier -> earlier == chunk);
     }
-    assertThat(taken).isEqualTo(copy);
+  }
+
+  @Test
+  void leavesDetachedChunksAlone() {
+    writer.bulk("a".repeat(500_000));
+    List<ByteBuffer> detached = writer.detach();
+    writer.bulk("b".repeat(500_000));
+    assertThat(detached)
+        .noneMatch(chunk -> StandardCharsets.US_ASCII.decode(chunk).toString().contains("b"));
   }
 
   @Test
@@ -154,7 +165,7 @@ class ReplyWriterChunksTest {
 
   /** Writes a random value, and returns the expected bytes. */
   private byte[] value(SplittableRandom random, int depth) {
-    switch (random.nextInt(depth < 4 ? 7 : 4)) {
+    switch (random.nextInt(depth < 4 ? 9 : 5)) {
       case 0 -> {
         long v = random.nextLong() >> random.nextInt(64);
         writer.integer(v);
@@ -176,6 +187,25 @@ class ReplyWriterChunksTest {
         writer.rewind(mark);
         writer.error("ERR taken back");
         return latin("-ERR taken back\r\n");
+      }
+      case 4 -> {
+        StringBuilder text = new StringBuilder(writer.protocol() == 2 ? "" : "txt:");
+        long token = writer.beginText();
+        for (int i = random.nextInt(random.nextInt(20) == 0 ? 10_000 : 10); i > 0; i--) {
+          long number = random.nextLong() >> random.nextInt(64);
+          writer.append(" number=");
+          writer.append(number);
+          text.append(" number=").append(number);
+        }
+        writer.endText(token);
+        return latin((writer.protocol() == 2 ? "$" : "=") + text.length() + "\r\n" + text + "\r\n");
+      }
+      case 5 -> {
+        String inserted = "7".repeat(random.nextInt(21));
+        long mark = writer.mark();
+        byte[] later = value(random, depth + 1);
+        writer.insertBulk(mark, latin(inserted));
+        return concat(latin("$" + inserted.length() + "\r\n" + inserted + "\r\n"), later);
       }
       default -> {
         int n = random.nextInt(random.nextInt(10) == 0 ? 200 : 12);

@@ -45,6 +45,19 @@ class ReplyWriterLimitTest {
     assertThat(borrowing.size()).isZero();
   }
 
+  @Test
+  void aBorrowedArrayNeverBecomesAChunk() {
+    byte[] stored = STORED.clone();
+    for (int i = 0; i < 3; i++) {
+      borrowing.element(stored, 1, LENGTH);
+    }
+    borrowing.clear();
+    for (int i = 0; i < 12_000; i++) {
+      borrowing.integer(i);
+    }
+    assertThat(stored).isEqualTo(STORED);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {10, 4000, 22_000, 33_000, 70_000, 300_000})
   void aReplyTakesLittleMoreHeapThanTheSizeThatItsLimitSees(int length) {

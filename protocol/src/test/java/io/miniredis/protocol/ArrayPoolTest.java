@@ -1,0 +1,59 @@
+package io.miniredis.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.ref.WeakReference;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ArrayPoolTest {
+  private final ArrayPool pool = new ArrayPool();
+
+  @ParameterizedTest
+  @CsvSource({
+    "100000, 100000, true",
+    "100000, 80000, true",
+    "100000, 79999, false",
+    "100000, 100001, false",
+    "16384, 16384, false",
+    "1048576, 1048576, true",
+    "1048577, 1048577, false"
+  })
+  void aLargeArrayServesALengthThatItExceedsByAQuarterAtMost(
+      int released, int wanted, boolean isReused) {
+    byte[] array = new byte[released];
+    pool.release(array);
+    byte[] acquired = pool.acquire(wanted);
+    assertThat(acquired == array).isEqualTo(isReused);
+    assertThat(acquired.length).isEqualTo(isReused ? released : wanted);
+  }
+
+  @Test
+  void handsOutTheMostRecentArraysOnceEach() {
+    List<byte[]> arrays =
+        Stream.generate(() -> new byte[20_000]).limit(ArrayPool.MAX_ARRAYS + 1).toList();
+    arrays.forEach(pool::release);
+    for (int i = ArrayPool.MAX_ARRAYS; i > 0; i--) {
+      assertThat(pool.acquire(20_000)).isSameAs(arrays.get(i));
+    }
+    byte[] next = pool.acquire(20_000);
+    assertThat(arrays).noneMatch(array -> array == next);
+  }
+
+  @Test
+  void keepsNoArrayFromTheGarbageCollector() {
+    WeakReference<byte[]> released = releaseNewArray();
+    System.gc();
+    assertThat(released.get()).isNull();
+    assertThat(pool.acquire(100_000)).hasSize(100_000);
+  }
+
+  private WeakReference<byte[]> releaseNewArray() {
+    byte[] array = new byte[110_000];
+    pool.release(array);
+    return new WeakReference<>(array);
+  }
+}
