@@ -49,7 +49,7 @@ final class ClientList implements Command {
     } else {
       throw CommandError.SYNTAX;
     }
-    lines.reply();
+    lines.end();
   }
 
   private void addByIds(Call call, ClientListReply lines) {

@@ -3,35 +3,27 @@ package io.miniredis.server.command.connection;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.client.ClientInfoLine;
 import io.miniredis.server.engine.client.Session;
-import io.miniredis.server.engine.memory.MemoryBudget;
-import java.nio.charset.StandardCharsets;
 
 /** The text of CLIENT LIST and CLIENT INFO: a {@link ClientInfoLine} for each client. */
 final class ClientListReply {
-  private static final int COPIES = 4; // a builder that doubles, its string, and the bytes
-
   private final Call call;
-  private final StringBuilder text = new StringBuilder(ClientInfoLine.USUAL_LENGTH);
+  private final long text;
 
+  /** Begins the reply. */
   ClientListReply(Call call) {
     this.call = call;
+    text = call.reply().beginText();
   }
 
   void add(Session session) {
     long arguments = session == call.session() ? argumentBytes() : 0;
     long input = session == call.session() && !call.isNested() ? inputBytes() : 0;
-    int start = text.length();
-    ClientInfoLine.append(text, session, call.now(), arguments, input);
-    text.append('\n');
-    if (text.length() > MemoryBudget.LARGE) {
-      call.memory().reserveWorking((long) COPIES * (text.length() - start));
-    }
+    ClientInfoLine.append(call.reply(), session, call.now(), arguments, input);
+    call.reply().append("\n");
   }
 
-  /** Replies with all lines. */
-  void reply() {
-    byte[] bytes = text.toString().getBytes(StandardCharsets.ISO_8859_1);
-    call.reply().verbatim("txt", bytes, 0, bytes.length);
+  void end() {
+    call.reply().endText(text);
   }
 
   private long argumentBytes() {

@@ -114,7 +114,7 @@ final class ClientSubcommands {
   static void info(Call call) {
     ClientListReply lines = new ClientListReply(call);
     lines.add(call.session());
-    lines.reply();
+    lines.end();
   }
 
   static final CommandSpec CLIENT_GETREDIR =

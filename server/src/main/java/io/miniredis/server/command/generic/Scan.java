@@ -42,14 +42,12 @@ final class Scan implements Command {
   public void execute(Call call) {
     long cursor = ScanArguments.cursor(call, 1);
     ScanArguments arguments = ScanArguments.parse(call, 2);
-    ScanReply page = new ScanReply(arguments);
+    ScanReply page = new ScanReply(call.reply(), arguments);
     Databases databases = call.databases();
     List<byte[]> expired = new ArrayList<>();
     Databases.KeyVisitor visitor = new PageVisitor(page, arguments, cluster.visibleKeys(), expired);
-    long next =
-        page.take(cursor, from -> databases.scan(call.database(), from, call.now(), visitor));
-    page.write(call.reply(), next);
-    // Deletions come last: they may move the keys that the page points at.
+    page.write(cursor, from -> databases.scan(call.database(), from, call.now(), visitor));
+    // Deletions come last: the table must not change during a step.
     expired.forEach(key -> databases.expireIfDue(call.database(), key, call.now()));
   }
 

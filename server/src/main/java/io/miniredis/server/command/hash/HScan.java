@@ -33,19 +33,17 @@ final class HScan implements Command {
       return;
     }
     ScanArguments arguments = ScanArguments.parse(call, 3);
-    ScanReply page = new ScanReply(arguments);
-    long next =
-        page.take(
-            cursor,
-            from ->
-                hash.scan(
-                    from,
-                    call.now(),
-                    (field, value) -> {
-                      if (page.visit(field) && !arguments.noValues()) {
-                        page.add(value);
-                      }
-                    }));
-    page.write(call.reply(), next);
+    ScanReply page = new ScanReply(call.reply(), arguments);
+    page.write(
+        cursor,
+        from ->
+            hash.scan(
+                from,
+                call.now(),
+                (field, value) -> {
+                  if (page.visit(field) && !arguments.noValues()) {
+                    page.add(value);
+                  }
+                }));
   }
 }

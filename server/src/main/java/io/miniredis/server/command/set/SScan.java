@@ -32,8 +32,7 @@ final class SScan implements Command {
       ScanReply.empty(call.reply());
       return;
     }
-    ScanReply page = new ScanReply(ScanArguments.parse(call, 3));
-    long next = page.take(cursor, from -> set.scan(from, call.now(), page::visit));
-    page.write(call.reply(), next);
+    ScanReply page = new ScanReply(call.reply(), ScanArguments.parse(call, 3));
+    page.write(cursor, from -> set.scan(from, call.now(), page::visit));
   }
 }

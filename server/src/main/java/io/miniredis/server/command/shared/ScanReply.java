@@ -2,24 +2,22 @@ package io.miniredis.server.command.shared;
 
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.value.bytes.Slice;
-import java.util.Arrays;
 import java.util.function.LongUnaryOperator;
 
 /**
- * The elements that one call of SCAN, HSCAN or SSCAN replies with. They gather here, since the
- * cursor is written before them and known after them. They are not copied, so nothing may change
- * until they are written.
+ * The reply of SCAN, HSCAN, SSCAN and ZSCAN. Elements are written as they are found. The cursor is
+ * known only after them, and is then inserted before them.
  */
 public final class ScanReply {
   private static final long STEPS_PER_ELEMENT = 10;
 
+  private final ReplyWriter reply;
   private final ScanArguments arguments;
-  private byte[][] arrays = new byte[32][];
-  private int[] places = new int[64]; // offset and length of each
-  private int size;
+  private long size;
   private long visited;
 
-  public ScanReply(ScanArguments arguments) {
+  public ScanReply(ReplyWriter reply, ScanArguments arguments) {
+    this.reply = reply;
     this.arguments = arguments;
   }
 
@@ -31,13 +29,15 @@ public final class ScanReply {
   }
 
   /**
-   * Takes steps until about as many elements were visited as are asked for.
+   * Writes the reply: takes steps until about as many elements were visited as are asked for.
    *
    * @param step scans from a cursor, passes each element to {@link #visit}, and returns the next
    *     cursor
-   * @return the cursor to continue from, or 0
    */
-  public long take(long from, LongUnaryOperator step) {
+  public void write(long from, LongUnaryOperator step) {
+    reply.array(2);
+    long beforeElements = reply.mark();
+    long elements = reply.beginArray();
     long cursor = from;
     long steps = 0;
     do {
@@ -46,7 +46,8 @@ public final class ScanReply {
     } while (cursor != 0
         && visited < arguments.count()
         && steps / STEPS_PER_ELEMENT < arguments.count());
-    return cursor;
+    reply.endArray(elements, size);
+    reply.insertBulk(beforeElements, ScanArguments.text(cursor));
   }
 
   /** Counts an element, and adds it if it matches. Returns whether it does. */
@@ -66,23 +67,7 @@ public final class ScanReply {
 
   /** Adds a value after the last element. */
   public void add(Slice slice) {
-    if (size == arrays.length) {
-      arrays = Arrays.copyOf(arrays, 2 * size);
-      places = Arrays.copyOf(places, 4 * size);
-    }
-    arrays[size] = slice.array();
-    places[2 * size] = slice.offset();
-    places[2 * size + 1] = slice.length();
+    reply.bulk(slice.array(), slice.offset(), slice.length());
     size++;
-  }
-
-  /** Writes the cursor and all added elements. */
-  public void write(ReplyWriter reply, long cursor) {
-    reply.array(2);
-    reply.bulk(ScanArguments.text(cursor));
-    reply.array(size);
-    for (int i = 0; i < size; i++) {
-      reply.bulk(arrays[i], places[2 * i], places[2 * i + 1]);
-    }
   }
 }

@@ -37,19 +37,18 @@ final class ZScan implements Command {
       return;
     }
     ScanArguments arguments = ScanArguments.parse(call, 3);
-    ScanReply page = new ScanReply(arguments);
+    ScanReply page = new ScanReply(call.reply(), arguments);
+    Slice text = Slice.of(new byte[Numbers.MAX_DOUBLE_BYTES]);
     SortedSetValue.Visitor visitor =
         (member, score) -> {
           if (page.visit(member) && !arguments.noValues()) {
-            page.add(set.isPacked() ? shortest(score) : PrintfDouble.bytesOf(score));
+            page.add(set.isPacked() ? shortest(score, text) : PrintfDouble.bytesOf(score));
           }
         };
-    long next = page.take(cursor, from -> set.scan(from, visitor));
-    page.write(call.reply(), next);
+    page.write(cursor, from -> set.scan(from, visitor));
   }
 
-  private static Slice shortest(double score) {
-    byte[] text = new byte[Numbers.MAX_DOUBLE_BYTES];
-    return new Slice().wrap(text, 0, Numbers.formatDouble(score, text, 0));
+  private static Slice shortest(double score, Slice into) {
+    return into.wrap(into.array(), 0, Numbers.formatDouble(score, into.array(), 0));
   }
 }

@@ -1,8 +1,10 @@
 package io.miniredis.server.engine.client;
 
+import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.pubsub.ChannelKind;
 import io.miniredis.server.pubsub.Mailbox;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,20 +12,17 @@ import org.jspecify.annotations.Nullable;
  * other event loops' clients may be a moment old.
  */
 public final class ClientInfoLine {
-  /** Few lines are longer. */
-  public static final int USUAL_LENGTH = 448;
+  private final ReplyWriter text;
 
-  private final StringBuilder text;
-
-  private ClientInfoLine(StringBuilder text) {
+  private ClientInfoLine(ReplyWriter text) {
     this.text = text;
   }
 
   /** The line of a client whose command is not running. */
   public static String of(Session session, long now) {
-    StringBuilder text = new StringBuilder(USUAL_LENGTH);
+    ReplyWriter text = new ReplyWriter();
     append(text, session, now, 0, 0);
-    return text.toString();
+    return new String(text.toBytes(), StandardCharsets.ISO_8859_1);
   }
 
   /**
@@ -33,7 +32,7 @@ public final class ClientInfoLine {
    * @param sharedInput bytes of its input in the buffer of the event loop
    */
   public static void append(
-      StringBuilder text, Session session, long now, long arguments, long sharedInput) {
+      ReplyWriter text, Session session, long now, long arguments, long sharedInput) {
     new ClientInfoLine(text).write(session, now, arguments, sharedInput);
   }
 
@@ -88,11 +87,14 @@ public final class ClientInfoLine {
   }
 
   private void put(String label, long value) {
-    text.append(label).append(value);
+    text.append(label);
+    text.append(value);
   }
 
   private void put(String label, String value) {
-    text.append(label).append(value);
+    text.append(label);
+    byte[] bytes = value.getBytes(StandardCharsets.ISO_8859_1);
+    text.raw(bytes, 0, bytes.length);
   }
 
   private static String flags(Session session) {
