@@ -366,6 +366,11 @@ public final class CommandDecoder {
     return idle || bulkLength == UNKNOWN ? 0 : wanted;
   }
 
+  /** The declared length of the argument that is incomplete; 0 if it is unknown. */
+  public int argumentLength() {
+    return idle || bulkLength == UNKNOWN ? 0 : bulkLength;
+  }
+
   /** Whether the arguments of a command in the multibulk format have begun, and not ended. */
   public boolean isWithinArguments() {
     return remaining != 0;

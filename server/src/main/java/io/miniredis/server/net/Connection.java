@@ -108,6 +108,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     implements ClientConnection, InputQueue.Reader {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
   private static final int WRITE_OUT = 64 * 1024;
+  private static final int READ_IN_ONE_TURN = 1 << 20; // of a single command
   private static final long FIRST_POLL_MILLIS = 5; // of the first command that waits for room
   private static final long POLL_MILLIS = 50;
   private static final long STALL_MILLIS =
@@ -278,8 +279,23 @@ final class Connection extends ChannelInboundHandlerAdapter
       if (kept > 0) {
         lowWatermark.update(n, mayRun() ? input.missing() : 0);
       }
+      if (ready && input.size() == kept + n && input.size() < READ_IN_ONE_TURN) {
+        readAgain(ctx);
+      }
     } finally {
       in.release();
+    }
+  }
+
+  /**
+   * Lets Netty go on reading a command that is still incomplete, though a connection has
+   * {@linkplain EventLoopContext#oneReadPerTurn one read per turn}. Otherwise many clients with
+   * large commands would all hold a buffer at the same time.
+   */
+  @SuppressWarnings("deprecation") // of the type of the handle, which Netty's channels still use
+  private void readAgain(ChannelHandlerContext ctx) {
+    if (ctx == ctx.pipeline().firstContext()) { // TLS would report each record of a read
+      channel.unsafe().recvBufAllocHandle().incMessagesRead(-1);
     }
   }
 

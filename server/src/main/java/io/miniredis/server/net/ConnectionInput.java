@@ -117,7 +117,7 @@ final class ConnectionInput {
   /** Buffers unparsed input. The buffer must be empty. */
   void retain(byte[] buffer, int from, int to) {
     QueryBuffer b = emptyBuffer();
-    b.append(buffer, from, to);
+    b.append(buffer, from, to, loop.context().queryArrays);
     queryBuffer = b;
   }
 
@@ -137,7 +137,7 @@ final class ConnectionInput {
     if (bytes > MAX_BACKLOG || isTooMuch(bytes)) {
       return false;
     }
-    b.append(in, missing());
+    b.append(in, missing(), loop.context().queryArrays);
     return true;
   }
 
@@ -151,7 +151,7 @@ final class ConnectionInput {
   }
 
   /**
-   * Makes room for the next read, within the limits of the heap.
+   * Makes room for the next read, within the limits of the heap. No command may be running.
    *
    * @param mayRun whether its first command runs as soon as it is complete
    */
@@ -160,7 +160,7 @@ final class ConnectionInput {
     if (b == null) {
       return InputBufferLimiter.Decision.GRANTED;
     }
-    int capacity = b.capacityForNextRead(missing());
+    int capacity = b.capacityForNextRead(isWithinLargeArgument() ? missing() : 0);
     if (ticket != null && (capacity == 0 || !mayRun)) {
       ticket.endWait();
     }
@@ -181,12 +181,20 @@ final class ConnectionInput {
     }
     if (answer == InputBufferLimiter.Decision.GRANTED) {
       try {
-        b.growTo(capacity);
+        byte[] outgrown = b.array();
+        b.growTo(capacity, loop.context().queryArrays);
+        loop.context().queryArrays.release(outgrown);
       } catch (OutOfMemoryError e) {
         return InputBufferLimiter.Decision.REFUSED; // the host program has taken the heap
       }
     }
     return answer;
+  }
+
+  /** The end of a short argument says nothing about the end of its large command. */
+  private boolean isWithinLargeArgument() {
+    CommandDecoder d = decoder;
+    return d != null && d.argumentLength() >= QueryBuffer.MAX_READ / 2;
   }
 
   /**
@@ -263,14 +271,19 @@ final class ConnectionInput {
       queryBuffer = null;
       loop.context().release(b);
     } else if (b.capacity() > QueryBuffer.SMALL && b.size() <= QueryBuffer.SMALL / 2) {
-      retain(b.array(), b.from(), b.to()); // shrinks after a large command
+      shrink(b); // after a large command
     } else if (hasRun && b.capacity() >= LARGE_BUFFER) {
       if (b.size() <= b.capacity() / 2 && memoryBudget.inputQueue().hasWaiters()) {
-        retain(b.array(), b.from(), b.to()); // the next command of a pipeline takes its turn
+        shrink(b); // the next command of a pipeline takes its turn
       } else {
         openTicket();
       }
     }
+  }
+
+  private void shrink(QueryBuffer large) {
+    retain(large.array(), large.from(), large.to());
+    loop.context().release(large);
   }
 
   /** Discards the buffered bytes and the state of their decoding. */

@@ -1,5 +1,6 @@
 package io.miniredis.server.net;
 
+import io.miniredis.protocol.ArrayPool;
 import io.miniredis.protocol.CommandDecoder;
 import io.miniredis.server.engine.CommandDispatcher;
 import io.miniredis.server.engine.memory.MemoryShare;
@@ -28,6 +29,7 @@ final class EventLoopContext {
   final CommandDispatcher dispatcher;
   final CloseQueue closeQueue;
   final LoopLoad load = new LoopLoad();
+  final ArrayPool queryArrays = new ArrayPool();
   @Nullable LoopBalancer balancer; // set before the first connection, if connections may move
   @Nullable StagingBuffer staging; // set before the first connection, if the transport allows it
   private final Executor loop;
@@ -133,11 +135,13 @@ final class EventLoopContext {
     return queryBuffer == null ? new QueryBuffer() : queryBuffer;
   }
 
-  /** Returns a query buffer to the loop. */
+  /** Returns a query buffer to the loop. No command may be running from it. */
   void release(QueryBuffer queryBuffer) {
     if (queryBuffer.capacity() <= QueryBuffer.SMALL) {
       queryBuffer.clear();
       spareBacklog = queryBuffer;
+    } else {
+      queryArrays.release(queryBuffer.array());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.miniredis.server.net;
 
+import io.miniredis.protocol.ArrayPool;
 import io.netty.buffer.ByteBuf;
 
 /**
@@ -11,7 +12,8 @@ final class QueryBuffer {
   /** The capacity up to which an empty buffer is kept. */
   static final int SMALL = 16 * 1024;
 
-  private static final int MAX_READ = 64 * 1024; // of Netty
+  static final int MAX_READ = 64 * 1024; // of Netty
+
   private static final int LARGE = 1 << 20; // such a buffer must not grow within an append
   private static final int MAX_GROWTH = 16;
   private static final int MIN_CAPACITY = 256;
@@ -46,9 +48,9 @@ final class QueryBuffer {
   }
 
   /** Appends a copy of the bytes. */
-  void append(byte[] source, int from, int to) {
+  void append(byte[] source, int from, int to, ArrayPool pool) {
     int n = to - from;
-    makeRoom(n, 0);
+    makeRoom(n, 0, pool);
     System.arraycopy(source, from, bytes, this.to, n);
     this.to += n;
   }
@@ -59,9 +61,9 @@ final class QueryBuffer {
    * @param announced the number of further bytes that the client has announced; the array grows no
    *     further than to hold them
    */
-  void append(ByteBuf in, long announced) {
+  void append(ByteBuf in, long announced, ArrayPool pool) {
     int n = in.readableBytes();
-    makeRoom(n, Math.max(0, announced - n));
+    makeRoom(n, Math.max(0, announced - n), pool);
     in.readBytes(bytes, to, n);
     to += n;
   }
@@ -106,8 +108,8 @@ final class QueryBuffer {
   }
 
   /** Moves the bytes to a larger array. */
-  void growTo(int capacity) {
-    byte[] larger = new byte[capacity];
+  void growTo(int capacity, ArrayPool pool) {
+    byte[] larger = pool.acquire(capacity);
     copyTo(larger);
     to -= from;
     from = 0;
@@ -120,14 +122,14 @@ final class QueryBuffer {
     return Math.max(needed, enough);
   }
 
-  private void makeRoom(int n, long announced) {
+  private void makeRoom(int n, long announced, ArrayPool pool) {
     if (n <= bytes.length - to) {
       return;
     }
     int size = to - from;
     int needed = Math.addExact(size, n);
     if (needed > bytes.length) {
-      growTo((int) capacity(needed, announced));
+      growTo((int) capacity(needed, announced), pool);
       return;
     }
     System.arraycopy(bytes, from, bytes, 0, size);
