@@ -364,11 +364,14 @@ public final class ReplyWriter {
   }
 
   /** Adds a few ASCII characters to a text. */
-  @SuppressWarnings("deprecation") // the only way to copy a string without an allocation
   public void append(String ascii) {
-    int at = out.room(ascii.length());
-    ascii.getBytes(0, ascii.length(), out.array, at);
-    out.at = at + ascii.length();
+    int length = ascii.length();
+    int at = out.room(length);
+    byte[] array = out.array;
+    for (int i = 0; i < length; i++) {
+      array[at + i] = (byte) ascii.charAt(i);
+    }
+    out.at = at + length;
   }
 
   /** Adds a decimal number to a text. */
