@@ -290,11 +290,13 @@ final class Connection extends ChannelInboundHandlerAdapter
   /**
    * Lets Netty go on reading a command that is still incomplete, though a connection has
    * {@linkplain EventLoopContext#oneReadPerTurn one read per turn}. Otherwise many clients with
-   * large commands would all hold a buffer at the same time.
+   * large commands would all hold a buffer at the same time. In a tight heap, the {@link
+   * InputQueue} orders them.
    */
   @SuppressWarnings("deprecation") // of the type of the handle, which Netty's channels still use
   private void readAgain(ChannelHandlerContext ctx) {
-    if (ctx == ctx.pipeline().firstContext()) { // TLS would report each record of a read
+    boolean isOneRead = ctx == ctx.pipeline().firstContext(); // TLS reports each record
+    if (isOneRead && !engine.memory().isTight()) {
       channel.unsafe().recvBufAllocHandle().incMessagesRead(-1);
     }
   }

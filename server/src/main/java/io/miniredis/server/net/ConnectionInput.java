@@ -17,6 +17,7 @@ import io.miniredis.server.value.HeapSize;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ final class ConnectionInput {
   private final ServerStats stats;
   private final CachedSettings settings;
   private final InputQueue.Reader reader;
+  private final IntFunction<byte[]> arrays = this::acquireArray;
   private @Nullable CommandDecoder decoder; // kept while a command is partly decoded
   private @Nullable QueryBuffer queryBuffer;
   private @Nullable CommandSkipper skipper; // of a command that does not fit the heap
@@ -117,13 +119,20 @@ final class ConnectionInput {
   /** Buffers unparsed input. The buffer must be empty. */
   void retain(byte[] buffer, int from, int to) {
     QueryBuffer b = emptyBuffer();
-    b.append(buffer, from, to, loop.context().queryArrays);
+    b.append(buffer, from, to, arrays);
     queryBuffer = b;
   }
 
   /** The loop's spare objects may be large, so a client must authenticate before it keeps one. */
   private QueryBuffer emptyBuffer() {
     return session.authenticated() ? loop.context().takeBacklog() : new QueryBuffer();
+  }
+
+  /** A recycled array may be longer than wanted, for which a tight heap has no room. */
+  private byte[] acquireArray(int length) {
+    return length <= QueryBuffer.SMALL || memoryBudget.isTight()
+        ? new byte[length]
+        : loop.context().queryArrays.acquire(length);
   }
 
   /** Appends input to the buffer; false if that exceeds the limit. */
@@ -137,7 +146,7 @@ final class ConnectionInput {
     if (bytes > MAX_BACKLOG || isTooMuch(bytes)) {
       return false;
     }
-    b.append(in, missing(), loop.context().queryArrays);
+    b.append(in, missing(), arrays);
     return true;
   }
 
@@ -182,7 +191,7 @@ final class ConnectionInput {
     if (answer == InputBufferLimiter.Decision.GRANTED) {
       try {
         byte[] outgrown = b.array();
-        b.growTo(capacity, loop.context().queryArrays);
+        b.growTo(capacity, arrays);
         loop.context().queryArrays.release(outgrown);
       } catch (OutOfMemoryError e) {
         return InputBufferLimiter.Decision.REFUSED; // the host program has taken the heap

@@ -1,7 +1,7 @@
 package io.miniredis.server.net;
 
-import io.miniredis.protocol.ArrayPool;
 import io.netty.buffer.ByteBuf;
+import java.util.function.IntFunction;
 
 /**
  * The received and not yet executed bytes of a connection: an incomplete command, or the commands
@@ -48,9 +48,9 @@ final class QueryBuffer {
   }
 
   /** Appends a copy of the bytes. */
-  void append(byte[] source, int from, int to, ArrayPool pool) {
+  void append(byte[] source, int from, int to, IntFunction<byte[]> arrays) {
     int n = to - from;
-    makeRoom(n, 0, pool);
+    makeRoom(n, 0, arrays);
     System.arraycopy(source, from, bytes, this.to, n);
     this.to += n;
   }
@@ -61,9 +61,9 @@ final class QueryBuffer {
    * @param announced the number of further bytes that the client has announced; the array grows no
    *     further than to hold them
    */
-  void append(ByteBuf in, long announced, ArrayPool pool) {
+  void append(ByteBuf in, long announced, IntFunction<byte[]> arrays) {
     int n = in.readableBytes();
-    makeRoom(n, Math.max(0, announced - n), pool);
+    makeRoom(n, Math.max(0, announced - n), arrays);
     in.readBytes(bytes, to, n);
     to += n;
   }
@@ -108,8 +108,8 @@ final class QueryBuffer {
   }
 
   /** Moves the bytes to a larger array. */
-  void growTo(int capacity, ArrayPool pool) {
-    byte[] larger = pool.acquire(capacity);
+  void growTo(int capacity, IntFunction<byte[]> arrays) {
+    byte[] larger = arrays.apply(capacity);
     copyTo(larger);
     to -= from;
     from = 0;
@@ -122,14 +122,14 @@ final class QueryBuffer {
     return Math.max(needed, enough);
   }
 
-  private void makeRoom(int n, long announced, ArrayPool pool) {
+  private void makeRoom(int n, long announced, IntFunction<byte[]> arrays) {
     if (n <= bytes.length - to) {
       return;
     }
     int size = to - from;
     int needed = Math.addExact(size, n);
     if (needed > bytes.length) {
-      growTo((int) capacity(needed, announced), pool);
+      growTo((int) capacity(needed, announced), arrays);
       return;
     }
     System.arraycopy(bytes, from, bytes, 0, size);

@@ -265,7 +265,7 @@ class HardLimitTest {
 
   @Test
   void aListOfClientsIsRefusedIfItsTextDoesNotFit() {
-    for (int i = 0; i < 6; i++) {
+    for (int i = 0; i < 12; i++) {
       assertThat(server.client().send("CLIENT", "SETNAME", "n".repeat(500_000))).isEqualTo("+OK");
     }
     fill();
