@@ -52,9 +52,9 @@ class ScriptBombsTest {
         // endless
         "while true do end",
         "while true do pcall(function() while true do end end) end",
-        "string.find(string.rep('(', 1e6), '%b()')",
-        "string.find(string.rep('a', 1e6), '.-.-.-.-b')",
-        "string.gsub(string.rep('a', 1e6), '[' .. string.rep('b', 1e5) .. ']', '')",
+        "while true do string.find(string.rep('(', 1e6), '%b()') end",
+        "while true do string.find(string.rep('a', 1e6), '.-.-.-.-b') end",
+        "while true do string.gsub(string.rep('a', 1e6), '[' .. string.rep('b', 1e5) .. ']', '') end",
         "coroutine.wrap(function() while true do end end)()",
         "while true do redis.pcall('GET') end",
         "while true do cjson.decode('[' .. string.rep('1,', 1e5) .. '1]') end",
