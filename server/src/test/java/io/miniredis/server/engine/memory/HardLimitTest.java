@@ -186,9 +186,9 @@ class HardLimitTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "RPUSH k 1100*SMALL; RPUSH k 1000*SMALL | LPOP k 1000000",
-        "RPUSH k 1100*SMALL; RPUSH k 1000*SMALL | LMPOP 1 k LEFT COUNT 1000000",
-        "RPUSH k 1100*SMALL; RPUSH k 1000*SMALL | LMOVEM k to LEFT LEFT COUNT 1000000 BULK",
+        "RPUSH k 700*SMALL; RPUSH k 700*SMALL; RPUSH k 700*SMALL | LPOP k 1000000",
+        "RPUSH k 700*SMALL; RPUSH k 700*SMALL; RPUSH k 700*SMALL | LMPOP 1 k LEFT COUNT 1000000",
+        "RPUSH k 700*SMALL; RPUSH k 700*SMALL; RPUSH k 700*SMALL | LMOVEM k to LEFT LEFT COUNT 1000000 BULK",
         "ZADD k 1 SMALL; EVAL for_i=1,2000_do_redis.call('zadd','k',i,ARGV[1]..i)end 0 SMALL | ZPOPMAX k 1000000",
         "ZADD k 1 SMALL; EVAL for_i=1,2000_do_redis.call('zadd','k',i,ARGV[1]..i)end 0 SMALL | ZMOVE k to MIN COUNT 1000000",
         "HSET k f SMALL | HGETEX k EX 100 FIELDS 5000 5000*f",
