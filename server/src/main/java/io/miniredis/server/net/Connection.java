@@ -296,7 +296,7 @@ final class Connection extends ChannelInboundHandlerAdapter
   @SuppressWarnings("deprecation") // of the type of the handle, which Netty's channels still use
   private void readAgain(ChannelHandlerContext ctx) {
     boolean isOneRead = ctx == ctx.pipeline().firstContext(); // TLS reports each record
-    if (isOneRead && !engine.memory().isTight()) {
+    if (isOneRead && loop().readsSynchronously && !engine.memory().isTight()) {
       channel.unsafe().recvBufAllocHandle().incMessagesRead(-1);
     }
   }

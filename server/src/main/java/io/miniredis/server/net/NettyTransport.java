@@ -60,8 +60,11 @@ record NettyTransport(
     return name.equals("epoll");
   }
 
-  /** Whether a channel can change its event loop. With io_uring, a read is always under way. */
-  boolean canMoveChannels() {
+  /**
+   * Whether a read ends within its call. With io_uring, one is always under way, so a channel can
+   * neither change its event loop nor be read again in the same turn.
+   */
+  boolean readsSynchronously() {
     return !name.equals("io_uring");
   }
 

@@ -105,7 +105,7 @@ public final class NetworkServer implements AutoCloseable {
                 transport.handlers());
     if (engine.config().integer(Settings.IO_THREADS) == 0
         && loops.size() > 1
-        && transport.canMoveChannels()) {
+        && transport.readsSynchronously()) {
       new LoopBalancer(loops, engine.sessionRegistry(), engine.clock()).start(acceptor);
     }
     tls = new TlsContextHolder(engine.config());
