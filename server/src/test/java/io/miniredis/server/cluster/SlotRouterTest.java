@@ -1,14 +1,20 @@
 package io.miniredis.server.cluster;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.MiniRedis;
+import io.miniredis.server.engine.client.ClusterRouting;
 import io.miniredis.server.settings.ConfigException;
+import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +37,21 @@ class SlotRouterTest {
             "[1 nil]",
             CROSS_SLOT,
             "-MOVED 7365 " + nodes.address(1));
+  }
+
+  @RepeatedTest(30)
+  void aCommandWaitsOrRunsAtEveryMomentOfTheFirstElection() throws IOException {
+    try (TestServer server = new TestServer().start();
+        ManualElection election = new ManualElection(server)) {
+      ClusterRouting router = requireNonNull(server.engine().cluster());
+      CompletableFuture<Void> elected = CompletableFuture.runAsync(election::elect);
+      String refusal;
+      do { // without a pause, so that the users arrive in the middle of a check
+        refusal = router.refusalWithoutUsers();
+      } while (ClusterRouting.WAIT.equals(refusal));
+      elected.join();
+      assertThat(refusal).isNull();
+    }
   }
 
   @Test

@@ -197,7 +197,7 @@ public final class SlotRouter implements ClusterRouting {
     if (access == Access.WRITE) {
       return null;
     }
-    return member.leader() == null && !lacksMajority() ? WAIT : alarms.refusal();
+    return otherLeader() == null && !lacksMajority() ? WAIT : alarms.refusal();
   }
 
   /** A node that has never been current may lack any data. */
@@ -270,18 +270,16 @@ public final class SlotRouter implements ClusterRouting {
 
   @Override
   public @Nullable String refusalOfPrivileged() {
-    if (!awaitsUsers()) {
+    if ((!readIndex.isStarting() && users.areKnown()) || !mayWaitForUsers()) {
       return null;
     }
     // A node contacts its group only after it has loaded its own snapshot, which may take minutes.
     return member.isLoading() && member.leader() == null ? LoadingState.REPLY : WAIT;
   }
 
-  private boolean awaitsUsers() {
-    return (readIndex.isStarting() || !users.areKnown())
-        && !readIndex.isOverdue()
-        && !users.areOverdue()
-        && !lacksMajority();
+  /** It does not ask whether they are known: they may have arrived since the caller has asked. */
+  private boolean mayWaitForUsers() {
+    return !readIndex.isOverdue() && !users.areOverdue() && !lacksMajority();
   }
 
   @Override
@@ -289,7 +287,7 @@ public final class SlotRouter implements ClusterRouting {
     if (users.areKnown()) {
       return null;
     }
-    if (awaitsUsers()) {
+    if (mayWaitForUsers()) {
       return WAIT;
     }
     if (users.areOverdue()) {
