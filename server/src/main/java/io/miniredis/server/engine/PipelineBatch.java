@@ -18,6 +18,7 @@ final class PipelineBatch {
   static final int MAX_COMMANDS = Prefetcher.MAX;
   private static final int MAX_ARGUMENTS = 1024; // a longer command is a batch by itself
   private static final int KEPT = 4096;
+  private static final int MAX_PREFETCHED_LENGTH = 128; // hashing more costs as much as a miss
   private static final byte[] NO_BYTES = {};
 
   private final CommandTable table;
@@ -27,7 +28,6 @@ final class PipelineBatch {
   private final int[] bases = new int[MAX_COMMANDS + 1];
   final int[] ends = new int[MAX_COMMANDS];
   final long[] hashes = new long[MAX_COMMANDS]; // of the only key, where there is one
-  private final long[] elements = new long[MAX_COMMANDS];
   private final long[] wantedKeys = new long[MAX_COMMANDS];
   private final long[] wantedElements = new long[MAX_COMMANDS];
   private int[] offsets = new int[256];
@@ -94,9 +94,6 @@ final class PipelineBatch {
       int key = row.spec.singleKey;
       if (key > 0 && key < n) {
         hashes[count] = hash(bytes, base + key);
-        int element = row.spec.element;
-        elements[count] =
-            element > 0 && element < n ? hash(bytes, base + element) : Prefetcher.NONE;
       }
     }
     if (rows[count] != row) { // spares the garbage collector's write barrier
@@ -137,15 +134,29 @@ final class PipelineBatch {
     int n = 0;
     for (int i = 0; i < count; i++) {
       CommandTable.Row row = rows[i];
-      boolean repeated = n > 0 && hashes[i] == wantedKeys[n - 1] && elements[i] == Prefetcher.NONE;
-      if (row != null && row.spec.singleKey > 0 && !repeated) {
-        wantedKeys[n] = hashes[i];
-        wantedElements[n++] = elements[i];
+      if (row != null && row.spec.singleKey > 0) {
+        long element = elementHash(i, row.spec.element);
+        if (n == 0 || hashes[i] != wantedKeys[n - 1] || element != Prefetcher.NONE) {
+          wantedKeys[n] = hashes[i];
+          wantedElements[n++] = element;
+        }
       }
     }
     if (n > 1) {
       prefetcher.touch(database, wantedKeys, wantedElements, n);
     }
+  }
+
+  /** The command hashes its element again, so a long one is not prefetched. */
+  private long elementHash(int i, int element) {
+    int argument = bases[i] + element;
+    return element > 0 && argument < bases[i + 1] && lengths[argument] <= MAX_PREFETCHED_LENGTH
+        ? hash(inputOf(i), argument)
+        : Prefetcher.NONE;
+  }
+
+  private byte[] inputOf(int i) {
+    return i == count - 1 ? inputOfLast : input;
   }
 
   /** Whether the next command is the same. */
@@ -154,8 +165,7 @@ final class PipelineBatch {
   }
 
   void show(int i, Arguments into) {
-    into.show(
-        i == count - 1 ? inputOfLast : input, offsets, lengths, bases[i], bases[i + 1] - bases[i]);
+    into.show(inputOf(i), offsets, lengths, bases[i], bases[i + 1] - bases[i]);
   }
 
   /**
