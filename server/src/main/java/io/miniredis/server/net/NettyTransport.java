@@ -79,7 +79,7 @@ record NettyTransport(
         require(wanted, IoUring.isAvailable(), IoUring::unavailabilityCause);
         yield new NettyTransport(
             "io_uring",
-            IoUringIoHandler.newFactory(),
+            loop -> new IoUringHandler(loop, IoUringIoHandler.newFactory()),
             IoUringServerSocketChannel.class,
             IoUringServerDomainSocketChannel.class,
             DomainSocketAddress::new);
