@@ -4,7 +4,6 @@ import io.miniredis.server.config.Config.Pair;
 import io.miniredis.server.config.Config.Refusal;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
-import io.miniredis.server.config.type.SettingType;
 import io.miniredis.server.settings.ConfigException;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,9 +36,9 @@ final class ConfigUpdate {
       }
       settings.add(setting);
     }
-    SettingValues next = config.values();
+    SettingValues next = config.values().copy();
     for (int i = 0; i < pairs.size(); i++) {
-      next = parse(next, settings.get(i), pairs.get(i));
+      parse(next, settings.get(i), pairs.get(i));
     }
     Refusal refusal = config.publish(next, settings);
     if (refusal != null) {
@@ -78,13 +77,10 @@ final class ConfigUpdate {
     };
   }
 
-  private static <T> SettingValues parse(SettingValues values, Setting<T> setting, Pair pair) {
+  private static <T> void parse(SettingValues next, Setting<T> setting, Pair pair) {
     try {
-      SettingType<T> type = setting.settingType();
-      T value = type.parse(type.arguments(pair.value()), values.get(setting));
-      SettingValues next = values.with(setting, value);
+      next.parse(setting, setting.settingType().arguments(pair.value()), false);
       next.requireSupported(setting);
-      return next;
     } catch (ConfigException e) {
       throw failed(pair.name().toLowerCase(Locale.ROOT), e.getMessage());
     }

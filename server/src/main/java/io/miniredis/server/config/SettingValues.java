@@ -30,16 +30,6 @@ public final class SettingValues {
     return new SettingValues(values.clone(), numbers.clone());
   }
 
-  /** These values with one more change; no copy if the setting has that value already. */
-  <T> SettingValues with(Setting<T> setting, T value) {
-    if (value.equals(get(setting))) {
-      return this;
-    }
-    SettingValues next = copy();
-    next.put(setting, value);
-    return next;
-  }
-
   @SuppressWarnings("unchecked")
   <T> T get(Setting<T> setting) {
     return (T) values[setting.index()];
