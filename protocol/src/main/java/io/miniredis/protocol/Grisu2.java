@@ -117,16 +117,14 @@ final class Grisu2 {
   private static int digits(
       long upper, long distance, long width, int point, int scale, byte[] dst, int at) {
     long mask = (1L << point) - 1;
-    long whole = upper >>> point;
+    long whole = upper >>> point; // never 0, since upper has at least 62 bits
     long part = upper & mask;
     int end = at;
     for (int kappa = Numbers.stringSize(whole) - 1; kappa >= 0; kappa--) {
       long unit = Numbers.POWERS_OF_TEN[kappa];
       long digit = whole / unit;
       whole -= digit * unit;
-      if (digit != 0 || end > at) {
-        dst[end++] = (byte) ('0' + digit);
-      }
+      dst[end++] = (byte) ('0' + digit);
       long left = (whole << point) + part;
       if (Long.compareUnsigned(left, width) <= 0) {
         approach(dst, end - 1, distance, width, left, unit << point);
@@ -142,9 +140,7 @@ final class Grisu2 {
       kappa--;
       long digit = part >>> point;
       part &= mask;
-      if (digit != 0 || end > at) {
-        dst[end++] = (byte) ('0' + digit);
-      }
+      dst[end++] = (byte) ('0' + digit);
       if (Long.compareUnsigned(part, width) < 0) {
         approach(dst, end - 1, distance * unit, width, part, mask + 1);
         return pack(end - at, scale + kappa);
