@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventLoopContext {
   private static final int MIN_READ = 16 * 1024;
-  private static final int MAX_READ = 64 * 1024; // the largest read of Netty
-  private static final int READ_BUFFER = MAX_READ + 16 * 1024; // and an incomplete command
+  private static final int READ_BUFFER =
+      QueryBuffer.MAX_READ + 16 * 1024; // and an incomplete command
   private static final int MIN_UNFLUSHED_MESSAGES = 2048;
   private static final int UNFLUSHED_MESSAGE_BYTES = 128; // its objects in Netty
   private static final long MAX_UNFLUSHED_BYTES = ConnectionOutput.MAX_UNREAD / 32;
@@ -71,7 +71,8 @@ final class EventLoopContext {
    * clients in.
    */
   static RecvByteBufAllocator oneReadPerTurn() {
-    return new AdaptiveRecvByteBufAllocator(MIN_READ, MIN_READ, MAX_READ).maxMessagesPerRead(1);
+    return new AdaptiveRecvByteBufAllocator(MIN_READ, MIN_READ, QueryBuffer.MAX_READ)
+        .maxMessagesPerRead(1);
   }
 
   /** Records that the loop works for a client, until {@link #endWork} or the next flush. */
