@@ -22,8 +22,7 @@ import org.slf4j.LoggerFactory;
 final class Listeners {
   private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
   private static final String NO_PORT = "Unable to listen on this port. Check server logs.";
-  private static final String NO_ADDRESS =
-      "Failed to bind to specified addresses. Check server logs.";
+  private static final String NO_ADDRESS = "Failed to bind to specified addresses.";
 
   private final Config config;
   private final TlsContextHolder tls;

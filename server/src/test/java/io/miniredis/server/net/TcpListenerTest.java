@@ -89,8 +89,9 @@ class TcpListenerTest {
       assertThat(other.send("PING")).isEqualTo("+PONG");
     }
     assertThat(client.send("CONFIG", "SET", "bind", "203.0.113.1"))
-        .startsWith(
-            "-ERR CONFIG SET failed (possibly related to argument 'bind') - Failed to bind");
+        .isEqualTo(
+            "-ERR CONFIG SET failed (possibly related to argument 'bind')"
+                + " - Failed to bind to specified addresses.");
     TestLogs.takeWarnings();
     try (TestClient other = new TestClient("127.0.0.2", server.port())) {
       assertThat(other.send("PING")).isEqualTo("+PONG");
