@@ -442,7 +442,11 @@ public final class ClusterNode {
 
     leaderWatch =
         new LeaderWatch(
-            self, member::leader, router::lacksMajority, router::noLeader, services.bus()::locate);
+            self,
+            member::leader,
+            router::lacksMajority,
+            router::unknownLeader,
+            services.bus()::locate);
     sentinel = new Sentinel(leaderWatch, member, heartbeats, rpc, engine.users(), config);
 
     updateClients = loop.coalescing(() -> loop.exclusively(this::updateClients));

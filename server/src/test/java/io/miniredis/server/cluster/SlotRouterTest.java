@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.MiniRedis;
+import io.miniredis.server.cluster.group.LeaderWatch;
 import io.miniredis.server.engine.client.ClusterRouting;
 import io.miniredis.server.settings.ConfigException;
 import io.miniredis.server.testing.TestServer;
@@ -51,6 +52,20 @@ class SlotRouterTest {
       } while (ClusterRouting.WAIT.equals(refusal));
       elected.join();
       assertThat(refusal).isNull();
+    }
+  }
+
+  @Test
+  void theLeaderPortOfANodeThatLoadsDoesNotBlameTheQuorum() throws IOException {
+    try (TestServer server = new TestServer().start();
+        ManualElection election = new ManualElection(server)) {
+      LeaderWatch watch = requireNonNull(server.parts().cluster().node()).leaderWatch();
+      server.engine().loading().begin(TestServer.START);
+      assertThat(watch.refusal()).startsWith("LOADING");
+      server.engine().loading().end();
+      assertThat(watch.refusal()).startsWith("MASTERDOWN").contains("no quorum");
+      election.elect();
+      Await.until("it leads", () -> watch.self().equals(watch.leader()));
     }
   }
 

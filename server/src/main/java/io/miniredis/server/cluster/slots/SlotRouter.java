@@ -327,6 +327,11 @@ public final class SlotRouter implements ClusterRouting {
     return hasSlots() ? DOWN : NO_MAJORITY;
   }
 
+  /** As {@link #noLeader}, but a node that is loading has not contacted its group yet. */
+  public String unknownLeader() {
+    return member.isLoading() ? LoadingState.REPLY : noLeader();
+  }
+
   /** Whether there is no leader, and waiting for one is of no use. */
   public boolean lacksMajority() {
     return member.leader() == null
